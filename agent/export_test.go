@@ -7,32 +7,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// What the tests of this package reach inside.
+// Unexported functions, for tests.
 var (
 	IsHealthy       = healthy
 	NextTick        = nextTick
 	WaitsForRestart = waitsForRestart
-	InWords         = formatCounts
+	FormatCounts    = formatCounts
 	KeepsSession    = keepsSession
 )
 
 const (
-	VisitsAtOnce = maxConcurrentPolls
-	Patience     = slotTimeout
-	RequestLimit = requestTimeout
-	PageSize     = engine.PageSize
+	MaxConcurrentPolls = maxConcurrentPolls
+	SlotTimeout        = slotTimeout
+	RequestTimeout     = requestTimeout
+	PageSize           = engine.PageSize
 )
 
-// KnownMount is what the daemon knows of a mount.
-type KnownMount = mountState
+// MountState is the daemon's state of one mount.
+type MountState = mountState
 
-// Known is what the daemon knows of a mount.
-func Known(mount estate.Mount, fault, sweep engine.Kind) KnownMount {
+// NewMountState returns the state of a mount whose last poll and sweep ended with the given kinds of error.
+func NewMountState(mount estate.Mount, fault, sweep engine.Kind) MountState {
 	return mountState{mount: mount, fault: fault, sweep: sweep}
 }
 
-// Visited is a mount before and after a visit, and what is logged of it.
-func Visited(k KnownMount, pages []estate.Report, fault, sweep error, at time.Time) (after KnownMount, lines []string) {
+// ApplyPoll returns the state after a poll with the given result, and the lines that the daemon logs about it.
+func ApplyPoll(k MountState, pages []estate.Report, fault, sweep error, at time.Time) (after MountState, lines []string) {
 	after = k.after(pollResult{pages: pages, fault: fault, sweep: sweep, at: at})
 	for _, c := range changes(k, after) {
 		lines = append(lines, c.level.String()+": "+c.message)
@@ -40,24 +40,24 @@ func Visited(k KnownMount, pages []estate.Report, fault, sweep error, at time.Ti
 	return after, lines
 }
 
-// TickAfter ticks under the configuration that was in force before something happened, and counts the visits.
+// TickAfter calls happened, then ticks with the configuration from before that call. It returns the number of polls started.
 func TickAfter(a *Agent, happened func()) int {
 	g := a.current()
 	happened()
 	return len(a.tick(g, time.Now()))
 }
 
-// LearnAfter takes over a visit under the configuration that was in force before something happened.
-func LearnAfter(a *Agent, mount string, page estate.Report, happened func()) {
+// RecordAfter calls happened, then records a poll that began with the configuration from before that call.
+func RecordAfter(a *Agent, mount string, page estate.Report, happened func()) {
 	g := a.current()
 	happened()
 	a.record(g, mount, pollResult{pages: []estate.Report{page}, at: time.Now()})
 }
 
-// Mount is what others see of it.
+// Mount returns the mount as it appears in a snapshot.
 func (k mountState) Mount() estate.Mount { return k.mount }
 
-// Read reads a report page by page, as a visit does.
+// Read reads a report page by page, as a poll does.
 func Read(since string, page func(since, after string) (estate.Report, error)) ([]estate.Report, error) {
 	r := pager{since: since}
 	for done := false; !done; {

@@ -29,30 +29,30 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// mount is a mount of the engine: it counts its changes and reports them, as the real one does.
+// mount is a fake mount of the engine. Like the real one, it numbers its changes and can report only those since a revision.
 type mount struct {
-	process  string
-	count    int
-	names    map[string]int // to the count of its last change
-	deleted  map[string]int
-	version  string
-	fault    error         // what every request is answered with
-	sweep    error         // what a sweep is answered with
-	hangs    bool          // until it is given up
-	slow     time.Duration // how long an answer takes
-	breakOff int           // how many pages are answered before one is not
-	sweeps   []time.Time
-	asked    []string // since and after of every page
+	process   string
+	count     int
+	names     map[string]int // the number of each integration's last change
+	deleted   map[string]int
+	version   string
+	fault     error         // returned for every request
+	sweep     error         // returned for a sweep
+	hangs     bool          // requests block until they are canceled
+	slow      time.Duration // how long an answer takes
+	pagesLeft int           // pages to serve before the connection breaks; negative for no limit
+	sweeps    []time.Time
+	requests  []string // the since and after parameters of each request for a page
 }
 
 func newMount(names ...string) *mount {
-	m := &mount{process: "p", names: map[string]int{}, deleted: map[string]int{}, version: "v1", breakOff: -1}
+	m := &mount{process: "p", names: map[string]int{}, deleted: map[string]int{}, version: "v1", pagesLeft: -1}
 	m.set(names...)
 	return m
 }
 
-// many gives that many names.
-func many(n int) []string {
+// numberedNames returns n names in sorted order.
+func numberedNames(n int) []string {
 	names := make([]string, n)
 	for i := range names {
 		names[i] = fmt.Sprintf("i-%05d", i)
@@ -76,7 +76,7 @@ func (m *mount) remove(names ...string) {
 	}
 }
 
-// restart is a new process of the engine: it knows the integrations, and nothing of earlier counts.
+// restart simulates a new engine process, which keeps the integrations but knows no earlier revisions.
 func (m *mount) restart() {
 	m.process, m.count, m.deleted = m.process+"'", 0, map[string]int{}
 	m.set(slices.Sorted(maps.Keys(m.names))...)
@@ -106,22 +106,24 @@ func (m *mount) page(since, after string, size int) estate.Report {
 	return page
 }
 
-// vault is one Vault: its mounts, and the sessions with it.
-type vault struct {
-	mu          sync.Mutex
-	mounts      map[string]*mount
-	running     int // requests
-	mostRunning int
-	login       time.Duration // how long a new session takes to log in; negative: it never does
-	loggedIn    bool
-	sessions    int // that run
-	begun       int // sessions that ever did
+// fakeVault implements agent.Engine, and counts requests and sessions.
+type fakeVault struct {
+	mu              sync.Mutex
+	mounts          map[string]*mount
+	running         int // requests in flight
+	maxRunning      int
+	login           time.Duration // how long a new session takes to log in; negative for never
+	loggedIn        bool
+	sessions        int // sessions that are running
+	sessionsStarted int
 }
 
-func newVault(mounts map[string]*mount) *vault { return &vault{mounts: mounts, loggedIn: true} }
+func newFakeVault(mounts map[string]*mount) *fakeVault {
+	return &fakeVault{mounts: mounts, loggedIn: true}
+}
 
-// History implements agent.Engine: the history of an integration is that it has been written.
-func (v *vault) History(ctx context.Context, path, name string) ([]estate.Event, error) {
+// History implements agent.Engine. It returns one event, for the integration's last change.
+func (v *fakeVault) History(ctx context.Context, path, name string) ([]estate.Event, error) {
 	var events []estate.Event
 	err := v.request(ctx, path, func(m *mount) error {
 		events = []estate.Event{{Seq: int64(m.names[name])}}
@@ -134,18 +136,18 @@ var errNoLogin = &engine.Fault{Kind: engine.Denied, Text: "The agent has not log
 
 var errNotMounted = &engine.Fault{Kind: engine.NotFound, Text: "There is no engine here: mount it, or correct mounts."}
 
-// change does something to the mounts while nobody asks them.
-func (v *vault) change(do func()) {
+// change calls do with the lock held.
+func (v *fakeVault) change(do func()) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	do()
 }
 
-// request counts a request and answers it as the mount does at the moment.
-func (v *vault) request(ctx context.Context, path string, answer func(*mount) error) error {
+// request counts a request, applies the mount's delay and faults, and then calls answer.
+func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount) error) error {
 	v.mu.Lock()
 	v.running++
-	v.mostRunning = max(v.mostRunning, v.running)
+	v.maxRunning = max(v.maxRunning, v.running)
 	m, found := v.mounts[path]
 	var hangs bool
 	var slow time.Duration
@@ -176,20 +178,20 @@ func (v *vault) request(ctx context.Context, path string, answer func(*mount) er
 	return answer(m)
 }
 
-func (v *vault) Report(ctx context.Context, path, since, after string) (page estate.Report, err error) {
+func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page estate.Report, err error) {
 	err = v.request(ctx, path, func(m *mount) error {
-		m.asked = append(m.asked, since+" "+after)
-		if m.breakOff == 0 {
+		m.requests = append(m.requests, since+" "+after)
+		if m.pagesLeft == 0 {
 			return errors.New("the connection was reset")
 		}
-		m.breakOff--
+		m.pagesLeft--
 		page = m.page(since, after, agent.PageSize)
 		return nil
 	})
 	return page, err
 }
 
-func (v *vault) Sweep(ctx context.Context, path string, request engine.SweepRequest) (estate.Progress, error) {
+func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.SweepRequest) (estate.Progress, error) {
 	if request != (engine.SweepRequest{}) {
 		return estate.Progress{}, fmt.Errorf("a sweep of the daemon waits for nothing and runs all: %+v", request)
 	}
@@ -199,9 +201,9 @@ func (v *vault) Sweep(ctx context.Context, path string, request engine.SweepRequ
 	})
 }
 
-// session is what keeps a token.
-func (v *vault) session(ctx context.Context) {
-	v.change(func() { v.sessions++; v.begun++ })
+// session stands in for login.Session.Run.
+func (v *fakeVault) session(ctx context.Context) {
+	v.change(func() { v.sessions++; v.sessionsStarted++ })
 	if v.login > 0 {
 		time.Sleep(v.login)
 		v.change(func() { v.loggedIn = true })
@@ -222,46 +224,46 @@ func (l *log) Write(line []byte) (int, error) {
 	return l.text.Write(line)
 }
 
-// take gives the lines since it was last asked, each as level, message and the value of a key where there is one.
+// take returns the lines logged since the last call, each with its level, its message and the values of the given keys.
 func (l *log) take(t *testing.T, keys ...string) []string {
 	t.Helper()
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	lines := []string{}
-	for _, text := range strings.Split(strings.TrimSpace(l.text.String()), "\n") {
-		if text == "" {
+	for _, raw := range strings.Split(strings.TrimSpace(l.text.String()), "\n") {
+		if raw == "" {
 			continue
 		}
 		var line map[string]any
-		if err := json.Unmarshal([]byte(text), &line); err != nil {
+		if err := json.Unmarshal([]byte(raw), &line); err != nil {
 			t.Fatal(err)
 		}
-		said := fmt.Sprintf("%s: %s", line["@level"], line["@message"])
+		text := fmt.Sprintf("%s: %s", line["@level"], line["@message"])
 		for _, key := range keys {
 			if value, found := line[key]; found {
-				said += fmt.Sprintf(" %s=%v", key, value)
+				text += fmt.Sprintf(" %s=%v", key, value)
 			}
 		}
-		lines = append(lines, said)
+		lines = append(lines, text)
 	}
 	l.text.Reset()
 	return lines
 }
 
-// stage is an agent with a Vault, and a configuration that a test may change.
-type stage struct {
+// fixture is an agent with a fake Vault, and a configuration that a test may change.
+type fixture struct {
 	*agent.Agent
-	vault   *vault
-	log     *log
-	config  config.Config
-	loadErr error
-	linkErr error
-	expiry  time.Time
-	stop    func()
+	vault      *fakeVault
+	log        *log
+	config     config.Config
+	loadErr    error
+	connectErr error
+	expiry     time.Time
+	stop       func()
 }
 
-// options is what an agent of this stage is made of.
-func (s *stage) options() agent.Options {
+// options returns the options for the fixture's agent.
+func (s *fixture) options() agent.Options {
 	return agent.Options{
 		Load: func() (config.Config, error) { return s.config, s.loadErr },
 		Connect: func(config.Config) (agent.Connection, error) {
@@ -269,16 +271,16 @@ func (s *stage) options() agent.Options {
 			return agent.Connection{
 				Engine: s.vault, Run: s.vault.session,
 				Expiry: func() (time.Time, bool) { return expiry, !expiry.IsZero() },
-			}, s.linkErr
+			}, s.connectErr
 		},
 		Log: hclog.New(&hclog.LoggerOptions{Output: s.log, JSONFormat: true}),
 	}
 }
 
-// prepare makes an agent that does not run yet, for mounts in the order of their paths.
-func prepare(t *testing.T, mounts map[string]*mount) *stage {
+// newFixture returns an agent that is not running yet. It is configured with the mounts, sorted by path.
+func newFixture(t *testing.T, mounts map[string]*mount) *fixture {
 	t.Helper()
-	s := &stage{vault: newVault(mounts), log: &log{}, config: config.Defaults()}
+	s := &fixture{vault: newFakeVault(mounts), log: &log{}, config: config.Defaults()}
 	s.config.Mounts = slices.Sorted(maps.Keys(mounts))
 	made, err := agent.New(s.options())
 	if err != nil {
@@ -288,16 +290,16 @@ func prepare(t *testing.T, mounts map[string]*mount) *stage {
 	return s
 }
 
-// run makes an agent and lets it run; the test stops it. To be used in a bubble of synctest.
-func run(t *testing.T, mounts map[string]*mount) *stage {
+// run starts an agent, which the test must stop. Call it inside synctest.Test.
+func run(t *testing.T, mounts map[string]*mount) *fixture {
 	t.Helper()
-	s := prepare(t, mounts)
-	s.begin(t)
+	s := newFixture(t, mounts)
+	s.start(t)
 	return s
 }
 
-// begin lets it run; it is stopped by stop.
-func (s *stage) begin(t *testing.T) {
+// start runs the agent until stop is called.
+func (s *fixture) start(t *testing.T) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -312,15 +314,15 @@ func (s *stage) begin(t *testing.T) {
 	synctest.Wait()
 }
 
-// pass lets a time pass. What a test read of the Vault before it was read before what happens then.
-func (s *stage) pass(d time.Duration) {
+// advance lets fake time pass. It first takes the fake's lock, so that the test's earlier reads do not race with the agent.
+func (s *fixture) advance(d time.Duration) {
 	s.vault.change(func() {})
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-// of is one mount as the agent shows it.
-func (s *stage) of(t *testing.T, path string) estate.Mount {
+// mount returns a mount from the agent's snapshot.
+func (s *fixture) mount(t *testing.T, path string) estate.Mount {
 	t.Helper()
 	for _, m := range s.Snapshot().Mounts {
 		if m.Path == path {
@@ -339,7 +341,7 @@ func names(m estate.Mount) []string {
 	return all
 }
 
-// writeFile writes a file for the length of a test.
+// writeFile writes a temporary file and returns its path.
 func writeFile(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")

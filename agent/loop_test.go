@@ -17,18 +17,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 )
 
-// A tick may come this much later than an interval after the one before: the phase and a little.
+// minuteAndPhase exceeds the longest time between two ticks: the default interval plus the random phase.
 const minuteAndPhase = 67 * time.Second
 
 var errSealed = &engine.Fault{Kind: engine.Sealed, Text: "Vault is sealed: unseal it."}
 
-func TestTheFirstTickIsAtOnceAndTheOthersAnIntervalApart(t *testing.T) {
+func TestFirstTickIsImmediateAndLaterOnesFollowInterval(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
 		began := time.Now()
 		s := run(t, map[string]*mount{"m": m})
-		s.pass(10 * time.Minute)
+		s.advance(10 * time.Minute)
 		s.stop()
 		if m.sweeps[0] != began {
 			t.Errorf("the first tick came after %s", m.sweeps[0].Sub(began))
@@ -47,7 +47,7 @@ func TestTheFirstTickIsAtOnceAndTheOthersAnIntervalApart(t *testing.T) {
 	})
 }
 
-func TestAFleetThatStartsTogetherDoesNotMarch(t *testing.T) {
+func TestAgentsStartedTogetherTickAtDifferentTimes(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		seconds := map[time.Duration]bool{}
@@ -55,7 +55,7 @@ func TestAFleetThatStartsTogetherDoesNotMarch(t *testing.T) {
 			m := newMount("a")
 			began := time.Now()
 			s := run(t, map[string]*mount{"m": m})
-			s.pass(minuteAndPhase)
+			s.advance(minuteAndPhase)
 			s.stop()
 			seconds[m.sweeps[1].Sub(began)] = true
 		}
@@ -65,26 +65,26 @@ func TestAFleetThatStartsTogetherDoesNotMarch(t *testing.T) {
 	})
 }
 
-func TestEverythingIsReadOnceAndThenWhatChanged(t *testing.T) {
+func TestFullReportIsReadOnceThenOnlyChanges(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m := newMount(many(1200)...)
+		m := newMount(numberedNames(1200)...)
 		s := run(t, map[string]*mount{"m": m})
-		if diff := cmp.Diff([]string{" ", " i-00499", " i-00999"}, m.asked); diff != "" {
+		if diff := cmp.Diff([]string{" ", " i-00499", " i-00999"}, m.requests); diff != "" {
 			t.Errorf("the first report (-want +got):\n%s", diff)
 		}
-		if diff := cmp.Diff(many(1200), names(s.of(t, "m"))); diff != "" {
+		if diff := cmp.Diff(numberedNames(1200), names(s.mount(t, "m"))); diff != "" {
 			t.Errorf("known (-want +got):\n%s", diff)
 		}
-		m.asked = nil
+		m.requests = nil
 		s.vault.change(func() { m.set("new"); m.remove("i-00007") })
-		s.pass(minuteAndPhase)
-		s.pass(time.Minute)
-		if diff := cmp.Diff([]string{"p-1200 ", "p-1202 "}, m.asked); diff != "" {
+		s.advance(minuteAndPhase)
+		s.advance(time.Minute)
+		if diff := cmp.Diff([]string{"p-1200 ", "p-1202 "}, m.requests); diff != "" {
 			t.Errorf("the later ones (-want +got):\n%s", diff)
 		}
-		want := append(slices.Delete(many(1200), 7, 8), "new")
-		if diff := cmp.Diff(want, names(s.of(t, "m"))); diff != "" {
+		want := append(slices.Delete(numberedNames(1200), 7, 8), "new")
+		if diff := cmp.Diff(want, names(s.mount(t, "m"))); diff != "" {
 			t.Errorf("known (-want +got):\n%s", diff)
 		}
 		s.stop()
@@ -95,30 +95,30 @@ func TestEverythingIsReadOnceAndThenWhatChanged(t *testing.T) {
 	})
 }
 
-func TestAnHourOfASealedVaultIsTwoLinesAndNothingForgotten(t *testing.T) {
+func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a", "b")
 		s := run(t, map[string]*mount{"m": m})
-		readAt := s.of(t, "m").ReadAt
+		readAt := s.mount(t, "m").ReadAt
 		s.log.take(t)
 		s.vault.change(func() { m.fault = errSealed })
 		for range 60 {
-			s.pass(time.Minute)
+			s.advance(time.Minute)
 			if !s.Healthy() || !s.Ready() {
 				t.Fatalf("healthy %t, ready %t while Vault is sealed", s.Healthy(), s.Ready())
 			}
 		}
-		got := s.of(t, "m")
+		got := s.mount(t, "m")
 		if got.Up || got.Fault != errSealed.Text || len(got.Statuses) != 2 || got.ReadAt != readAt || got.Revision != "p-2" {
 			t.Errorf("after an hour: %+v", got)
 		}
-		if asked := len(m.asked); asked != 1 {
-			t.Errorf("%d reports were asked for, although no sweep could be", asked)
+		if requests := len(m.requests); requests != 1 {
+			t.Errorf("%d reports were asked for, although no sweep could be", requests)
 		}
 		s.vault.change(func() { m.fault = nil })
-		s.pass(minuteAndPhase)
-		if got := s.of(t, "m"); !got.Up || got.Fault != "" || !got.ReadAt.After(readAt.Add(time.Hour)) {
+		s.advance(minuteAndPhase)
+		if got := s.mount(t, "m"); !got.Up || got.Fault != "" || !got.ReadAt.After(readAt.Add(time.Hour)) {
 			t.Errorf("after it was unsealed: %+v", got)
 		}
 		s.stop()
@@ -129,7 +129,7 @@ func TestAnHourOfASealedVaultIsTwoLinesAndNothingForgotten(t *testing.T) {
 	})
 }
 
-func TestAMountThatHangsDelaysNeitherTheOthersNorATick(t *testing.T) {
+func TestHangingMountDoesNotDelayOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		hung, well := newMount("a"), newMount("b")
@@ -137,95 +137,95 @@ func TestAMountThatHangsDelaysNeitherTheOthersNorATick(t *testing.T) {
 		s.vault.change(func() { hung.hangs = true })
 		well.sweeps = nil
 		for range 10 {
-			s.pass(time.Minute)
-			if !s.Healthy() || !s.of(t, "well").Up {
-				t.Fatalf("healthy %t, the other mount: %+v", s.Healthy(), s.of(t, "well"))
+			s.advance(time.Minute)
+			if !s.Healthy() || !s.mount(t, "well").Up {
+				t.Fatalf("healthy %t, the other mount: %+v", s.Healthy(), s.mount(t, "well"))
 			}
 			if s.vault.running > 1 {
 				t.Fatalf("%d requests run, want one that hangs", s.vault.running)
 			}
 		}
-		if got := s.of(t, "hung"); got.Up || len(got.Statuses) != 1 {
+		if got := s.mount(t, "hung"); got.Up || len(got.Statuses) != 1 {
 			t.Errorf("the one that hangs: %+v", got)
 		}
 		if len(well.sweeps) < 9 {
 			t.Errorf("the other mount had %d ticks in ten minutes", len(well.sweeps))
 		}
 		s.vault.change(func() { hung.hangs = false })
-		s.pass(2 * minuteAndPhase)
-		if got := s.of(t, "hung"); !got.Up {
+		s.advance(2 * minuteAndPhase)
+		if got := s.mount(t, "hung"); !got.Up {
 			t.Errorf("it answers again, and is shown as %+v", got)
 		}
 		s.stop()
 	})
 }
 
-func TestAMountThatHangsIsDownWhenARequestMayTakeNoLonger(t *testing.T) {
+func TestHangingMountIsDownAfterRequestTimeout(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
 		m.hangs = true
 		s := run(t, map[string]*mount{"m": m})
-		s.pass(agent.RequestLimit - time.Second)
-		if got := s.of(t, "m").Fault; got != "the mount has not been read yet" {
+		s.advance(agent.RequestTimeout - time.Second)
+		if got := s.mount(t, "m").Fault; got != "the mount has not been read yet" {
 			t.Errorf("before: %q", got)
 		}
-		s.pass(time.Second)
-		if got := s.of(t, "m").Fault; got != "Vault did not answer in time: look whether it is up." {
+		s.advance(time.Second)
+		if got := s.mount(t, "m").Fault; got != "Vault did not answer in time: look whether it is up." {
 			t.Errorf("after: %q", got)
 		}
 		s.stop()
 	})
 }
 
-func TestAVisitThatTakesLongerThanAnIntervalIsNotDoubled(t *testing.T) {
+func TestSlowPollDoesNotOverlapNextPoll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m := newMount(many(1200)...)
+		m := newMount(numberedNames(1200)...)
 		m.slow = 40 * time.Second // four requests
 		s := run(t, map[string]*mount{"m": m})
-		s.pass(159 * time.Second)
-		if s.vault.mostRunning != 1 || s.Ready() {
-			t.Errorf("%d requests ran at once, ready %t", s.vault.mostRunning, s.Ready())
+		s.advance(159 * time.Second)
+		if s.vault.maxRunning != 1 || s.Ready() {
+			t.Errorf("%d requests ran at once, ready %t", s.vault.maxRunning, s.Ready())
 		}
-		s.pass(2 * time.Second)
-		if got := s.of(t, "m"); !got.Up || len(got.Statuses) != 1200 || len(m.sweeps) != 1 {
+		s.advance(2 * time.Second)
+		if got := s.mount(t, "m"); !got.Up || len(got.Statuses) != 1200 || len(m.sweeps) != 1 {
 			t.Errorf("after it ended: up %t with %d, %d sweeps", got.Up, len(got.Statuses), len(m.sweeps))
 		}
 		s.stop()
 	})
 }
 
-func TestManyMountsAreNotAskedAllAtOnce(t *testing.T) {
+func TestConcurrentPollsAreLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		mounts := map[string]*mount{}
-		for _, name := range many(40) {
+		for _, name := range numberedNames(40) {
 			mounts[name] = newMount("a")
 			mounts[name].slow = time.Second
 		}
 		s := run(t, mounts)
-		s.pass(11 * time.Second)
-		if !s.Ready() || s.vault.mostRunning != agent.VisitsAtOnce {
-			t.Errorf("ready %t, and up to %d requests ran at once", s.Ready(), s.vault.mostRunning)
+		s.advance(11 * time.Second)
+		if !s.Ready() || s.vault.maxRunning != agent.MaxConcurrentPolls {
+			t.Errorf("ready %t, and up to %d requests ran at once", s.Ready(), s.vault.maxRunning)
 		}
 		s.stop()
 	})
 }
 
-func TestManyMountsThatHangKeepTheOthersWaitingForAMomentOnly(t *testing.T) {
+func TestHangingMountsReleaseTheirPollSlots(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		// Whatever the order in which visits begin, one of these is the last in line.
+		// The names sort before and after the hanging mounts, so that at least one of them has to wait for a slot.
 		mounts := map[string]*mount{"a-well": newMount("a"), "y-well": newMount("a"), "z-well": newMount("a")}
-		for _, name := range many(agent.VisitsAtOnce) {
+		for _, name := range numberedNames(agent.MaxConcurrentPolls) {
 			mounts[name] = newMount("a")
 			mounts[name].hangs = true
 		}
 		s := run(t, mounts)
-		s.pass(agent.Patience)
+		s.advance(agent.SlotTimeout)
 		for _, name := range []string{"a-well", "y-well", "z-well"} {
-			if got := s.of(t, name); !got.Up || s.vault.running != agent.VisitsAtOnce {
+			if got := s.mount(t, name); !got.Up || s.vault.running != agent.MaxConcurrentPolls {
 				t.Errorf("%d requests run, and one that does not hang: %+v", s.vault.running, got)
 			}
 		}
@@ -233,7 +233,7 @@ func TestManyMountsThatHangKeepTheOthersWaitingForAMomentOnly(t *testing.T) {
 	})
 }
 
-func TestReadyWaitsForEveryMountAndStays(t *testing.T) {
+func TestReadyWaitsForEveryMountAndStaysTrue(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one, two := newMount("a"), newMount("b")
@@ -243,12 +243,12 @@ func TestReadyWaitsForEveryMountAndStays(t *testing.T) {
 			t.Errorf("one of two is read: ready %t, healthy %t", s.Ready(), s.Healthy())
 		}
 		s.vault.change(func() { two.fault = nil })
-		s.pass(minuteAndPhase)
+		s.advance(minuteAndPhase)
 		if !s.Ready() {
 			t.Error("both are read, and it is not ready")
 		}
 		s.vault.change(func() { one.fault, two.fault = errSealed, errSealed })
-		s.pass(time.Hour)
+		s.advance(time.Hour)
 		if !s.Ready() {
 			t.Error("it was ready and is not any more")
 		}
@@ -256,22 +256,22 @@ func TestReadyWaitsForEveryMountAndStays(t *testing.T) {
 	})
 }
 
-func TestALoopThatDoesNotTickIsNotHealthy(t *testing.T) {
+func TestStalledLoopIsUnhealthy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := prepare(t, map[string]*mount{"m": newMount("a")})
-		s.pass(3*time.Minute + 30*time.Second)
+		s := newFixture(t, map[string]*mount{"m": newMount("a")})
+		s.advance(3*time.Minute + 30*time.Second)
 		if !s.Healthy() {
 			t.Error("it is not healthy before its loop had time to begin")
 		}
-		s.pass(1)
+		s.advance(1)
 		if s.Healthy() {
 			t.Error("nobody runs it, and it is healthy")
 		}
 	})
 }
 
-func TestASnapshotIsNeverChangedAfterwards(t *testing.T) {
+func TestSnapshotIsImmutable(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a", "b")
@@ -279,9 +279,9 @@ func TestASnapshotIsNeverChangedAfterwards(t *testing.T) {
 		before := s.Snapshot()
 		taken := before.Taken
 		s.vault.change(func() { m.set("c", "b"); m.remove("a"); m.version = "v2" })
-		s.pass(minuteAndPhase)
+		s.advance(minuteAndPhase)
 		s.vault.change(func() { m.fault = errSealed })
-		s.pass(time.Minute)
+		s.advance(time.Minute)
 		if got := before.Mounts[0]; !slices.Equal(names(got), []string{"a", "b"}) || got.Statuses[1].Seq != 2 || !got.Up ||
 			got.Version != "v1" || got.Counts[account.StateOK] != 2 || before.Taken != taken {
 			t.Errorf("it became %+v", got)
@@ -295,8 +295,8 @@ func TestASnapshotIsNeverChangedAfterwards(t *testing.T) {
 	})
 }
 
-// inBubble counts the goroutines of the caller's bubble. Those of the whole process the runtime counts only roughly.
-func inBubble(t *testing.T) int {
+// countGoroutines counts the goroutines in the caller's synctest bubble. The runtime's count for the whole process is inexact.
+func countGoroutines(t *testing.T) int {
 	t.Helper()
 	text := make([]byte, 16<<20)
 	text = text[:runtime.Stack(text, true)]
@@ -307,11 +307,11 @@ func inBubble(t *testing.T) int {
 	return bytes.Count(text, own)
 }
 
-func TestAThousandTicksLeaveNothingBehind(t *testing.T) {
+func TestTicksLeakNoGoroutinesAndLogNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		mounts := map[string]*mount{}
-		for _, name := range many(12) {
+		for _, name := range numberedNames(12) {
 			mounts[name] = newMount("a", "b")
 		}
 		s := run(t, mounts)
@@ -319,20 +319,20 @@ func TestAThousandTicksLeaveNothingBehind(t *testing.T) {
 		if err := s.Reload(); err != nil {
 			t.Fatal(err)
 		}
-		s.pass(time.Second + 200*time.Millisecond)
+		s.advance(time.Second + 200*time.Millisecond)
 		s.log.take(t)
-		running := inBubble(t)
+		running := countGoroutines(t)
 		for i := range 1000 {
-			s.vault.change(func() { mounts["i-00000"].set(many(3)[i%3]) })
-			s.pass(time.Second)
+			s.vault.change(func() { mounts["i-00000"].set(numberedNames(3)[i%3]) })
+			s.advance(time.Second)
 		}
-		if got := inBubble(t); got != running {
+		if got := countGoroutines(t); got != running {
 			t.Errorf("%d goroutines ran at first, and %d after a thousand ticks", running, got)
 		}
 		if got := len(mounts["i-00001"].sweeps); got < 1000 {
 			t.Errorf("got %d ticks", got)
 		}
-		if got := len(s.of(t, "i-00000").Statuses); got != 5 {
+		if got := len(s.mount(t, "i-00000").Statuses); got != 5 {
 			t.Errorf("got %d integrations, want 5", got)
 		}
 		s.stop()
@@ -342,7 +342,7 @@ func TestAThousandTicksLeaveNothingBehind(t *testing.T) {
 	})
 }
 
-func TestStoppingEndsEverythingAndBlamesNoMount(t *testing.T) {
+func TestStopCancelsRequestsWithoutLoggingErrors(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
@@ -362,9 +362,9 @@ func TestStoppingEndsEverythingAndBlamesNoMount(t *testing.T) {
 	})
 }
 
-func TestTheAgentShowsItsConfigurationAndToken(t *testing.T) {
+func TestAccessorsBeforeFirstPoll(t *testing.T) {
 	t.Parallel()
-	s := prepare(t, map[string]*mount{"m": newMount("a")})
+	s := newFixture(t, map[string]*mount{"m": newMount("a")})
 	if _, known := s.TokenExpiry(); known {
 		t.Error("there was no login, and a token's expiry is known")
 	}

@@ -15,10 +15,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestAReportIsReadPageByPage(t *testing.T) {
+func TestReportIsReadPageByPage(t *testing.T) {
 	t.Parallel()
 	type pages = []estate.Report
-	whole := func(n int, last string) estate.Report { // a page of n that ends with a name
+	whole := func(n int, last string) estate.Report { // a page with n rows, the last of which has the given name
 		page := estate.Report{Full: true, Statuses: make([]estate.Status, n)}
 		if n > 0 {
 			page.Statuses[n-1].Name = last
@@ -32,12 +32,12 @@ func TestAReportIsReadPageByPage(t *testing.T) {
 	}
 	const size = agent.PageSize
 	for name, row := range map[string]struct {
-		since string
-		give  pages
-		asked []string // since and after
-		read  int      // pages that count
-		full  bool
-		fault bool
+		since    string
+		give     pages
+		requests []string // since and after
+		read     int      // pages that are kept
+		full     bool
+		fault    bool
 	}{
 		"an empty mount":                             {"", pages{whole(0, "")}, []string{" "}, 1, true, false},
 		"one page that is not full":                  {"", pages{whole(size-1, "x")}, []string{" "}, 1, true, false},
@@ -45,29 +45,29 @@ func TestAReportIsReadPageByPage(t *testing.T) {
 		"two pages":                                  {"", pages{whole(size, "x"), whole(3, "z")}, []string{" ", " x"}, 2, true, false},
 		"nothing changed":                            {"p-1", pages{changed(0, "")}, []string{"p-1 "}, 1, false, false},
 		"two pages of changes":                       {"p-1", pages{changed(size, "x"), changed(1, "y")}, []string{"p-1 ", "p-1 x"}, 2, false, false},
-		"a new beginning":                            {"p-1", pages{whole(1, "a")}, []string{"p-1 "}, 1, true, false},
-		"a new beginning of two pages":               {"p-1", pages{whole(size, "x"), whole(1, "y")}, []string{"p-1 ", " x"}, 2, true, false},
-		"a new beginning among changes":              {"p-1", pages{changed(size, "x"), whole(9, "z"), whole(1, "a")}, []string{"p-1 ", "p-1 x", " "}, 1, true, false},
+		"a full report instead of changes":           {"p-1", pages{whole(1, "a")}, []string{"p-1 "}, 1, true, false},
+		"a full report of two pages":                 {"p-1", pages{whole(size, "x"), whole(1, "y")}, []string{"p-1 ", " x"}, 2, true, false},
+		"a full report after a page of changes":      {"p-1", pages{changed(size, "x"), whole(9, "z"), whole(1, "a")}, []string{"p-1 ", "p-1 x", " "}, 1, true, false},
 		"an engine that does not call a report full": {"", pages{changed(1, "a")}, []string{" "}, 1, true, false},
-		"a page that stands still":                   {"", pages{whole(size, "x"), whole(size, "x")}, []string{" ", " x"}, 0, false, true},
+		"a page that repeats the last name":          {"", pages{whole(size, "x"), whole(size, "x")}, []string{" ", " x"}, 0, false, true},
 		"a page that goes back":                      {"", pages{whole(size, "x"), whole(size, "w")}, []string{" ", " x"}, 0, false, true},
 		"a page without names":                       {"", pages{whole(size, "")}, []string{" "}, 0, false, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			var asked []string
+			var requests []string
 			got, err := agent.Read(row.since, func(since, after string) (estate.Report, error) {
-				asked = append(asked, since+" "+after)
-				if len(asked) > len(row.give) {
+				requests = append(requests, since+" "+after)
+				if len(requests) > len(row.give) {
 					return estate.Report{}, errors.New("one page too many was asked for")
 				}
-				return row.give[len(asked)-1], nil
+				return row.give[len(requests)-1], nil
 			})
 			var fault *engine.Fault
 			if row.fault != (errors.As(err, &fault) && fault.Kind == engine.Broken) || !row.fault && err != nil {
 				t.Errorf("got %v", err)
 			}
-			if diff := cmp.Diff(row.asked, asked); diff != "" || len(got) != row.read {
+			if diff := cmp.Diff(row.requests, requests); diff != "" || len(got) != row.read {
 				t.Errorf("%d pages count, want %d; asked (-want +got):\n%s", len(got), row.read, diff)
 			}
 			for _, page := range got {
@@ -79,10 +79,10 @@ func TestAReportIsReadPageByPage(t *testing.T) {
 	}
 }
 
-func TestTheMountLearnsTheTruthWhateverHappensBetweenPages(t *testing.T) {
+func TestPagerConvergesDespiteChangesBetweenPages(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
-		truth := newMount(many(rapid.IntRange(0, 1100).Draw(t, "integrations"))...)
+		truth := newMount(numberedNames(rapid.IntRange(0, 1100).Draw(t, "integrations"))...)
 		known := estate.Mount{Path: "m"}
 		happen := func() {
 			for range rapid.IntRange(0, 3).Draw(t, "events") {

@@ -16,23 +16,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-func TestAnAgentNeedsAConfigurationToBegin(t *testing.T) {
+func TestNewRejectsInvalidOptions(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
-		spoil func(*stage, *agent.Options)
-		says  string
+		change func(*fixture, *agent.Options)
+		says   string
 	}{
-		"one that cannot be loaded":    {func(s *stage, _ *agent.Options) { s.loadErr = errors.New("line 3: no such key") }, "line 3"},
-		"one that cannot be connected": {func(s *stage, _ *agent.Options) { s.linkErr = errors.New("no certificate") }, "no certificate"},
-		"nothing to load it with":      {func(_ *stage, o *agent.Options) { o.Load = nil }, "needs Load"},
-		"nothing to connect with":      {func(_ *stage, o *agent.Options) { o.Connect = nil }, "needs Load"},
-		"nowhere to log":               {func(_ *stage, o *agent.Options) { o.Log = nil }, "needs Load"},
+		"Load fails":    {func(s *fixture, _ *agent.Options) { s.loadErr = errors.New("line 3: no such key") }, "line 3"},
+		"Connect fails": {func(s *fixture, _ *agent.Options) { s.connectErr = errors.New("no certificate") }, "no certificate"},
+		"no Load":       {func(_ *fixture, o *agent.Options) { o.Load = nil }, "needs Load"},
+		"no Connect":    {func(_ *fixture, o *agent.Options) { o.Connect = nil }, "needs Load"},
+		"no Log":        {func(_ *fixture, o *agent.Options) { o.Log = nil }, "needs Load"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := &stage{vault: newVault(nil), log: &log{}, config: config.Defaults()}
+			s := &fixture{vault: newFakeVault(nil), log: &log{}, config: config.Defaults()}
 			options := s.options()
-			row.spoil(s, &options)
+			row.change(s, &options)
 			if _, err := agent.New(options); err == nil || !strings.Contains(err.Error(), row.says) {
 				t.Errorf("got %v, want an error that says %q", err, row.says)
 			}
@@ -40,23 +40,23 @@ func TestAnAgentNeedsAConfigurationToBegin(t *testing.T) {
 	}
 }
 
-// otherLogin is another way to log in than the one before, which takes another session.
+// otherLogin returns new auth settings, which make a reload start a new session.
 func otherLogin(t *testing.T) config.Auth {
 	t.Helper()
 	return config.Auth{Method: config.MethodTokenFile, TokenFile: writeFile(t, "a token")}
 }
 
-func TestABadConfigurationChangesNothing(t *testing.T) {
+func TestFailedReloadChangesNothing(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
-		spoil func(*stage)
-		says  string
+		change func(*fixture)
+		says   string
 	}{
-		"it cannot be loaded":            {func(s *stage) { s.loadErr = errors.New("line 3: no such key") }, "line 3"},
-		"it cannot be connected":         {func(s *stage) { s.config.Vault.Auth, s.linkErr = otherLogin(t), errors.New("no certificate") }, "no certificate"},
-		"it names a file that is not":    {func(s *stage) { s.config.WebConfigFile = "/no/such/file" }, "web_config_file"},
-		"it says what makes no sense":    {func(s *stage) { s.config.Interval = -time.Second }, "interval"},
-		"it also moves to another mount": {func(s *stage) { s.config.Mounts, s.loadErr = []string{"x"}, errors.New("bad") }, "bad"},
+		"it cannot be loaded":        {func(s *fixture) { s.loadErr = errors.New("line 3: no such key") }, "line 3"},
+		"it cannot be connected":     {func(s *fixture) { s.config.Vault.Auth, s.connectErr = otherLogin(t), errors.New("no certificate") }, "no certificate"},
+		"it names a missing file":    {func(s *fixture) { s.config.WebConfigFile = "/no/such/file" }, "web_config_file"},
+		"it has an invalid value":    {func(s *fixture) { s.config.Interval = -time.Second }, "interval"},
+		"it also changes the mounts": {func(s *fixture) { s.config.Mounts, s.loadErr = []string{"x"}, errors.New("bad") }, "bad"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -65,22 +65,22 @@ func TestABadConfigurationChangesNothing(t *testing.T) {
 				s := run(t, map[string]*mount{"m": m})
 				good, before := s.config, s.Snapshot()
 				s.log.take(t)
-				row.spoil(s)
+				row.change(s)
 				err := s.Reload()
 				if err == nil || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), "the previous one stays active") {
 					t.Errorf("got %v, want an error that says %q", err, row.says)
 				}
-				if s.ReloadedOK() || !s.Ready() || !s.Healthy() || s.vault.begun != 1 || s.vault.sessions != 1 {
-					t.Errorf("good %t, ready %t, healthy %t, sessions %d of %d", s.ReloadedOK(), s.Ready(), s.Healthy(), s.vault.sessions, s.vault.begun)
+				if s.ReloadedOK() || !s.Ready() || !s.Healthy() || s.vault.sessionsStarted != 1 || s.vault.sessions != 1 {
+					t.Errorf("good %t, ready %t, healthy %t, sessions %d of %d", s.ReloadedOK(), s.Ready(), s.Healthy(), s.vault.sessions, s.vault.sessionsStarted)
 				}
 				if diff := cmp.Diff(before, s.Snapshot()); diff != "" || s.Config().Interval != time.Minute || s.Config().Mounts[0] != "m" {
 					t.Errorf("config %+v, known:\n%s", s.Config(), diff)
 				}
-				s.pass(minuteAndPhase)
+				s.advance(minuteAndPhase)
 				if len(m.sweeps) != 2 {
 					t.Errorf("got %d ticks, want 2", len(m.sweeps))
 				}
-				s.config, s.loadErr, s.linkErr = good, nil, nil
+				s.config, s.loadErr, s.connectErr = good, nil, nil
 				if err := s.Reload(); err != nil || !s.ReloadedOK() {
 					t.Errorf("a good one after it: %v, %t", err, s.ReloadedOK())
 				}
@@ -95,13 +95,13 @@ func TestABadConfigurationChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAGoodConfigurationIsInForceAtOnceAndForgetsNoMountThatStays(t *testing.T) {
+func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		stays, goes, comes := newMount("a", "b"), newMount("c"), newMount("d")
 		s := run(t, map[string]*mount{"stays": stays, "goes": goes})
-		s.pass(10 * time.Second)
-		before := s.of(t, "stays")
+		s.advance(10 * time.Second)
+		before := s.mount(t, "stays")
 		s.log.take(t)
 		s.vault.change(func() { s.vault.mounts["comes"] = comes; comes.fault = errSealed; stays.fault = errSealed })
 		s.config.Mounts, s.config.Interval, s.expiry = []string{"comes", "stays"}, 10*time.Minute, time.Now().Add(time.Hour)
@@ -118,19 +118,19 @@ func TestAGoodConfigurationIsInForceAtOnceAndForgetsNoMountThatStays(t *testing.
 			t.Errorf("the token's expiry is the old session's: %s, %t", at, known)
 		}
 		synctest.Wait()
-		if s.vault.sessions != 1 || s.vault.begun != 2 {
-			t.Errorf("%d sessions run of %d, want the second of two", s.vault.sessions, s.vault.begun)
+		if s.vault.sessions != 1 || s.vault.sessionsStarted != 2 {
+			t.Errorf("%d sessions run of %d, want the second of two", s.vault.sessions, s.vault.sessionsStarted)
 		}
 		if !s.Ready() || !s.ReloadedOK() || !s.Healthy() {
 			t.Errorf("ready %t, reloaded %t, healthy %t", s.Ready(), s.ReloadedOK(), s.Healthy())
 		}
-		if got := s.of(t, "stays"); got.Up || len(got.Statuses) != 2 {
+		if got := s.mount(t, "stays"); got.Up || len(got.Statuses) != 2 {
 			t.Errorf("the first tick under the new one: %+v", got)
 		}
 		s.vault.change(func() { comes.fault, stays.fault = nil, nil })
-		s.pass(11 * time.Minute)
-		if len(goes.sweeps) != 1 || len(comes.sweeps) != 1 || stays.asked[1] != "p-2 " {
-			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q", len(goes.sweeps), len(comes.sweeps), stays.asked)
+		s.advance(11 * time.Minute)
+		if len(goes.sweeps) != 1 || len(comes.sweeps) != 1 || stays.requests[1] != "p-2 " {
+			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q", len(goes.sweeps), len(comes.sweeps), stays.requests)
 		}
 		s.stop()
 		want := []string{
@@ -149,19 +149,19 @@ func TestAGoodConfigurationIsInForceAtOnceAndForgetsNoMountThatStays(t *testing.
 	})
 }
 
-func TestAVisitOfTheOldConfigurationIsBrokenOffAndCountsForNothing(t *testing.T) {
+func TestReloadCancelsRunningPoll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
 		m.hangs = true
 		s := run(t, map[string]*mount{"m": m})
-		s.pass(time.Second)
+		s.advance(time.Second)
 		s.vault.change(func() { m.hangs = false })
 		if err := s.Reload(); err != nil {
 			t.Fatal(err)
 		}
 		synctest.Wait()
-		if got := s.of(t, "m"); !got.Up || s.vault.running != 0 {
+		if got := s.mount(t, "m"); !got.Up || s.vault.running != 0 {
 			t.Errorf("%d requests run, the mount: %+v", s.vault.running, got)
 		}
 		s.stop()
@@ -171,9 +171,9 @@ func TestAVisitOfTheOldConfigurationIsBrokenOffAndCountsForNothing(t *testing.T)
 	})
 }
 
-func TestWhatComesTooLateUnderAnOldConfigurationIsDropped(t *testing.T) {
+func TestResultsFromBeforeReloadAreDropped(t *testing.T) {
 	t.Parallel()
-	s := prepare(t, map[string]*mount{"m": newMount("a")})
+	s := newFixture(t, map[string]*mount{"m": newMount("a")})
 	reload := func() {
 		if err := s.Reload(); err != nil {
 			t.Error(err)
@@ -182,20 +182,20 @@ func TestWhatComesTooLateUnderAnOldConfigurationIsDropped(t *testing.T) {
 	if got := agent.TickAfter(s.Agent, reload); got != 0 {
 		t.Errorf("a tick under the old configuration begins %d visits", got)
 	}
-	agent.LearnAfter(s.Agent, "m", newMount("old").page("", "", agent.PageSize), reload)
-	if got := s.of(t, "m"); got.Up || got.Revision != "" || s.Ready() {
+	agent.RecordAfter(s.Agent, "m", newMount("old").page("", "", agent.PageSize), reload)
+	if got := s.mount(t, "m"); got.Up || got.Revision != "" || s.Ready() {
 		t.Errorf("a visit under the old configuration is taken over: %+v", got)
 	}
 	if got := agent.TickAfter(s.Agent, func() {}); got != 1 {
 		t.Errorf("a tick under the new one begins %d visits, want 1", got)
 	}
-	agent.LearnAfter(s.Agent, "m", newMount("new").page("", "", agent.PageSize), func() {})
-	if !s.of(t, "m").Up || !s.Ready() {
+	agent.RecordAfter(s.Agent, "m", newMount("new").page("", "", agent.PageSize), func() {})
+	if !s.mount(t, "m").Up || !s.Ready() {
 		t.Error("a visit under the new one is not taken over")
 	}
 }
 
-func TestAnotherVaultHasOtherMounts(t *testing.T) {
+func TestReloadWithAnotherVaultForgetsMounts(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		move func(*config.Vault)
@@ -213,7 +213,7 @@ func TestAnotherVaultHasOtherMounts(t *testing.T) {
 				if err := s.Reload(); err != nil {
 					t.Fatal(err)
 				}
-				if got := len(s.of(t, "m").Statuses); got != row.kept {
+				if got := len(s.mount(t, "m").Statuses); got != row.kept {
 					t.Errorf("%d integrations are kept, want %d", got, row.kept)
 				}
 				s.stop()
@@ -222,7 +222,7 @@ func TestAnotherVaultHasOtherMounts(t *testing.T) {
 	}
 }
 
-func TestASessionIsKeptWhereNothingAboutVaultChanged(t *testing.T) {
+func TestReloadKeepsSessionUnlessVaultSettingsChange(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewTLSServer(nil)
 	server.Close()
@@ -235,11 +235,11 @@ func TestASessionIsKeptWhereNothingAboutVaultChanged(t *testing.T) {
 				t.Fatal(err)
 			}
 			synctest.Wait()
-			if s.vault.begun != want || s.vault.sessions != 1 {
-				t.Errorf("%d sessions run of %d, want %d", s.vault.sessions, s.vault.begun, want)
+			if s.vault.sessionsStarted != want || s.vault.sessions != 1 {
+				t.Errorf("%d sessions run of %d, want %d", s.vault.sessions, s.vault.sessionsStarted, want)
 			}
 		}
-		for range 100 { // a login for each would be a storm
+		for range 100 { // reloads must not flood Vault with logins
 			reloads(1)
 		}
 		s.config.Vault.Auth = config.Auth{Method: config.MethodAppRole, Mount: "approle", RoleID: "r", SecretIDWrapped: true}
@@ -262,7 +262,7 @@ func TestASessionIsKeptWhereNothingAboutVaultChanged(t *testing.T) {
 	})
 }
 
-func TestAReloadWithoutTheMountThatWasMissingMakesReady(t *testing.T) {
+func TestRemovingUnreadableMountMakesAgentReady(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		missing := newMount("b")
@@ -270,7 +270,7 @@ func TestAReloadWithoutTheMountThatWasMissingMakesReady(t *testing.T) {
 		m := newMount("a")
 		s := run(t, map[string]*mount{"m": m, "missing": missing})
 		s.config.Mounts = []string{"m"}
-		s.vault.change(func() { m.hangs = true }) // what is known is enough
+		s.vault.change(func() { m.hangs = true }) // the earlier report is enough
 		if err := s.Reload(); err != nil || !s.Ready() {
 			t.Errorf("%v, ready %t", err, s.Ready())
 		}
@@ -278,18 +278,18 @@ func TestAReloadWithoutTheMountThatWasMissingMakesReady(t *testing.T) {
 	})
 }
 
-func TestAReloadThatHappensWhileNothingRunsIsInForceAtTheStart(t *testing.T) {
+func TestReloadBeforeRunLeavesAgentHealthy(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := prepare(t, map[string]*mount{"m": newMount("a")})
-		s.pass(time.Hour)
+		s := newFixture(t, map[string]*mount{"m": newMount("a")})
+		s.advance(time.Hour)
 		if err := s.Reload(); err != nil || !s.Healthy() {
 			t.Errorf("%v, healthy %t", err, s.Healthy())
 		}
 	})
 }
 
-func TestKeysThatAReloadCannotBringIntoForceAreNamed(t *testing.T) {
+func TestReloadNamesKeysThatNeedRestart(t *testing.T) {
 	t.Parallel()
 	before := config.Defaults()
 	after := before

@@ -17,25 +17,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-func TestNewRefusesWhatItCannotWorkWith(t *testing.T) {
+func TestNewRejectsIncompleteOptions(t *testing.T) {
 	t.Parallel()
 	for name, options := range map[string]client.Options{
-		"no Vault": {Path: place}, "no path": {Vault: serving(1)},
+		"no Vault": {Path: credsPath}, "no path": {Vault: newPasswordVault(1)},
 	} {
 		if _, err := client.New(options); err == nil {
 			t.Errorf("%s: no error", name)
 		}
 	}
-	if _, err := client.New(client.Options{Vault: serving(1), Path: place}); err != nil {
+	if _, err := client.New(client.Options{Vault: newPasswordVault(1), Path: credsPath}); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestCredentialIsTyped(t *testing.T) {
+func TestPasswordCredentialIsParsed(t *testing.T) {
 	t.Parallel()
-	v := serving(7)
+	v := newPasswordVault(7)
 	v.serve(7, map[string]any{"ttl": json.Number("3600"), "rotation_period": json.Number("7776000"), "timeout": json.Number("45")})
-	got, err := newClient(t, v, taking(7), nil).Credential(t.Context())
+	got, err := newClient(t, v, newPasswordPod(7), nil).Credential(t.Context())
 	want := client.Credential{
 		ServerURL: server, RESTAPIURL: server + "/fscmRestApi/resources/latest/", Username: "API", Password: got.Password,
 		Timeout: 45 * time.Second, RetryAttempts: 3, Modules: []string{"GL"}, Version: 7,
@@ -46,7 +46,7 @@ func TestCredentialIsTyped(t *testing.T) {
 	}
 }
 
-func TestAnswersThatAreNoCredential(t *testing.T) {
+func TestInvalidCredentialIsRejected(t *testing.T) {
 	t.Parallel()
 	for name, data := range map[string]map[string]any{
 		"nothing":                        nil,
@@ -59,17 +59,17 @@ func TestAnswersThatAreNoCredential(t *testing.T) {
 		"a ttl with a fraction":          {"ttl": json.Number("1.5")},
 		"a negative timeout":             {"timeout": json.Number("-1")},
 		"a negative number in a fake":    {"timeout": -1},
-		"a time that is none":            {"last_vault_rotation": canary},
-		"modules that are none":          {"modules": canary},
+		"an invalid time":                {"last_vault_rotation": canary},
+		"modules that are no list":       {"modules": canary},
 		"modules that are not all texts": {"modules": []any{"GL", 1}},
 		"a version that is missing":      {"credential_version": nil},
 	} {
-		v := &vault{}
+		v := &passwordVault{}
 		if data != nil {
 			v.serve(1, data)
 		}
-		_, err := newClient(t, v, taking(1), nil).Credential(t.Context())
-		if err == nil || !strings.Contains(err.Error(), place) || strings.Contains(err.Error(), canary) {
+		_, err := newClient(t, v, newPasswordPod(1), nil).Credential(t.Context())
+		if err == nil || !strings.Contains(err.Error(), credsPath) || strings.Contains(err.Error(), canary) {
 			t.Errorf("%s: %v, want a sentence with the path and no value", name, err)
 		}
 	}
@@ -80,17 +80,17 @@ func TestCredentialIsReadAgainBeforeItsTTLEnds(t *testing.T) {
 	for name, tc := range map[string]struct {
 		ttl    any
 		maxAge time.Duration
-		reads  map[time.Duration]int // by the time since the first
+		reads  map[time.Duration]int // expected reads, by the time since the first
 	}{
-		"by its ttl":                  {json.Number("3600"), 0, map[time.Duration]int{44 * time.Minute: 1, 46 * time.Minute: 2}},
-		"by a short ttl":              {json.Number("60"), 0, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
-		"without one, every so often": {nil, 0, map[time.Duration]int{3 * time.Minute: 1, 4 * time.Minute: 2}},
-		"by an age that is shorter":   {json.Number("60"), 4 * time.Second, map[time.Duration]int{2 * time.Second: 1, 3 * time.Second: 2}},
-		"not by one that is longer":   {json.Number("60"), time.Hour, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
+		"by its ttl":             {json.Number("3600"), 0, map[time.Duration]int{44 * time.Minute: 1, 46 * time.Minute: 2}},
+		"by a short ttl":         {json.Number("60"), 0, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
+		"without a ttl":          {nil, 0, map[time.Duration]int{3 * time.Minute: 1, 4 * time.Minute: 2}},
+		"by a shorter MaxAge":    {json.Number("60"), 4 * time.Second, map[time.Duration]int{2 * time.Second: 1, 3 * time.Second: 2}},
+		"not by a longer MaxAge": {json.Number("60"), time.Hour, map[time.Duration]int{44 * time.Second: 1, 46 * time.Second: 2}},
 	} {
 		for after, want := range tc.reads {
 			synctest.Test(t, func(t *testing.T) {
-				v, o := serving(1), taking(1)
+				v, o := newPasswordVault(1), newPasswordPod(1)
 				if tc.ttl != nil {
 					v.serve(1, map[string]any{"ttl": tc.ttl})
 				}
@@ -107,20 +107,19 @@ func TestCredentialIsReadAgainBeforeItsTTLEnds(t *testing.T) {
 	}
 }
 
-// Hour by hour: each reading is good for its own ttl.
-func TestReadingsFollowTheTTLThatWasReadLast(t *testing.T) {
+func TestRefreshFollowsLatestTTL(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		ttl    string
 		maxAge time.Duration
-		want   int // readings in three hours, after the first
+		want   int // reads in three hours, after the first
 	}{
-		"an hour":                {"3600", 0, 4},
-		"a minute":               {"60", 0, 240},
-		"an age that is shorter": {"3600", 4 * time.Second, 3600},
+		"an hour":          {"3600", 0, 4},
+		"a minute":         {"60", 0, 240},
+		"a shorter MaxAge": {"3600", 4 * time.Second, 3600},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			v, o := serving(1), taking(1)
+			v, o := newPasswordVault(1), newPasswordPod(1)
 			v.serve(1, map[string]any{"ttl": json.Number("3600")})
 			c := newClient(t, v, o, func(options *client.Options) { options.MaxAge = tc.maxAge })
 			wantStatus(t, c, 200)
@@ -141,8 +140,8 @@ func TestReadingsFollowTheTTLThatWasReadLast(t *testing.T) {
 	}
 }
 
-// In the ttl's last quarter requests go on with what there is; after its end they wait for the reading, so that nobody
-// who slept through two rotations of a pair begins with a dead password.
+// In the last quarter of the ttl, requests use the cached credential. After the ttl they wait for the read, so that a program that
+// was idle during two rotations of a pair does not send an outdated password.
 func TestRequestsWaitForVaultOnlyAfterTheTTL(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
@@ -154,7 +153,7 @@ func TestRequestsWaitForVaultOnlyAfterTheTTL(t *testing.T) {
 		"after its end":           {61 * time.Minute, 2 * time.Second, []int{1, 2}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			v, o := serving(1), taking(1)
+			v, o := newPasswordVault(1), newPasswordPod(1)
 			v.serve(1, map[string]any{"ttl": json.Number("3600")})
 			c := newClient(t, v, o, nil)
 			wantStatus(t, c, 200)
@@ -169,16 +168,16 @@ func TestRequestsWaitForVaultOnlyAfterTheTTL(t *testing.T) {
 			if got := o.logins(); time.Since(begun) != tc.wait || !slices.Equal(got, tc.logins) {
 				t.Errorf("%s: it waited %s and logged in with %v, want %s and %v", name, time.Since(begun), got, tc.wait, tc.logins)
 			}
-			time.Sleep(v.delay) // for the reading to end
+			time.Sleep(v.delay) // let the read finish
 		})
 	}
 }
 
-// A Vault that is away takes nothing from an application whose password still works, and is not hammered.
-func TestVaultThatIsAwayStopsNobody(t *testing.T) {
+// The cached password keeps working, and the client does not flood Vault with reads.
+func TestPasswordIsUsedDuringVaultOutage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
 		v.fail(errors.New("sealed"))
@@ -198,10 +197,10 @@ func TestVaultThatIsAwayStopsNobody(t *testing.T) {
 	})
 }
 
-func TestFirstReadingSaysWhatIsWrong(t *testing.T) {
+func TestFirstReadReturnsVaultError(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		sealed := errors.New("sealed")
 		v.fail(sealed)
 		c := newClient(t, v, o, nil)
@@ -219,10 +218,10 @@ func TestFirstReadingSaysWhatIsWrong(t *testing.T) {
 	})
 }
 
-func TestWaitingEndsWithItsContextAndTheReadingGoesOn(t *testing.T) {
+func TestCanceledCallerDoesNotCancelRead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		v.delay = 3 * time.Second
 		c := newClient(t, v, o, nil)
 		impatient, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -242,25 +241,25 @@ func TestWaitingEndsWithItsContextAndTheReadingGoesOn(t *testing.T) {
 	})
 }
 
-func TestNoPrintFormShowsThePassword(t *testing.T) {
+func TestFormattingNeverShowsSecrets(t *testing.T) {
 	t.Parallel()
-	c := newClient(t, serving(1), taking(2), nil)
+	c := newClient(t, newPasswordVault(1), newPasswordPod(2), nil)
 	credential, err := c.Credential(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	refused := newClient(t, serving(1), taking(2), func(o *client.Options) { o.RotationWait = -1 })
+	refused := newClient(t, newPasswordVault(1), newPasswordPod(2), func(o *client.Options) { o.RotationWait = -1 })
 	wantStatus(t, refused, 401)
 	_, refusal := get(t, refused, server+"/x")
 	if !errors.Is(refusal, client.ErrRefused) {
 		t.Error(refusal)
 	}
-	tokens, _, gate := newTokenClient(t, nil)
+	tokens, _, pod := newTokenClient(t, nil)
 	byToken, err := tokens.Credential(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	gate.refuses = always
+	pod.refuses = always
 	wantStatus(t, tokens, 401)
 	_, tokenRefusal := get(t, tokens, server+"/x")
 	var out bytes.Buffer

@@ -65,7 +65,7 @@ func TestOnlyFusionsAnswerClearsFailedLogins(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				pod := &guardedPod{reply: tc.reply}
-				c := newClient(t, serving(1), pod, nil)
+				c := newClient(t, newPasswordVault(1), pod, nil)
 				for round := range 10 {
 					_, _ = get(t, c, server+"/refused"+strings.Repeat("x", round))
 					_, _ = get(t, c, server+"/other")
@@ -89,7 +89,7 @@ func TestOnlyFusionsAnswerClearsFailedLogins(t *testing.T) {
 func TestFirewallBlocksAreNoFailedLogins(t *testing.T) {
 	t.Parallel()
 	const block = "W4S-402: Blocked by WAF4SaaS"
-	c := newClient(t, serving(1), &guardedPod{reply: reply{403, "text/plain", block}}, nil)
+	c := newClient(t, newPasswordVault(1), &guardedPod{reply: reply{403, "text/plain", block}}, nil)
 	for range 10 {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, server+"/x", nil)
 		if err != nil {
@@ -111,7 +111,7 @@ func TestFirewallBlocksAreNoFailedLogins(t *testing.T) {
 func TestShortestTTLLimitsReads(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		v.serve(1, map[string]any{"ttl": 1})
 		c := newClient(t, v, o, func(options *client.Options) { options.MaxInFlight = 1 })
 		for range 1000 {

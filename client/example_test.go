@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Access by a token, with Vault's address and token from the environment. With creds in place of token in the path, the same
-// program logs in with the password.
+// This program uses an access token, and takes Vault's address and token from the environment. With creds in place of token in the
+// path, it logs in with the password.
 func ExampleNew() {
 	vault, err := api.NewClient(nil)
 	if err != nil {
@@ -38,8 +38,8 @@ func ExampleNew() {
 	fmt.Println(credential.Username, response.Status)
 }
 
-// An application asks General Ledger for its ledgers while the password rotates three times. It notices nothing: each
-// rotation costs one refused login, which the client answers by reading Vault again.
+// An application lists its ledgers while the password is rotated three times. It sees no error: each rotation costs one refused
+// login, after which the client reads Vault again.
 func Example() {
 	pod, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: "API_USER", Password: "First-Password-1"}}})
 	if err != nil {
@@ -81,9 +81,9 @@ func Example() {
 	// refused logins: 3
 }
 
-// engine stands for Vault with the secrets engine: it serves a credential, and changes it in Oracle.
+// engine stands in for Vault with the secrets engine. It serves a credential and rotates it in Oracle.
 type engine struct {
-	pod      *oraclesim.Server
+	pod      *passwordPodsim.Server
 	mu       sync.Mutex
 	password string
 	version  int
@@ -109,8 +109,8 @@ func (e *engine) ReadWithContext(context.Context, string) (*api.Secret, error) {
 	}}, nil
 }
 
-// trusting trusts the simulator's certificate; for a real pod Base is not needed.
-func trusting(pod *oraclesim.Server) http.RoundTripper {
+// trusting returns a transport that trusts the simulator's certificate. A real pod needs no Base.
+func trusting(pod *passwordPodsim.Server) http.RoundTripper {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(pod.CACertPEM())
 	return &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}

@@ -18,23 +18,23 @@ import (
 )
 
 const (
-	server = "https://pod.example.com"
-	place  = "oracle-financials/creds/gl"
-	canary = "Canary-9Zq!"
+	server    = "https://pod.example.com"
+	credsPath = "oracle-financials/creds/gl"
+	canary    = "Canary-9Zq!"
 )
 
-// vault serves one credential, and counts.
-type vault struct {
-	mu       sync.Mutex
-	data     map[string]any
-	err      error
-	delay    time.Duration
-	reads    int
-	together int // at once, now
-	most     int // at once, ever
+// passwordVault is a fake Vault that serves creds/ and counts the reads. It takes no query parameters.
+type passwordVault struct {
+	mu          sync.Mutex
+	data        map[string]any
+	err         error
+	delay       time.Duration
+	reads       int
+	inFlight    int
+	maxInFlight int
 }
 
-// credential is an answer of creds/; each version has a password of its own.
+// credential returns a response of creds/. Each version has its own password.
 func credential(version int) map[string]any {
 	return map[string]any{
 		"server_url": server, "rest_api_url": server + "/fscmRestApi/resources/latest/", "username": "API", "password": password(version),
@@ -45,41 +45,41 @@ func credential(version int) map[string]any {
 
 func password(version int) string { return canary + strings.Repeat("x", version) }
 
-func serving(version int) *vault { return &vault{data: credential(version)} }
+func newPasswordVault(version int) *passwordVault { return &passwordVault{data: credential(version)} }
 
-// serve makes it another credential, with other fields.
-func (v *vault) serve(version int, other map[string]any) {
+// serve replaces the credential with the given version, and overrides the fields in other.
+func (v *passwordVault) serve(version int, other map[string]any) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.data, v.err = credential(version), nil
 	maps.Copy(v.data, other)
 }
 
-func (v *vault) fail(err error) {
+func (v *passwordVault) fail(err error) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.err = err
 }
 
-func (v *vault) count() int {
+func (v *passwordVault) count() int {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return v.reads
 }
 
-func (v *vault) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
+func (v *passwordVault) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
 	v.mu.Lock()
 	v.reads++
-	v.together++
-	v.most = max(v.most, v.together)
+	v.inFlight++
+	v.maxInFlight = max(v.maxInFlight, v.inFlight)
 	data, err, delay := maps.Clone(v.data), v.err, v.delay
 	v.mu.Unlock()
 	defer func() {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.together--
+		v.inFlight--
 	}()
-	if path != place {
+	if path != credsPath {
 		return nil, errors.New("the path is " + path)
 	}
 	select {
@@ -93,31 +93,31 @@ func (v *vault) ReadWithContext(ctx context.Context, path string) (*api.Secret, 
 	return &api.Secret{Data: data}, nil
 }
 
-// oracle takes one password and counts.
-type oracle struct {
-	mu       sync.Mutex
-	live     string // "": every one is refused
-	delay    time.Duration
-	status   int // of what is accepted; 0 is 200
-	seen     []string
-	refused  map[string]int
-	together int
-	most     int
-	bodies   []string
-	released int // bodies of answers that were closed
+// passwordPod is a fake Oracle that accepts one password and records the logins.
+type passwordPod struct {
+	mu           sync.Mutex
+	live         string // the accepted password; empty to refuse all
+	delay        time.Duration
+	status       int // the status for an accepted login; 0 means 200
+	seen         []string
+	refused      map[string]int
+	inFlight     int
+	maxInFlight  int
+	bodies       []string
+	closedBodies int
 }
 
-func taking(version int) *oracle {
-	return &oracle{live: password(version), refused: map[string]int{}}
+func newPasswordPod(version int) *passwordPod {
+	return &passwordPod{live: password(version), refused: map[string]int{}}
 }
 
-func (o *oracle) set(live string) {
+func (o *passwordPod) set(live string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.live = live
 }
 
-func (o *oracle) RoundTrip(r *http.Request) (*http.Response, error) {
+func (o *passwordPod) RoundTrip(r *http.Request) (*http.Response, error) {
 	_, given, _ := r.BasicAuth()
 	var sent []byte
 	if r.Body != nil {
@@ -125,8 +125,8 @@ func (o *oracle) RoundTrip(r *http.Request) (*http.Response, error) {
 		_ = r.Body.Close()
 	}
 	o.mu.Lock()
-	o.together++
-	o.most = max(o.most, o.together)
+	o.inFlight++
+	o.maxInFlight = max(o.maxInFlight, o.inFlight)
 	o.seen, o.bodies = append(o.seen, given), append(o.bodies, string(sent))
 	status := max(o.status, http.StatusOK)
 	if given != o.live {
@@ -137,7 +137,7 @@ func (o *oracle) RoundTrip(r *http.Request) (*http.Response, error) {
 	defer func() {
 		o.mu.Lock()
 		defer o.mu.Unlock()
-		o.together--
+		o.inFlight--
 	}()
 	select {
 	case <-clocktest.After(o.delay):
@@ -146,25 +146,25 @@ func (o *oracle) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	return &http.Response{
 		StatusCode: status, Header: http.Header{"Location": {server + "/login"}}, Request: r,
-		Body: &answer{Reader: strings.NewReader(`{"items": []}`), of: o},
+		Body: &trackedBody{Reader: strings.NewReader(`{"items": []}`), of: o},
 	}, nil
 }
 
-// answer notes that it was closed.
-type answer struct {
+// trackedBody is a response body that counts its calls of Close.
+type trackedBody struct {
 	io.Reader
-	of *oracle
+	of *passwordPod
 }
 
-func (a *answer) Close() error {
+func (a *trackedBody) Close() error {
 	a.of.mu.Lock()
 	defer a.of.mu.Unlock()
-	a.of.released++
+	a.of.closedBodies++
 	return nil
 }
 
-// logins are the versions of the passwords that were sent, one after the other.
-func (o *oracle) logins() []int {
+// logins returns the versions of the passwords that were sent, in order.
+func (o *passwordPod) logins() []int {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	var versions []int
@@ -176,7 +176,7 @@ func (o *oracle) logins() []int {
 
 func newClient(t *testing.T, v client.Vault, o http.RoundTripper, change func(*client.Options)) *client.Client {
 	t.Helper()
-	options := client.Options{Vault: v, Path: place, Base: o}
+	options := client.Options{Vault: v, Path: credsPath, Base: o}
 	if change != nil {
 		change(&options)
 	}
@@ -187,7 +187,7 @@ func newClient(t *testing.T, v client.Vault, o http.RoundTripper, change func(*c
 	return c
 }
 
-// get asks for a resource and gives the status; 0 is an error.
+// get sends a GET and returns the status, or 0 and an error.
 func get(t *testing.T, c *client.Client, address string) (int, error) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)

@@ -13,10 +13,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-// fakePod is Oracle, to which each kind of access is open or not.
+// fakePod is a fake Oracle that takes both tokens and passwords.
 type fakePod struct {
-	byToken    *gate
-	byPassword *oracle
+	byToken    *tokenPod
+	byPassword *passwordPod
 }
 
 func (d fakePod) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -26,20 +26,20 @@ func (d fakePod) RoundTrip(r *http.Request) (*http.Response, error) {
 	return d.byPassword.RoundTrip(r)
 }
 
-// noSigner is what token/ answers for an integration without access by tokens.
+// noSigner returns the error of token/ for an integration without a signer.
 func noSigner() error {
 	return &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{"this integration has no access tokens"}}
 }
 
-func newFallbackClient(t *testing.T) (*client.Client, both, fakePod) {
+func newFallbackClient(t *testing.T) (*client.Client, combinedVault, fakePod) {
 	t.Helper()
-	v := both{tokens: &signer{err: noSigner()}, passwords: serving(1)}
-	d := fakePod{byToken: &gate{of: v.tokens}, byPassword: taking(1)}
-	return newClient(t, v, d, func(options *client.Options) { options.Path, options.Fallback = tokenPlace, place }), v, d
+	v := combinedVault{tokens: &tokenVault{err: noSigner()}, passwords: newPasswordVault(1)}
+	d := fakePod{byToken: &tokenPod{of: v.tokens}, byPassword: newPasswordPod(1)}
+	return newClient(t, v, d, func(options *client.Options) { options.Path, options.Fallback = tokenPath, credsPath }), v, d
 }
 
-// A program that was put in place before the integration had tokens goes over to them, and back, without a restart.
-func TestFallbackUntilThereIsAToken(t *testing.T) {
+// A running program switches to tokens when the integration gets a signer, and back when it loses it.
+func TestFallbackIsUsedUntilTokensAreAvailable(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, v, d := newFallbackClient(t)
@@ -53,30 +53,30 @@ func TestFallbackUntilThereIsAToken(t *testing.T) {
 			}
 		}
 		wantSent(0, 1)
-		v.tokens.set(func(s *signer) { s.err = nil })
-		wantSent(0, 2) // the password is good, and not due
+		v.tokens.set(func(s *tokenVault) { s.err = nil })
+		wantSent(0, 2) // the cached password is not due for a refresh
 		time.Sleep(time.Hour)
 		wantSent(1, 2)
-		v.tokens.set(func(s *signer) { s.err = noSigner() })
+		v.tokens.set(func(s *tokenVault) { s.err = noSigner() })
 		time.Sleep(time.Hour)
 		wantSent(1, 3)
-		// Oracle ends password logins: the refusal leads to the token at once.
-		v.tokens.set(func(s *signer) { s.err = nil })
+		// When Oracle ends password logins, the first refusal makes the client switch to the token.
+		v.tokens.set(func(s *tokenVault) { s.err = nil })
 		d.byPassword.set("")
 		wantSent(2, 4)
 		wantSent(3, 4)
 	})
 }
 
-func TestFallbackIsForWhatIsNotThere(t *testing.T) {
+func TestFallbackIsUsedOnlyForMissingCredential(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		err   error
 		falls bool
 	}{
 		"no access by tokens":             {noSigner(), true},
-		"an engine that knows none":       {nil, true},
-		"a policy that permits it not":    {&api.ResponseError{StatusCode: http.StatusForbidden}, false},
+		"an engine without token/":        {nil, true},
+		"a policy that denies it":         {&api.ResponseError{StatusCode: http.StatusForbidden}, false},
 		"a signer that excludes the user": {&api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{"not allowed"}}, false},
 		"a sealed Vault":                  {&api.ResponseError{StatusCode: http.StatusServiceUnavailable}, false},
 		"a Vault that is away":            {errors.New("connection refused"), false},
@@ -95,14 +95,14 @@ func TestFallbackIsForWhatIsNotThere(t *testing.T) {
 	}
 }
 
-// The token in hand is used on while Vault cannot be asked, although a password is there.
-func TestFallbackIsNotForAVaultThatIsAway(t *testing.T) {
+// The client keeps its cached token while Vault is down, although a password exists.
+func TestFallbackIsNotUsedDuringVaultOutage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, v, d := newFallbackClient(t)
 		v.tokens.err = nil
 		wantStatus(t, c, 200)
-		v.tokens.set(func(s *signer) { s.err = errors.New("sealed") })
+		v.tokens.set(func(s *tokenVault) { s.err = errors.New("sealed") })
 		time.Sleep(tokenLife - time.Minute)
 		wantStatus(t, c, 200)
 		if d.byPassword.logins() != nil {

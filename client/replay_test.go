@@ -18,7 +18,7 @@ func TestIdempotencyKeyDoesNotRepeatARequest(t *testing.T) {
 			}
 		}))
 		defer pod.Close()
-		v := serving(1)
+		v := newPasswordVault(1)
 		v.serve(1, map[string]any{"server_url": pod.URL})
 		c := newClient(t, v, pod.Client().Transport, nil)
 		if status, err := get(t, c, pod.URL); status != 200 {

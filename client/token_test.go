@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-func TestCredentialWithATokenIsTyped(t *testing.T) {
+func TestTokenCredentialIsParsed(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, _ := newTokenClient(t, nil)
@@ -39,7 +39,7 @@ func TestCredentialWithATokenIsTyped(t *testing.T) {
 	})
 }
 
-func TestPasswordThatThereIsNotIsAnError(t *testing.T) {
+func TestBasicAuthNeedsPassword(t *testing.T) {
 	t.Parallel()
 	c, _, _ := newTokenClient(t, nil)
 	byToken, err := c.Credential(t.Context())
@@ -49,7 +49,7 @@ func TestPasswordThatThereIsNotIsAnError(t *testing.T) {
 	if username, password, err := byToken.BasicAuth(); !errors.Is(err, client.ErrNoPassword) || username+password != "" {
 		t.Errorf("with a token BasicAuth gives %q and %v, want ErrNoPassword", username, err)
 	}
-	byPassword, err := newClient(t, serving(1), taking(1), nil).Credential(t.Context())
+	byPassword, err := newClient(t, newPasswordVault(1), newPasswordPod(1), nil).Credential(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,30 +58,30 @@ func TestPasswordThatThereIsNotIsAnError(t *testing.T) {
 	}
 }
 
-func TestAnswersThatAreNoToken(t *testing.T) {
+func TestInvalidTokenIsRejected(t *testing.T) {
 	t.Parallel()
 	for name, wrong := range map[string]map[string]any{
-		"an empty token":               {"token": ""},
-		"a token that is a number":     {"token": 7},
-		"a token of another type":      {"token_type": canary},
-		"no ttl":                       {"ttl": nil},
-		"no end":                       {"expires_time": nil},
-		"an end that is none":          {"expires_time": canary},
-		"a life that is none":          {"rotation_period": canary},
-		"no user name":                 {"username": ""},
-		"a server without TLS":         {"server_url": "http://pod.example.com"},
-		"a token that ends on the way": {"ttl": 2},
+		"an empty token":                  {"token": ""},
+		"a token that is a number":        {"token": 7},
+		"a token of another type":         {"token_type": canary},
+		"no ttl":                          {"ttl": nil},
+		"no expiry":                       {"expires_time": nil},
+		"an invalid expiry":               {"expires_time": canary},
+		"an invalid lifetime":             {"rotation_period": canary},
+		"no user name":                    {"username": ""},
+		"a server without TLS":            {"server_url": "http://pod.example.com"},
+		"a token that is about to expire": {"ttl": 2},
 	} {
 		c, s, g := newTokenClient(t, nil)
 		s.other = wrong
 		_, err := get(t, c, server+"/x")
-		if err == nil || !strings.Contains(err.Error(), tokenPlace) || strings.Contains(err.Error(), canary) || len(g.seen) > 0 {
+		if err == nil || !strings.Contains(err.Error(), tokenPath) || strings.Contains(err.Error(), canary) || len(g.seen) > 0 {
 			t.Errorf("%s: %v, want a sentence with the path and no value, and nothing sent", name, err)
 		}
 	}
 }
 
-// A day of requests: none meets a token that has ended, and Vault is asked once in two thirds of a life.
+// In a day of requests none carries an expired token, and Vault is read once per two thirds of a token's lifetime.
 func TestTokenIsReadAgainWhenItsTTLIsOver(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -93,31 +93,31 @@ func TestTokenIsReadAgainWhenItsTTLIsOver(t *testing.T) {
 		if n := s.count(); n < 140 || n > 144 || s.number != n {
 			t.Errorf("%d readings brought %d tokens in a day, want 144, each another one", n, s.number)
 		}
-		if g.ended > 0 || g.other > 0 {
-			t.Errorf("%d requests had a token that had ended, and %d none", g.ended, g.other)
+		if g.expired > 0 || g.other > 0 {
+			t.Errorf("%d requests had a token that had ended, and %d none", g.expired, g.other)
 		}
 	})
 }
 
-// A program's own Vault may know nothing of arguments: it is given the same token until that is nearly over.
+// A program's own Vault implementation may take no query parameters. It then gets the same token until that has almost expired.
 func TestVaultWithoutArgumentsServesTokensToo(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		s := &signer{}
-		g := &gate{of: s}
-		c := newClient(t, struct{ client.Vault }{s}, g, func(options *client.Options) { options.Path = tokenPlace })
+		s := &tokenVault{}
+		g := &tokenPod{of: s}
+		c := newClient(t, struct{ client.Vault }{s}, g, func(options *client.Options) { options.Path = tokenPath })
 		for range 24 * 360 {
 			wantStatus(t, c, 200)
 			time.Sleep(10 * time.Second)
 		}
-		if g.ended > 0 {
-			t.Errorf("%d requests had a token that had ended", g.ended)
+		if g.expired > 0 {
+			t.Errorf("%d requests had a token that had ended", g.expired)
 		}
 	})
 }
 
-// Whoever slept past the end of a token begins with the next one.
-func TestTokenThatEndedIsNotSent(t *testing.T) {
+// A program that was idle until its token expired gets a new one first.
+func TestExpiredTokenIsNotSent(t *testing.T) {
 	t.Parallel()
 	for _, after := range []time.Duration{tokenLife - time.Second, tokenLife, 24 * time.Hour} {
 		synctest.Test(t, func(t *testing.T) {
@@ -133,28 +133,28 @@ func TestTokenThatEndedIsNotSent(t *testing.T) {
 	}
 }
 
-func TestTokenThatEndsBeforeItsTurnIsNotSent(t *testing.T) {
+func TestTokenThatExpiresInQueueIsNotSent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, func(options *client.Options) { options.MaxInFlight = 1 })
 		wantStatus(t, c, 200)
-		s.set(func(s *signer) { s.down = true })
+		s.set(func(s *tokenVault) { s.down = true })
 		g.delay = 20 * time.Second
 		time.Sleep(tokenLife - 15*time.Second)
-		everybody(t, 2, func() { _, _ = get(t, c, server+"/x") })
-		if got := g.sent(); len(got) != 2 || g.ended > 0 {
-			t.Errorf("%d requests were sent, %d with a token that had ended, want two and none", len(got), g.ended)
+		concurrently(t, 2, func() { _, _ = get(t, c, server+"/x") })
+		if got := g.sent(); len(got) != 2 || g.expired > 0 {
+			t.Errorf("%d requests were sent, %d with a token that had ended, want two and none", len(got), g.expired)
 		}
 	})
 }
 
-func TestTokenInHandOutlastsAVaultThatIsAway(t *testing.T) {
+func TestCachedTokenIsUsedDuringOutage(t *testing.T) {
 	t.Parallel()
 	sealed := errors.New("sealed")
-	for name, away := range map[string]func(*signer){
-		"Vault":               func(s *signer) { s.err = sealed },
-		"the identity domain": func(s *signer) { s.down = true },
-		"a Vault that hangs":  func(s *signer) { s.delay = time.Hour },
+	for name, away := range map[string]func(*tokenVault){
+		"Vault":               func(s *tokenVault) { s.err = sealed },
+		"the identity domain": func(s *tokenVault) { s.down = true },
+		"a Vault that hangs":  func(s *tokenVault) { s.delay = time.Hour },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -175,10 +175,10 @@ func TestTokenInHandOutlastsAVaultThatIsAway(t *testing.T) {
 				}
 				time.Sleep(10 * time.Second)
 				_, err := get(t, c, server+"/x")
-				if err == nil || errors.Is(err, client.ErrRefused) || s.err != nil && !errors.Is(err, sealed) || g.ended > 0 {
+				if err == nil || errors.Is(err, client.ErrRefused) || s.err != nil && !errors.Is(err, sealed) || g.expired > 0 {
 					t.Errorf("after the end of the token: %v, want what Vault says, and nothing sent", err)
 				}
-				s.set(func(s *signer) { s.err, s.down, s.delay = nil, false, 0 })
+				s.set(func(s *tokenVault) { s.err, s.down, s.delay = nil, false, 0 })
 				time.Sleep(30 * time.Second)
 				wantStatus(t, c, 200)
 			})
@@ -186,23 +186,23 @@ func TestTokenInHandOutlastsAVaultThatIsAway(t *testing.T) {
 	}
 }
 
-// The renewal of a token stops nobody, however many there are, and takes one reading.
-func TestManyGoroutinesMeetTheNextToken(t *testing.T) {
+// A refresh needs one read of Vault, however many requests are running.
+func TestTokenRefreshDoesNotBlockConcurrentRequests(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, func(options *client.Options) { options.MaxInFlight = 100 })
 		wantStatus(t, c, 200)
 		s.delay, g.delay = time.Second, 3*time.Second
 		time.Sleep(10 * time.Minute)
-		for range 2 { // before and after the reading has ended
+		for range 2 { // before and after the read has finished
 			begun := time.Now()
-			everybody(t, 100, func() { wantStatus(t, c, 200) })
-			if time.Since(begun) != 3*time.Second || g.most != 100 {
-				t.Errorf("a hundred requests took %s, %d at once, want 3s and all", time.Since(begun), g.most)
+			concurrently(t, 100, func() { wantStatus(t, c, 200) })
+			if time.Since(begun) != 3*time.Second || g.maxInFlight != 100 {
+				t.Errorf("a hundred requests took %s, %d at once, want 3s and all", time.Since(begun), g.maxInFlight)
 			}
 		}
-		if got := slices.Compact(g.sent()); !slices.Equal(got, []int{1, 2}) || s.count() != 2 || s.most != 1 {
-			t.Errorf("the tokens were %v, want the second from its reading on, by %d readings, %d at once", got, s.count(), s.most)
+		if got := slices.Compact(g.sent()); !slices.Equal(got, []int{1, 2}) || s.count() != 2 || s.maxInFlight != 1 {
+			t.Errorf("the tokens were %v, want the second from its reading on, by %d readings, %d at once", got, s.count(), s.maxInFlight)
 		}
 	})
 }
@@ -217,12 +217,12 @@ func TestTokenGoesToItsServerOnly(t *testing.T) {
 	}
 }
 
-// A program that was written for passwords and asks for a page: only its path is another.
-func TestPathAloneMovesAnApplication(t *testing.T) {
+// A program that was written for passwords moves to tokens by changing only Options.Path.
+func TestPathSelectsTokenOrPassword(t *testing.T) {
 	t.Parallel()
-	s := &signer{}
-	v := both{tokens: s, passwords: serving(1)}
-	for path, want := range map[string]string{tokenPlace: "Bearer " + token(1), place: "Basic "} {
+	s := &tokenVault{}
+	v := combinedVault{tokens: s, passwords: newPasswordVault(1)}
+	for path, want := range map[string]string{tokenPath: "Bearer " + token(1), credsPath: "Basic "} {
 		var got string
 		c := newClient(t, v, roundTrip(func(r *http.Request) (*http.Response, error) {
 			got = r.Header.Get("Authorization")
@@ -239,18 +239,18 @@ type roundTrip func(*http.Request) (*http.Response, error)
 
 func (f roundTrip) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// both is a Vault whose integration has a token and a password.
-type both struct {
-	tokens    *signer
-	passwords *vault
+// combinedVault is a fake Vault whose integration has a token and a password.
+type combinedVault struct {
+	tokens    *tokenVault
+	passwords *passwordVault
 }
 
-func (b both) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
+func (b combinedVault) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
 	return b.ReadWithDataWithContext(ctx, path, nil)
 }
 
-func (b both) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
-	if path == tokenPlace {
+func (b combinedVault) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
+	if path == tokenPath {
 		return b.tokens.ReadWithDataWithContext(ctx, path, arguments)
 	}
 	return b.passwords.ReadWithContext(ctx, path)

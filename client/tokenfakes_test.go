@@ -19,52 +19,52 @@ import (
 )
 
 const (
-	tokenPlace = "oracle-financials/token/gl"
-	tokenLife  = 15 * time.Minute
+	tokenPath = "oracle-financials/token/gl"
+	tokenLife = 15 * time.Minute
 )
 
-// signer is Vault with access by tokens: it keeps one, and gets the next when that lives shorter than asked.
-type signer struct {
-	mu       sync.Mutex
-	number   int // of the token that is kept
-	ends     []time.Time
-	down     bool // the identity domain: the kept one is served while it lives
-	err      error
-	nothing  bool // there is nothing at the path
-	delay    time.Duration
-	other    map[string]any // fields of the answer
-	reads    int
-	together int
-	most     int
-	fresh    int // readings that asked for the longest life
+// tokenVault is a fake Vault that serves token/. It caches one token, and issues the next when less than min_ttl is left.
+type tokenVault struct {
+	mu          sync.Mutex
+	number      int // number of the cached token
+	ends        []time.Time
+	down        bool // the identity domain is down, so the cached token is served until it expires
+	err         error
+	nothing     bool // the path does not exist
+	delay       time.Duration
+	other       map[string]any // overrides fields of the response
+	reads       int
+	inFlight    int
+	maxInFlight int
+	fresh       int // reads with the largest min_ttl, which forces a new token
 }
 
-func (s *signer) set(change func(*signer)) {
+func (s *tokenVault) set(change func(*tokenVault)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	change(s)
 }
 
-func (s *signer) count() int {
+func (s *tokenVault) count() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.reads
 }
 
 // ReadWithContext implements client.Vault.
-func (s *signer) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
+func (s *tokenVault) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
 	return s.ReadWithDataWithContext(ctx, path, nil)
 }
 
-// ReadWithDataWithContext is what Vault's own client has besides.
-func (s *signer) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
+// ReadWithDataWithContext is the optional method of Vault's client that sends query parameters.
+func (s *tokenVault) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
 	s.mu.Lock()
 	s.reads++
-	s.together++
-	s.most = max(s.most, s.together)
+	s.inFlight++
+	s.maxInFlight = max(s.maxInFlight, s.inFlight)
 	delay := s.delay
 	s.mu.Unlock()
-	defer s.set(func(s *signer) { s.together-- })
+	defer s.set(func(s *tokenVault) { s.inFlight-- })
 	select {
 	case <-clocktest.After(delay):
 	case <-ctx.Done():
@@ -72,7 +72,7 @@ func (s *signer) ReadWithDataWithContext(ctx context.Context, path string, argum
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if path != tokenPlace {
+	if path != tokenPath {
 		return nil, fmt.Errorf("the path is %s", path)
 	}
 	if s.err != nil || s.nothing {
@@ -81,7 +81,7 @@ func (s *signer) ReadWithDataWithContext(ctx context.Context, path string, argum
 	return s.serve(arguments["min_ttl"])
 }
 
-func (s *signer) serve(asked []string) (*api.Secret, error) {
+func (s *tokenVault) serve(asked []string) (*api.Secret, error) {
 	minTTL := 60
 	if len(asked) == 1 {
 		var err error
@@ -112,35 +112,35 @@ func (s *signer) serve(asked []string) (*api.Secret, error) {
 
 func token(number int) string { return canary + strconv.Itoa(number) }
 
-// gate is Oracle, which looks at tokens: at their end, and at whatever else a test makes of it.
-type gate struct {
-	of       *signer
-	mu       sync.Mutex
-	refuses  func(token int, path string) bool // nil: none
-	delay    time.Duration
-	seen     []int // numbers of the tokens
-	ended    int   // how many came too late
-	other    int   // requests with anything but a token
-	together int
-	most     int
+// tokenPod is a fake Oracle that refuses expired tokens, and those that the test selects.
+type tokenPod struct {
+	of          *tokenVault
+	mu          sync.Mutex
+	refuses     func(token int, path string) bool // optional
+	delay       time.Duration
+	seen        []int // numbers of the tokens
+	expired     int   // requests with an expired token
+	other       int   // requests with anything but a token
+	inFlight    int
+	maxInFlight int
 }
 
-func (g *gate) set(change func(*gate)) {
+func (g *tokenPod) set(change func(*tokenPod)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	change(g)
 }
 
-func (g *gate) sent() []int {
+func (g *tokenPod) sent() []int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return append([]int{}, g.seen...)
 }
 
 // RoundTrip implements http.RoundTripper.
-func (g *gate) RoundTrip(r *http.Request) (*http.Response, error) {
-	status := g.judge(r)
-	defer g.set(func(g *gate) { g.together-- })
+func (g *tokenPod) RoundTrip(r *http.Request) (*http.Response, error) {
+	status := g.authenticate(r)
+	defer g.set(func(g *tokenPod) { g.inFlight-- })
 	select {
 	case <-clocktest.After(g.delay):
 	case <-r.Context().Done():
@@ -149,11 +149,11 @@ func (g *gate) RoundTrip(r *http.Request) (*http.Response, error) {
 	return &http.Response{StatusCode: status, Header: http.Header{}, Request: r, Body: io.NopCloser(strings.NewReader(`{"items": []}`))}, nil
 }
 
-func (g *gate) judge(r *http.Request) int {
+func (g *tokenPod) authenticate(r *http.Request) int {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.together++
-	g.most = max(g.most, g.together)
+	g.inFlight++
+	g.maxInFlight = max(g.maxInFlight, g.inFlight)
 	number, err := strconv.Atoi(strings.TrimPrefix(r.Header.Get("Authorization"), "Bearer "+canary))
 	if err != nil {
 		g.other++
@@ -163,7 +163,7 @@ func (g *gate) judge(r *http.Request) int {
 	g.of.mu.Lock()
 	defer g.of.mu.Unlock()
 	if !time.Now().Before(g.of.ends[number-1]) {
-		g.ended++
+		g.expired++
 		return http.StatusUnauthorized
 	}
 	if g.refuses != nil && g.refuses(number, r.URL.Path) {
@@ -172,12 +172,12 @@ func (g *gate) judge(r *http.Request) int {
 	return http.StatusOK
 }
 
-func newTokenClient(t *testing.T, change func(*client.Options)) (*client.Client, *signer, *gate) {
+func newTokenClient(t *testing.T, change func(*client.Options)) (*client.Client, *tokenVault, *tokenPod) {
 	t.Helper()
-	s := &signer{}
-	g := &gate{of: s}
+	s := &tokenVault{}
+	g := &tokenPod{of: s}
 	c := newClient(t, s, g, func(options *client.Options) {
-		options.Path = tokenPlace
+		options.Path = tokenPath
 		if change != nil {
 			change(options)
 		}

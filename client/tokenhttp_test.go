@@ -15,16 +15,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-// servers are a Vault and an Oracle on this machine, spoken to by Vault's own client and over TLS.
+// servers are a fake Vault and a fake Oracle on loopback, which the client reaches through Vault's own client and over TLS.
 type servers struct {
 	vault, oracle *httptest.Server
 	client        *client.Client
-	tokens        signer
+	tokens        tokenVault
 
 	mu      sync.Mutex
-	minTTLs []string // as they were asked
-	got     []string // Authorization and body
-	// What the next requests meet; false: the usual answer.
+	minTTLs []string // the min_ttl of each read
+	got     []string // the Authorization header and body of each request to Oracle
+	// The faults run before each request. If one returns false, the request gets the usual response.
 	vaultFault, oracleFault func(http.ResponseWriter) bool
 }
 
@@ -41,7 +41,7 @@ func startServers(t *testing.T) *servers {
 		t.Fatal(err)
 	}
 	s.client = newClient(t, vault.Logical(), s.oracle.Client().Transport, func(options *client.Options) {
-		options.Path, options.RotationWait = tokenPlace, -1
+		options.Path, options.RotationWait = tokenPath, -1
 	})
 	return s
 }
@@ -72,7 +72,7 @@ func (s *servers) serveOracle(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.WriteString(w, "{}")
 }
 
-func answering(status int, body string) func(http.ResponseWriter) bool {
+func respondWith(status int, body string) func(http.ResponseWriter) bool {
 	return func(w http.ResponseWriter) bool {
 		w.WriteHeader(status)
 		_, _ = io.WriteString(w, body)
@@ -80,7 +80,7 @@ func answering(status int, body string) func(http.ResponseWriter) bool {
 	}
 }
 
-func cutOff(http.ResponseWriter) bool { panic(http.ErrAbortHandler) }
+func abort(http.ResponseWriter) bool { panic(http.ErrAbortHandler) }
 
 func TestTokensOverHTTP(t *testing.T) {
 	t.Parallel()
@@ -92,21 +92,21 @@ func TestTokensOverHTTP(t *testing.T) {
 		minTTLs       []string
 	}{
 		"all is well":                      {nil, nil, 200, []string{first}, []string{""}},
-		"Vault refuses its own token":      {answering(403, `{"errors": ["permission denied"]}`), nil, 0, nil, []string{""}},
-		"no access by tokens":              {answering(400, `{"errors": ["no signer"]}`), nil, 0, nil, []string{""}},
-		"no integration":                   {answering(404, `{"errors": []}`), nil, 0, nil, []string{""}},
-		"Vault is sealed":                  {answering(503, `{"errors": ["sealed"]}`), nil, 0, nil, []string{""}},
-		"a page in the place of Vault":     {answering(200, "<html>"+canary), nil, 0, nil, []string{""}},
-		"half an answer of Vault":          {answering(200, `{"data": {"token": "`+canary), nil, 0, nil, []string{""}},
-		"Vault's connection is cut":        {cutOff, nil, 0, nil, []string{""}},
-		"Oracle refuses one token":         {nil, then(answering(401, ""), nil), 200, []string{first, second}, []string{"", "3600"}},
-		"Oracle refuses every token":       {nil, answering(401, ""), 401, []string{first, second}, []string{"", "3600"}},
-		"Oracle permits it not":            {nil, answering(403, ""), 403, []string{first}, []string{""}},
-		"Oracle is down":                   {nil, answering(503, ""), 503, []string{first}, []string{""}},
-		"Oracle's connection is cut":       {nil, cutOff, 0, []string{first}, []string{""}},
-		"Oracle is cut after one refusal":  {nil, then(answering(401, ""), cutOff), 0, []string{first, second}, []string{"", "3600"}},
-		"Vault is away after one refusal":  {then(nil, answering(503, "")), answering(401, ""), 401, []string{first}, []string{"", "3600"}},
-		"Vault has none after one refusal": {then(nil, answering(400, "")), answering(401, ""), 401, []string{first}, []string{"", "3600"}},
+		"Vault refuses its own token":      {respondWith(403, `{"errors": ["permission denied"]}`), nil, 0, nil, []string{""}},
+		"no access by tokens":              {respondWith(400, `{"errors": ["no signer"]}`), nil, 0, nil, []string{""}},
+		"no integration":                   {respondWith(404, `{"errors": []}`), nil, 0, nil, []string{""}},
+		"Vault is sealed":                  {respondWith(503, `{"errors": ["sealed"]}`), nil, 0, nil, []string{""}},
+		"a page in the place of Vault":     {respondWith(200, "<html>"+canary), nil, 0, nil, []string{""}},
+		"half an answer of Vault":          {respondWith(200, `{"data": {"token": "`+canary), nil, 0, nil, []string{""}},
+		"Vault's connection is cut":        {abort, nil, 0, nil, []string{""}},
+		"Oracle refuses one token":         {nil, firstThen(respondWith(401, ""), nil), 200, []string{first, second}, []string{"", "3600"}},
+		"Oracle refuses every token":       {nil, respondWith(401, ""), 401, []string{first, second}, []string{"", "3600"}},
+		"Oracle answers 403":               {nil, respondWith(403, ""), 403, []string{first}, []string{""}},
+		"Oracle is down":                   {nil, respondWith(503, ""), 503, []string{first}, []string{""}},
+		"Oracle's connection is cut":       {nil, abort, 0, []string{first}, []string{""}},
+		"Oracle is cut after one refusal":  {nil, firstThen(respondWith(401, ""), abort), 0, []string{first, second}, []string{"", "3600"}},
+		"Vault is away after one refusal":  {firstThen(nil, respondWith(503, "")), respondWith(401, ""), 401, []string{first}, []string{"", "3600"}},
+		"Vault has none after one refusal": {firstThen(nil, respondWith(400, "")), respondWith(401, ""), 401, []string{first}, []string{"", "3600"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -125,8 +125,8 @@ func TestTokensOverHTTP(t *testing.T) {
 	}
 }
 
-// then has one fault for the first request and another for those after it; nil is none.
-func then(first, after func(http.ResponseWriter) bool) func(http.ResponseWriter) bool {
+// firstThen applies one fault to the first request and another to all later ones. Either may be nil.
+func firstThen(first, after func(http.ResponseWriter) bool) func(http.ResponseWriter) bool {
 	n := 0
 	return func(w http.ResponseWriter) bool {
 		n++

@@ -23,17 +23,17 @@ func TestRefusedTokenIsReplacedByAFreshOneOnce(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		refuses func(int, string) bool
-		change  func(*signer)
+		change  func(*tokenVault)
 		status  int
 		tokens  []int // after the first, accepted one
-		fresh   int   // readings for a fresh one
+		fresh   int   // reads that force a new token
 		after   time.Duration
 	}{
-		"a token that was called back": {only(1), nil, 200, []int{1, 2}, 1, 0},
-		"a user who was disabled":      {always, nil, 401, []int{1, 2}, 1, 0},
-		"the identity domain is away":  {only(1), func(s *signer) { s.down = true }, 401, []int{1}, 1, 0},
-		"Vault is away":                {only(1), func(s *signer) { s.err = errors.New("sealed") }, 401, []int{1}, 0, 10 * time.Second},
-		"another server":               {only(1), func(s *signer) { s.other = map[string]any{"server_url": "https://else.example.com"} }, 401, []int{1}, 1, 0},
+		"a revoked token":             {only(1), nil, 200, []int{1, 2}, 1, 0},
+		"a user who was disabled":     {always, nil, 401, []int{1, 2}, 1, 0},
+		"the identity domain is away": {only(1), func(s *tokenVault) { s.down = true }, 401, []int{1}, 1, 0},
+		"Vault is away":               {only(1), func(s *tokenVault) { s.err = errors.New("sealed") }, 401, []int{1}, 0, 10 * time.Second},
+		"another server":              {only(1), func(s *tokenVault) { s.other = map[string]any{"server_url": "https://else.example.com"} }, 401, []int{1}, 1, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -57,7 +57,7 @@ func TestRefusedTokenIsReplacedByAFreshOneOnce(t *testing.T) {
 	}
 }
 
-// However often the application asks: two tokens at once, and one in each hour after that.
+// However many requests there are, the client tries two tokens at first and then one an hour.
 func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 		if len(slices.Compact(sent)) != len(sent) || s.fresh > hours+1 {
 			t.Errorf("the tokens were %v, by %d readings for a fresh one, want each token once, and a reading for each", sent, s.fresh)
 		}
-		g.set(func(g *gate) { g.refuses = never })
+		g.set(func(g *tokenPod) { g.refuses = never })
 		time.Sleep(time.Hour)
 		wantStatus(t, c, 200)
 	})
@@ -109,14 +109,14 @@ func TestPathThatRefusesTokensIsHeldAlone(t *testing.T) {
 	})
 }
 
-// Refusals that lie apart, such as two restores of a test environment, are two beginnings.
-func TestTokenThatLastedIsReplacedAgain(t *testing.T) {
+// For example, a test environment is restored twice.
+func TestRefusalLongAfterLastOneStartsNewCount(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, nil)
 		for range 10 {
 			wantStatus(t, c, 200)
-			g.set(func(g *gate) { g.refuses = only(s.number) })
+			g.set(func(g *tokenPod) { g.refuses = only(s.number) })
 			wantStatus(t, c, 200)
 			time.Sleep(10 * time.Minute)
 			wantStatus(t, c, 200)
@@ -125,8 +125,8 @@ func TestTokenThatLastedIsReplacedAgain(t *testing.T) {
 	})
 }
 
-// Who changes the integration in Vault ends the waiting: what is served then is not what was refused.
-func TestAnotherUserIsTriedAtOnce(t *testing.T) {
+// A token for another user ends the wait, because the refusal was about the previous user.
+func TestTokenOfAnotherUserIsTriedAtOnce(t *testing.T) {
 	t.Parallel()
 	for name, other := range map[string]map[string]any{
 		"another user": {"username": "OTHER"}, "the same user": nil,
@@ -136,7 +136,7 @@ func TestAnotherUserIsTriedAtOnce(t *testing.T) {
 			g.refuses = always
 			wantStatus(t, c, 401)
 			g.refuses = never
-			s.set(func(s *signer) { s.other = other })
+			s.set(func(s *tokenVault) { s.other = other })
 			time.Sleep(time.Minute)
 			status, err := get(t, c, server+"/x")
 			if other != nil && status != 200 || other == nil && !errors.Is(err, client.ErrRefused) {
@@ -169,23 +169,23 @@ func TestForgiveLetsOneTokenTryAgain(t *testing.T) {
 	}
 }
 
-// Many are under way when a user is disabled: as many tokens are refused as may be, and one more.
-func TestManyGoroutinesMeetARefusedToken(t *testing.T) {
+// A user is disabled while many requests run. Those in flight are refused, and then one more with a new token.
+func TestConcurrentTokenRefusalsAreLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, nil)
 		wantStatus(t, c, 200)
 		g.delay, s.delay = time.Second, time.Second
 		g.refuses = always
-		everybody(t, 100, func() { _, _ = get(t, c, server+"/x") })
+		concurrently(t, 100, func() { _, _ = get(t, c, server+"/x") })
 		if got := g.sent()[1:]; !slices.Equal(got, append(slices.Repeat([]int{1}, 32), 2)) {
 			t.Errorf("the tokens were %v, want 32 times the first and once the second", got)
 		}
 	})
 }
 
-// A request whose body is gone is not sent again, and the next one has a fresh token.
-func TestBodyThatIsGoneIsNotRepeatedWithAToken(t *testing.T) {
+// The refused request is not sent again, but the next one gets a new token.
+func TestTokenRequestWithoutGetBodyIsNotRepeated(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, _, g := newTokenClient(t, nil)
@@ -207,14 +207,14 @@ func TestBodyThatIsGoneIsNotRepeatedWithAToken(t *testing.T) {
 	})
 }
 
-// Each node of Vault keeps tokens of its own, so a refused one can come back while another is good.
-func TestRefusedTokenThatComesBackIsNotTaken(t *testing.T) {
+// Each Vault node caches its own tokens, so a refused token can be served again while the client has a good one.
+func TestRefusedTokenIsIgnoredWhenServedAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, s, g := newTokenClient(t, nil)
 		g.refuses = only(1)
 		wantStatus(t, c, 200)
-		s.set(func(s *signer) { s.number, s.down = 1, true })
+		s.set(func(s *tokenVault) { s.number, s.down = 1, true })
 		for range 14 * 60 {
 			time.Sleep(time.Second)
 			wantStatus(t, c, 200)

@@ -16,70 +16,70 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-// dead is the time in which a rotation leaves a single account without a credential that is served and live.
-const dead = 3 * time.Second
+// rotationGap is the time during the rotation of a single account in which Vault serves no working password.
+const rotationGap = 3 * time.Second
 
-func TestRefusedRequestIsRepeatedOnceWithWhatVaultServesNow(t *testing.T) {
+func TestRefusedRequestIsRepeatedOnceWithNewCredential(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		meanwhile func(*vault, *oracle)
+		meanwhile func(*passwordVault, *passwordPod)
 		status    int
 		logins    []int // after the first, accepted one
 		after     time.Duration
 	}{
 		"a rotation that is over": {
-			func(v *vault, o *oracle) { v.serve(2, nil); o.set(password(2)) }, 200, []int{1, 2}, 0,
+			func(v *passwordVault, o *passwordPod) { v.serve(2, nil); o.set(password(2)) }, 200, []int{1, 2}, 0,
 		},
 		"a rotation whose verification takes a while": {
-			func(v *vault, o *oracle) {
+			func(v *passwordVault, o *passwordPod) {
 				o.set(password(2))
-				time.AfterFunc(dead, func() { v.serve(2, nil) })
-			}, 200, []int{1, 2}, dead,
+				time.AfterFunc(rotationGap, func() { v.serve(2, nil) })
+			}, 200, []int{1, 2}, rotationGap,
 		},
 		"another password, and Vault knows nothing of it": {
-			func(_ *vault, o *oracle) { o.set("by hand") }, 401, []int{1}, 10 * time.Second,
+			func(_ *passwordVault, o *passwordPod) { o.set("by hand") }, 401, []int{1}, 10 * time.Second,
 		},
 		"a locked account": {
-			func(_ *vault, o *oracle) { o.set("") }, 401, []int{1}, 10 * time.Second,
+			func(_ *passwordVault, o *passwordPod) { o.set("") }, 401, []int{1}, 10 * time.Second,
 		},
 		"the next one is refused, too": {
-			func(v *vault, o *oracle) { v.serve(2, nil); o.set("") }, 401, []int{1, 2}, 0,
+			func(v *passwordVault, o *passwordPod) { v.serve(2, nil); o.set("") }, 401, []int{1, 2}, 0,
 		},
 		"another version of the same password": {
-			func(v *vault, o *oracle) { v.serve(2, map[string]any{"password": password(1)}); o.set("") }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) { v.serve(2, map[string]any{"password": password(1)}); o.set("") }, 401, []int{1}, 10 * time.Second,
 		},
 		"another password of the same version": {
-			func(v *vault, o *oracle) { v.serve(1, map[string]any{"password": password(2)}); o.set("") }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) { v.serve(1, map[string]any{"password": password(2)}); o.set("") }, 401, []int{1}, 10 * time.Second,
 		},
 		"two rotations within a second": {
-			func(v *vault, o *oracle) {
+			func(v *passwordVault, o *passwordPod) {
 				v.serve(2, map[string]any{"last_vault_rotation": credential(1)["last_vault_rotation"]})
 				o.set(password(2))
 			}, 200, []int{1, 2}, 0,
 		},
 		"a clock that was set back": {
-			func(v *vault, o *oracle) {
+			func(v *passwordVault, o *passwordPod) {
 				v.serve(2, map[string]any{"last_vault_rotation": "2025-01-01T00:00:00Z"})
 				o.set(password(2))
 			}, 200, []int{1, 2}, 0,
 		},
-		"an integration made again": {
-			func(v *vault, o *oracle) {
+		"a recreated integration": {
+			func(v *passwordVault, o *passwordPod) {
 				v.serve(1, map[string]any{"password": password(2), "last_vault_rotation": "2026-06-01T00:00:00Z"})
 				o.set(password(2))
 			}, 200, []int{1, 2}, 0,
 		},
 		"a Vault that lags behind": {
-			func(v *vault, o *oracle) {
+			func(v *passwordVault, o *passwordPod) {
 				v.serve(0, map[string]any{"credential_version": 0})
 				o.set("")
 			}, 401, []int{1}, 10 * time.Second,
 		},
 		"a Vault that is away": {
-			func(v *vault, o *oracle) { v.fail(errors.New("sealed")); o.set(password(2)) }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) { v.fail(errors.New("sealed")); o.set(password(2)) }, 401, []int{1}, 10 * time.Second,
 		},
 		"an account that moved to another server": {
-			func(v *vault, o *oracle) {
+			func(v *passwordVault, o *passwordPod) {
 				v.serve(2, map[string]any{"server_url": "https://else.example.com"})
 				o.set(password(2))
 			},
@@ -91,7 +91,7 @@ func TestRefusedRequestIsRepeatedOnceWithWhatVaultServesNow(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				v, o := serving(1), taking(1)
+				v, o := newPasswordVault(1), newPasswordPod(1)
 				c := newClient(t, v, o, nil)
 				wantStatus(t, c, 200)
 				tc.meanwhile(v, o)
@@ -103,19 +103,20 @@ func TestRefusedRequestIsRepeatedOnceWithWhatVaultServesNow(t *testing.T) {
 				if took := time.Since(begun); took < tc.after || took > tc.after+time.Second {
 					t.Errorf("it took %s, want %s", took, tc.after)
 				}
-				if o.released != len(o.seen) {
-					t.Errorf("of %d answers %d were closed", len(o.seen), o.released)
+				if o.closedBodies != len(o.seen) {
+					t.Errorf("of %d answers %d were closed", len(o.seen), o.closedBodies)
 				}
 			})
 		})
 	}
 }
 
-// Two rotations in a row refuse whoever meets both. Who only waited for the password between them goes on with the last one.
-func TestARequestThatWaitedKeepsItsSecondTry(t *testing.T) {
+// With two rotations in a row, a request that is refused twice fails. A request that only waited for the password in between still
+// gets its retry with the last one.
+func TestWaitingRequestKeepsItsRetry(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
 		o.delay = time.Second / 10
@@ -140,11 +141,11 @@ func TestARequestThatWaitedKeepsItsSecondTry(t *testing.T) {
 	})
 }
 
-// However long and however often: what was refused stays refused until Vault serves another one.
+// The client sends nothing until Vault serves another credential, however long that takes.
 func TestRefusedCredentialIsNeverSentAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(2)
+		v, o := newPasswordVault(1), newPasswordPod(2)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 401)
 		for range 1000 {
@@ -153,7 +154,7 @@ func TestRefusedCredentialIsNeverSentAgain(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 		}
-		if _, err := c.Credential(t.Context()); !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), place) {
+		if _, err := c.Credential(t.Context()); !errors.Is(err, client.ErrRefused) || !strings.Contains(err.Error(), credsPath) {
 			t.Errorf("Credential: %v, want ErrRefused and where it was read", err)
 		}
 		if got := o.logins(); !slices.Equal(got, []int{1}) {
@@ -162,7 +163,7 @@ func TestRefusedCredentialIsNeverSentAgain(t *testing.T) {
 		v.serve(2, nil)
 		time.Sleep(time.Minute)
 		wantStatus(t, c, 200)
-		// Back to the first: an old storage was restored, or Vault lags far behind.
+		// Vault serves the first password again, as after a restore or with a node that lags far behind.
 		v.serve(1, map[string]any{"last_vault_rotation": "2026-06-01T00:00:00Z"})
 		time.Sleep(time.Hour)
 		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) {
@@ -177,10 +178,10 @@ func TestRefusedCredentialIsNeverSentAgain(t *testing.T) {
 func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		play   func(*testing.T, *client.Client, *vault, *oracle)
+		play   func(*testing.T, *client.Client, *passwordVault, *passwordPod)
 		logins []int
 	}{
-		"it is still refused, and later not": {func(t *testing.T, c *client.Client, _ *vault, o *oracle) {
+		"refused again, then accepted": {func(t *testing.T, c *client.Client, _ *passwordVault, o *passwordPod) {
 			o.set("")
 			wantStatus(t, c, 401)
 			c.Forgive()
@@ -189,14 +190,14 @@ func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 			o.set(password(1))
 			wantStatus(t, c, 200)
 		}, []int{1, 1, 1, 1}},
-		"many wait for it": {func(t *testing.T, c *client.Client, _ *vault, o *oracle) {
+		"concurrent requests": {func(t *testing.T, c *client.Client, _ *passwordVault, o *passwordPod) {
 			o.set("")
 			wantStatus(t, c, 401)
 			c.Forgive()
 			o.delay = time.Second
-			everybody(t, 10, func() { _, _ = get(t, c, server+"/x") })
+			concurrently(t, 10, func() { _, _ = get(t, c, server+"/x") })
 		}, []int{1, 1, 1}},
-		"Vault goes back to an older one": {func(t *testing.T, c *client.Client, v *vault, o *oracle) {
+		"Vault goes back to an older one": {func(t *testing.T, c *client.Client, v *passwordVault, o *passwordPod) {
 			o.set("")
 			wantStatus(t, c, 401)
 			v.serve(2, nil)
@@ -208,7 +209,7 @@ func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 			time.Sleep(time.Hour)
 			wantStatus(t, c, 200)
 		}, []int{1, 1, 2, 1}},
-		"a request that was refused is not repeated with it": {func(t *testing.T, c *client.Client, _ *vault, o *oracle) {
+		"a request that was refused is not repeated with it": {func(t *testing.T, c *client.Client, _ *passwordVault, o *passwordPod) {
 			o.set("")
 			time.AfterFunc(time.Second, c.Forgive)
 			wantStatus(t, c, 401)
@@ -217,7 +218,7 @@ func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				v, o := serving(1), taking(1)
+				v, o := newPasswordVault(1), newPasswordPod(1)
 				c := newClient(t, v, o, nil)
 				wantStatus(t, c, 200)
 				tc.play(t, c, v, o)
@@ -229,11 +230,11 @@ func TestForgiveLetsOneRequestTryAgain(t *testing.T) {
 	}
 }
 
-// A rotation by schedule while requests wait for their turn: they go with what is served by then.
-func TestWaitingRequestGoesWithTheCredentialOfItsTurn(t *testing.T) {
+// A scheduled rotation happens while requests are queued.
+func TestQueuedRequestUsesLatestCredential(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		o.delay = 10 * time.Second
 		c := newClient(t, v, o, func(options *client.Options) { options.MaxAge, options.MaxInFlight = 4*time.Second, 1 })
 		time.AfterFunc(2*time.Second, func() { v.serve(2, nil); o.set(password(2)) })
@@ -242,7 +243,7 @@ func TestWaitingRequestGoesWithTheCredentialOfItsTurn(t *testing.T) {
 		time.Sleep(time.Second)
 		all.Go(func() { wantStatus(t, c, 200) }) // waits, because the first has no answer yet
 		time.Sleep(4 * time.Second)
-		all.Go(func() { wantStatus(t, c, 200) }) // has Vault read
+		all.Go(func() { wantStatus(t, c, 200) }) // triggers a read of Vault
 		all.Wait()
 		if got := o.logins(); !slices.Equal(got, []int{1, 2, 2}) {
 			t.Errorf("logins %v, want the first with version 1 and the others with 2", got)
@@ -250,11 +251,11 @@ func TestWaitingRequestGoesWithTheCredentialOfItsTurn(t *testing.T) {
 	})
 }
 
-// A Vault that could not be asked a moment ago is asked at once when there is a reason.
+// A refusal triggers a read at once, even if the last read has just failed.
 func TestRefusalAsksVaultAtOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		c := newClient(t, v, o, nil)
 		wantStatus(t, c, 200)
 		v.fail(errors.New("sealed"))
@@ -271,10 +272,10 @@ func TestRefusalAsksVaultAtOnce(t *testing.T) {
 	})
 }
 
-func TestWithoutWaitingVaultIsAskedOnceAndTheRefusalReturned(t *testing.T) {
+func TestNegativeRotationWaitReturnsRefusalAfterOneRead(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(2)
+		v, o := newPasswordVault(1), newPasswordPod(2)
 		c := newClient(t, v, o, func(options *client.Options) { options.RotationWait = -1 })
 		begun := time.Now()
 		wantStatus(t, c, 401)
@@ -284,45 +285,44 @@ func TestWithoutWaitingVaultIsAskedOnceAndTheRefusalReturned(t *testing.T) {
 	})
 }
 
-// Many goroutines meet a rotation: no more of them are refused than may be under way, all others come through with the
-// next credential, and one reading is enough for them.
-func TestManyGoroutinesMeetARotation(t *testing.T) {
+// At most MaxInFlight requests are refused. All succeed with the next credential, and they share their reads of Vault.
+func TestConcurrentRequestsSurviveRotation(t *testing.T) {
 	t.Parallel()
-	for _, most := range []int{0, 1, 4} {
-		t.Run(fmt.Sprint(most), func(t *testing.T) {
+	for _, maxInFlight := range []int{0, 1, 4} {
+		t.Run(fmt.Sprint(maxInFlight), func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				v, o := serving(1), taking(1)
+				v, o := newPasswordVault(1), newPasswordPod(1)
 				v.delay, o.delay = 100*time.Millisecond, 200*time.Millisecond
-				c := newClient(t, v, o, func(options *client.Options) { options.MaxInFlight = most })
+				c := newClient(t, v, o, func(options *client.Options) { options.MaxInFlight = maxInFlight })
 				wantStatus(t, c, 200)
 				o.set(password(2))
 				time.AfterFunc(time.Second, func() { v.serve(2, nil) })
-				everybody(t, 100, func() { wantStatus(t, c, 200) })
-				want := max(most, 1)
-				if most == 0 {
+				concurrently(t, 100, func() { wantStatus(t, c, 200) })
+				want := max(maxInFlight, 1)
+				if maxInFlight == 0 {
 					want = 3
 				}
 				if got := o.refused[password(1)]; got != want || o.refused[password(2)] != 0 {
 					t.Errorf("%d logins were refused, want %d; and %d with the new one", got, want, o.refused[password(2)])
 				}
-				if o.most != want || v.most != 1 || v.count() > 6 {
-					t.Errorf("%d logins were under way at once, want %d; %d readings of Vault, want one; %d in all", o.most, want, v.most, v.count())
+				if o.maxInFlight != want || v.maxInFlight != 1 || v.count() > 6 {
+					t.Errorf("%d logins were under way at once, want %d; %d readings of Vault, want one; %d in all", o.maxInFlight, want, v.maxInFlight, v.count())
 				}
 			})
 		})
 	}
 }
 
-// A credential that nobody has verified goes alone, so that a wrong one costs one login and not as many as are waiting.
-func TestUnprovedCredentialGoesAlone(t *testing.T) {
+// A wrong password then costs one login, not one for each waiting request.
+func TestUnverifiedCredentialAllowsOneRequestAtATime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(2)
+		v, o := newPasswordVault(1), newPasswordPod(2)
 		o.delay = time.Second
 		c := newClient(t, v, o, nil)
 		var refused, withheld atomic.Int32
-		everybody(t, 50, func() {
+		concurrently(t, 50, func() {
 			switch status, err := get(t, c, server+"/x"); {
 			case status == 401:
 				refused.Add(1)
@@ -336,24 +336,24 @@ func TestUnprovedCredentialGoesAlone(t *testing.T) {
 	})
 }
 
-// An answer that is no verdict on the credential keeps it alone, and does not refuse it.
+// Other responses leave the credential unverified, so requests still go one at a time. They do not mark it as refused.
 func TestOnlySuccessProvesACredential(t *testing.T) {
 	t.Parallel()
 	for status, want := range map[int]int{200: 3, 201: 3, 302: 1, 404: 1, 503: 1} {
 		synctest.Test(t, func(t *testing.T) {
-			v, o := serving(1), taking(1)
+			v, o := newPasswordVault(1), newPasswordPod(1)
 			o.delay, o.status = time.Second, status
 			c := newClient(t, v, o, nil)
-			everybody(t, 10, func() { wantStatus(t, c, status) })
-			if o.most != want {
-				t.Errorf("after answers of %d there were %d at once, want %d", status, o.most, want)
+			concurrently(t, 10, func() { wantStatus(t, c, status) })
+			if o.maxInFlight != want {
+				t.Errorf("after answers of %d there were %d at once, want %d", status, o.maxInFlight, want)
 			}
 		})
 	}
 }
 
-// everybody does the same at once, so many times, and waits for all.
-func everybody(t *testing.T, n int, do func()) {
+// concurrently calls do in n goroutines and waits for them.
+func concurrently(t *testing.T, n int, do func()) {
 	t.Helper()
 	var all sync.WaitGroup
 	for range n {
@@ -369,8 +369,8 @@ func TestPasswordGoesToItsServerOnly(t *testing.T) {
 		"http://pod.example.com/x": false, server + ":8443/x": false, "https://example.com/x": false,
 		"https://pod.example.com.evil.example/x": false, "https://pod.example.com@evil.example/x": false,
 	} {
-		o := taking(1)
-		status, err := get(t, newClient(t, serving(1), o, nil), address)
+		o := newPasswordPod(1)
+		status, err := get(t, newClient(t, newPasswordVault(1), o, nil), address)
 		if (status == 200) != want || (len(o.seen) > 0) != want {
 			t.Errorf("%s: status %d (%v) after %d logins, want it sent: %t", address, status, err, len(o.seen), want)
 		}
@@ -380,7 +380,7 @@ func TestPasswordGoesToItsServerOnly(t *testing.T) {
 	}
 }
 
-func TestBodyIsSentAgainWhereItCanBe(t *testing.T) {
+func TestBodyIsResentOnlyWithGetBody(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		again  bool
@@ -390,7 +390,7 @@ func TestBodyIsSentAgainWhereItCanBe(t *testing.T) {
 		"it can be read again":     {true, 200, []string{"hello", "hello"}},
 		"it can be read only once": {false, 401, []string{"hello"}},
 	} {
-		v, o := serving(1), taking(2)
+		v, o := newPasswordVault(1), newPasswordPod(2)
 		c := newClient(t, v, o, nil)
 		if _, err := c.Credential(t.Context()); err != nil {
 			t.Fatal(err)
@@ -421,7 +421,7 @@ func TestBodyIsSentAgainWhereItCanBe(t *testing.T) {
 func TestRequestEndsWithItsTimeoutAndWithItsContext(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		v, o := serving(1), taking(1)
+		v, o := newPasswordVault(1), newPasswordPod(1)
 		o.delay = time.Hour
 		c := newClient(t, v, o, nil)
 		begun := time.Now()
@@ -450,7 +450,7 @@ func TestRequestEndsWithItsTimeoutAndWithItsContext(t *testing.T) {
 
 func TestRedirectIsReturnedAndNotFollowed(t *testing.T) {
 	t.Parallel()
-	o := taking(1)
+	o := newPasswordPod(1)
 	o.status = http.StatusFound
-	wantStatus(t, newClient(t, serving(1), o, nil), http.StatusFound)
+	wantStatus(t, newClient(t, newPasswordVault(1), o, nil), http.StatusFound)
 }

@@ -28,7 +28,7 @@ func vaultError(status int, message string) vaultAnswer {
 
 // httpVault is the transport of Vault's own client. It serves a password, and a token if tokens is set.
 type httpVault struct {
-	tokens  *signer
+	tokens  *tokenVault
 	failure atomic.Pointer[vaultAnswer] // replaces the answers for the first path
 }
 
@@ -36,13 +36,13 @@ func (v *httpVault) RoundTrip(r *http.Request) (*http.Response, error) {
 	w, path := httptest.NewRecorder(), strings.TrimPrefix(r.URL.Path, "/v1/")
 	secret, err := &api.Secret{Data: credential(1)}, error(nil)
 	switch failure := v.failure.Load(); {
-	case failure != nil && (v.tokens == nil || path == tokenPlace):
+	case failure != nil && (v.tokens == nil || path == tokenPath):
 		w.WriteHeader(failure.status)
 		fmt.Fprint(w, failure.body)
 		response := w.Result()
 		response.Request = r
 		return response, nil
-	case path == tokenPlace:
+	case path == tokenPath:
 		if secret, err = v.tokens.ReadWithContext(r.Context(), path); err != nil {
 			return nil, err
 		}
@@ -89,14 +89,14 @@ func TestOutageKeepsThePassword(t *testing.T) {
 	for answer, cause := range outages() {
 		synctest.Test(t, func(t *testing.T) {
 			v := &httpVault{}
-			c := newClient(t, v.logical(t), taking(1), func(o *client.Options) { o.Watch = true })
+			c := newClient(t, v.logical(t), newPasswordPod(1), func(o *client.Options) { o.Watch = true })
 			wantStatus(t, c, 200)
 			v.failure.Store(&answer)
 			time.Sleep(time.Minute)
 			if status, err := get(t, c, server+"/x"); status != 200 {
 				t.Errorf("%v: got %d (%v), want 200", answer, status, err)
 			}
-			if _, err := newClient(t, v.logical(t), taking(1), nil).Credential(t.Context()); !errors.Is(err, cause) {
+			if _, err := newClient(t, v.logical(t), newPasswordPod(1), nil).Credential(t.Context()); !errors.Is(err, cause) {
 				t.Errorf("%v: a new client got %v, want %v", answer, err, cause)
 			}
 		})
@@ -119,9 +119,9 @@ func TestOutageDoesNotFallBackToThePassword(t *testing.T) {
 func usesPasswordAfter(t *testing.T, answer vaultAnswer) (used bool) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		v := &httpVault{tokens: &signer{}}
-		pod := fakePod{byToken: &gate{of: v.tokens}, byPassword: taking(1)}
-		c := newClient(t, v.logical(t), pod, func(o *client.Options) { o.Path, o.Fallback, o.Watch = tokenPlace, place, true })
+		v := &httpVault{tokens: &tokenVault{}}
+		pod := fakePod{byToken: &tokenPod{of: v.tokens}, byPassword: newPasswordPod(1)}
+		c := newClient(t, v.logical(t), pod, func(o *client.Options) { o.Path, o.Fallback, o.Watch = tokenPath, credsPath, true })
 		wantStatus(t, c, 200)
 		v.failure.Store(&answer)
 		time.Sleep(time.Minute)
@@ -144,7 +144,7 @@ func TestWithdrawalByVaultStopsRequests(t *testing.T) {
 		{404, `{"data":null,"warnings":["Invalid path for a versioned K/V secrets engine."]}`},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			v, pod := &httpVault{}, taking(1)
+			v, pod := &httpVault{}, newPasswordPod(1)
 			c := newClient(t, v.logical(t), pod, func(o *client.Options) { o.Watch = true })
 			wantStatus(t, c, 200)
 			v.failure.Store(&answer)

@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// pasted is how a secret may end up where a value belongs. As a key it has a digit: a word of letters alone is shown as a
-// key that is not known.
-func pasted() map[string]string {
+// pastedSecrets returns ways in which a secret may be pasted in place of a value. Where it is a key it has a digit, because an error
+// does name an unknown key that consists of letters only.
+func pastedSecrets() map[string]string {
 	return map[string]string{
 		"plain": "CANARY", "quoted": `"CANARY"`, "anchor": "&CANARY x", "alias": "*CANARY", "alias with a dot": "*CANARY.x", "tag": "!CANARY x",
 		"bare tag": "!CANARY", "mapping": "{CANARY7: CANARY}", "list": "[CANARY, CANARY]", "open list": "[CANARY", "open quote": `"CANARY`,
@@ -24,8 +24,8 @@ func pasted() map[string]string {
 	}
 }
 
-// at is a file with a value at a key, all its sections around it.
-func at(key, value string) string {
+// fileWith returns a configuration that sets key, including its parent sections, to value.
+func fileWith(key, value string) string {
 	var text strings.Builder
 	parts, indent := strings.Split(key, "."), ""
 	for _, section := range parts[:len(parts)-1] {
@@ -40,28 +40,28 @@ func at(key, value string) string {
 	return text.String()
 }
 
-func TestNoMessageRepeatsAValue(t *testing.T) {
+func TestErrorsNeverRepeatValues(t *testing.T) {
 	t.Parallel()
 	keys := structKeys(reflect.TypeFor[config.Config](), "")
 	keys = append(keys, "unknown", "vault.unknown", "vault.auth.token", "vault.auth.secret_id", "receivers.secret", "receivers.api_url")
 	tried := 0
 	for _, key := range keys {
-		for how, value := range pasted() {
-			c, err := config.Parse("agent.yaml", []byte(at(key, value)), noEnvironment)
+		for how, value := range pastedSecrets() {
+			c, err := config.Parse("agent.yaml", []byte(fileWith(key, value)), noEnvironment)
 			if err == nil {
 				err = c.Validate()
 			}
 			tried++
-			if strings.Contains(said(err), "CANARY") {
+			if strings.Contains(errorText(err), "CANARY") {
 				t.Errorf("%s, %s: %v", key, how, err)
 			}
 		}
 	}
 	for _, name := range config.PlainKeys() {
-		for how, value := range pasted() {
+		for how, value := range pastedSecrets() {
 			_, err := config.Parse("", nil, environment(map[string]string{strings.ToUpper(name): value}))
 			tried++
-			if strings.Contains(said(err), "CANARY") {
+			if strings.Contains(errorText(err), "CANARY") {
 				t.Errorf("%s, %s: %v", config.Variable(name), how, err)
 			}
 		}

@@ -11,31 +11,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// liveLogin is the login that the example uses; otherLogin is one that it shows in comments.
+// activeAuth matches the auth section that the example uses, and commentedAuth the alternatives in its comments.
 var (
-	liveLogin  = regexp.MustCompile(`(?m)^  auth:\n(    .*\n)+`)
-	otherLogin = regexp.MustCompile(`(?m)^  # auth:\n(  #   .*\n)+`)
+	activeAuth    = regexp.MustCompile(`(?m)^  auth:\n(    .*\n)+`)
+	commentedAuth = regexp.MustCompile(`(?m)^  # auth:\n(  #   .*\n)+`)
 )
 
-// examples is the example, and the example with each login of its comments in place of the live one.
+// examples returns the example, and one variant for each auth section in its comments.
 func examples(t *testing.T) []string {
 	t.Helper()
 	text := string(must(os.ReadFile(exampleFile))(t))
-	if len(liveLogin.FindAllString(text, -1)) != 1 {
+	if len(activeAuth.FindAllString(text, -1)) != 1 {
 		t.Fatal("the example has not one login")
 	}
 	all := []string{text}
-	for _, login := range otherLogin.FindAllString(text, -1) {
-		all = append(all, liveLogin.ReplaceAllLiteralString(text, strings.ReplaceAll(login, "  # ", "  ")))
+	for _, login := range commentedAuth.FindAllString(text, -1) {
+		all = append(all, activeAuth.ReplaceAllLiteralString(text, strings.ReplaceAll(login, "  # ", "  ")))
 	}
 	return all
 }
 
-func TestTheExampleIsValidWithEveryLoginThatItShows(t *testing.T) {
+func TestExampleIsValidWithEachAuthMethod(t *testing.T) {
 	t.Parallel()
-	schema, methods := compiled(t), map[config.Method]bool{}
+	schema, methods := compileSchema(t), map[config.Method]bool{}
 	for _, text := range examples(t) {
-		if err := bySchema(schema, []byte(text)); err != nil {
+		if err := validateBySchema(schema, []byte(text)); err != nil {
 			t.Errorf("the schema refuses the example: %v\n%s", err, text)
 		}
 		c, err := config.Parse("example.yaml", []byte(text), noEnvironment)
@@ -51,7 +51,7 @@ func TestTheExampleIsValidWithEveryLoginThatItShows(t *testing.T) {
 	}
 }
 
-func TestTheExampleHasEveryKeyAndReceiver(t *testing.T) {
+func TestExampleHasEveryKeyAndReceiverType(t *testing.T) {
 	t.Parallel()
 	text, root := string(must(os.ReadFile(exampleFile))(t)), rawSchema(t)
 	for key := range schemaKeys(root, root, "") {
@@ -70,7 +70,7 @@ func TestTheExampleHasEveryKeyAndReceiver(t *testing.T) {
 	}
 }
 
-func TestTheExampleKeepsTheDefaultsItCanKeep(t *testing.T) {
+func TestExampleUsesDefaultValues(t *testing.T) {
 	t.Parallel()
 	c, defaults := must(config.Load(exampleFile, noEnvironment))(t), config.Defaults()
 	c.Vault, c.Mounts, c.ExternalURL, c.WebConfigFile, c.StateDir, c.Receivers, c.Proxies = defaults.Vault, defaults.Mounts, "", "", "", nil, nil

@@ -2,14 +2,14 @@ package config
 
 import "reflect"
 
-// Parse is Load of a text that was read already.
+// Parse is like Load, but takes the file's content.
 var Parse = parse
 
-// MaxSize is the longest file, in bytes.
+// MaxSize is the size limit of a file, in bytes.
 const MaxSize = maxSize
 
-// Cause is why a file can't be had; for a reason that the test's user never meets.
-var Cause = describeFileError
+// DescribeFileError lets a test check the text for a permission error, which root cannot provoke.
+var DescribeFileError = describeFileError
 
 // Equal reports whether two configurations have the same values, regardless of where they were set.
 func (c Config) Equal(other Config) bool {

@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// FuzzLoad looks for a text that panics, for a configuration that is taken and then refused or that the schema refuses,
-// and for a fault that takes more than its line.
+// FuzzLoad checks that no input panics, that Check and the schema accept whatever Parse accepts, and that each fault is one line.
 func FuzzLoad(f *testing.F) {
 	files, err := filepath.Glob("testdata/bad/*.yaml")
 	if err != nil {
@@ -25,14 +24,14 @@ func FuzzLoad(f *testing.F) {
 		f.Add(string(text), "")
 	}
 	f.Add("", "oracle-financials,a/b")
-	schema := compiled(f)
+	schema := compileSchema(f)
 	f.Fuzz(func(t *testing.T, text, variable string) {
 		c, err := config.Parse("agent.yaml", []byte(text), func(string) string { return variable })
 		if err == nil {
 			if err := c.Check(); err != nil {
 				t.Errorf("was taken, and then refused: %v", err)
 			}
-			if err := bySchema(schema, []byte(text)); err != nil {
+			if err := validateBySchema(schema, []byte(text)); err != nil {
 				t.Errorf("was taken, and the schema refuses it: %v", err)
 			}
 			return

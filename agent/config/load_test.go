@@ -14,13 +14,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// environment is some variables, by what comes after ORACLE_FINANCIALS_AGENT_.
+// environment returns a getenv function for variables, whose names lack the prefix ORACLE_FINANCIALS_AGENT_.
 func environment(variables map[string]string) func(string) string {
 	return func(name string) string { return variables[strings.TrimPrefix(name, "ORACLE_FINANCIALS_AGENT_")] }
 }
 
-// written is a configuration file with a text.
-func written(t *testing.T, text string) string {
+// writeConfig writes a configuration file and returns its path.
+func writeConfig(t *testing.T, text string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "agent.yaml")
 	if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
@@ -29,7 +29,7 @@ func written(t *testing.T, text string) string {
 	return file
 }
 
-func TestWithoutFileAndEnvironmentTheDefaultsHold(t *testing.T) {
+func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 	t.Parallel()
 	want := config.Config{
 		Vault: config.Vault{Auth: config.Auth{Method: "token"}}, Mounts: []string{"oracle-financials"},
@@ -38,7 +38,7 @@ func TestWithoutFileAndEnvironmentTheDefaultsHold(t *testing.T) {
 	for name, text := range map[string]string{
 		"an empty file": "", "nothing but comments": "# interval: 3s\n", "an empty document": "---\n...\n", "no keys": "{}\n",
 	} {
-		if got := must(config.Load(written(t, text), noEnvironment))(t); !got.Equal(want) {
+		if got := must(config.Load(writeConfig(t, text), noEnvironment))(t); !got.Equal(want) {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}
@@ -48,7 +48,7 @@ func TestWithoutFileAndEnvironmentTheDefaultsHold(t *testing.T) {
 	}
 }
 
-func TestAFileIsReadAsItIsWritten(t *testing.T) {
+func TestLoadReadsAllSettings(t *testing.T) {
 	t.Parallel()
 	const text = `
 vault:
@@ -96,7 +96,7 @@ receivers:
 			MinSeverity: account.SeverityWarning, RepeatInterval: 24 * time.Hour, SendResolved: true,
 		}},
 	}
-	got := must(config.Load(written(t, text), noEnvironment))(t)
+	got := must(config.Load(writeConfig(t, text), noEnvironment))(t)
 	if !got.Equal(want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
@@ -105,7 +105,7 @@ receivers:
 	}
 }
 
-func TestAMethodBringsWhatItHasAnyway(t *testing.T) {
+func TestAuthMethodsGetTheirDefaults(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		auth string
@@ -125,13 +125,13 @@ func TestAMethodBringsWhatItHasAnyway(t *testing.T) {
 		if diff := cmp.Diff(row.want, c.Vault.Auth); diff != "" {
 			t.Errorf("%s: %s", name, diff)
 		}
-		if err := bySchema(compiled(t), []byte(text)); err != nil {
+		if err := validateBySchema(compileSchema(t), []byte(text)); err != nil {
 			t.Errorf("%s: the schema says %v", name, err)
 		}
 	}
 }
 
-func TestTheFileWinsOverTheEnvironmentAndThatOverTheDefaults(t *testing.T) {
+func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	t.Parallel()
 	variables := map[string]string{
 		"MOUNTS": " a/ , team/b", "INTERVAL": "5m", "LISTEN": ":1", "EXTERNAL_URL": "http://a:1/agent/", "WEB_CONFIG_FILE": "/env/web.yaml", "STATE_DIR": "./state",
@@ -155,12 +155,12 @@ func TestTheFileWinsOverTheEnvironmentAndThatOverTheDefaults(t *testing.T) {
 	for key, value := range file {
 		text.WriteString(key + ": " + value + "\n")
 	}
-	if got := must(config.Load(written(t, text.String()), environment(variables)))(t); !got.Equal(fromFile) || len(file) != len(config.PlainKeys()) {
+	if got := must(config.Load(writeConfig(t, text.String()), environment(variables)))(t); !got.Equal(fromFile) || len(file) != len(config.PlainKeys()) {
 		t.Errorf("with a file: got %+v", got)
 	}
 }
 
-func TestAnEmptyVariableSaysNothing(t *testing.T) {
+func TestEmptyVariableIsIgnored(t *testing.T) {
 	t.Parallel()
 	asked := map[string]bool{}
 	got := must(config.Load("", func(name string) string { asked[name] = true; return "" }))(t)
@@ -178,23 +178,23 @@ func TestAnEmptyVariableSaysNothing(t *testing.T) {
 	}
 }
 
-func TestAFaultOfTheEnvironmentNamesTheVariable(t *testing.T) {
+func TestEnvironmentErrorNamesVariable(t *testing.T) {
 	t.Parallel()
-	_, err := config.Load(written(t, "log_level: loud\n"), environment(map[string]string{
+	_, err := config.Load(writeConfig(t, "log_level: loud\n"), environment(map[string]string{
 		"INTERVAL": "60", "MOUNTS": "a,,b", "LISTEN": " ", "LOG_LEVEL": "not looked at", "WEB_CONFIG_FILE": "hvs.CANARY",
 	}))
-	_, said, _ := strings.Cut(err.Error(), "agent.yaml:")
+	_, got, _ := strings.Cut(err.Error(), "agent.yaml:")
 	want := `1: log_level: must be trace, debug, info, warn or error
 ORACLE_FINANCIALS_AGENT_INTERVAL: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day
 ORACLE_FINANCIALS_AGENT_LISTEN: listen: has no value: set one, or remove the setting
 ORACLE_FINANCIALS_AGENT_MOUNTS: mounts[1]: is not a valid Vault path: use letters, digits and . _ ~ @ : = + - with single slashes between the parts
 ORACLE_FINANCIALS_AGENT_WEB_CONFIG_FILE: web_config_file: must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file`
-	if diff := cmp.Diff(want, said); diff != "" {
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("got %s", diff)
 	}
 }
 
-func TestAFileThatCannotBeReadSaysWhatToDo(t *testing.T) {
+func TestUnreadableFileIsExplained(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	_, err := config.Load(filepath.Join(folder, "none.yaml"), noEnvironment)
@@ -204,7 +204,7 @@ func TestAFileThatCannotBeReadSaysWhatToDo(t *testing.T) {
 	if _, err = config.Load(folder, noEnvironment); err == nil || !strings.HasPrefix(err.Error(), "read the configuration: ") {
 		t.Errorf("a folder: got %v", err)
 	}
-	long := written(t, "#"+strings.Repeat(" ", config.MaxSize-2)+"\n")
+	long := writeConfig(t, "#"+strings.Repeat(" ", config.MaxSize-2)+"\n")
 	if _, err = config.Load(long, noEnvironment); err != nil {
 		t.Errorf("as long as may be: got %v", err)
 	}
@@ -216,9 +216,9 @@ func TestAFileThatCannotBeReadSaysWhatToDo(t *testing.T) {
 	}
 }
 
-func TestAPathWithDotsBeginsAtTheFilesFolder(t *testing.T) {
+func TestRelativePathStartsAtConfigDirectory(t *testing.T) {
 	t.Parallel()
-	file := written(t, "state_dir: ./state\nweb_config_file: ../web.yaml\nreceivers: [{name: a, type: slack, url_file: ./slack}]\n")
+	file := writeConfig(t, "state_dir: ./state\nweb_config_file: ../web.yaml\nreceivers: [{name: a, type: slack, url_file: ./slack}]\n")
 	c := must(config.Load(file, environment(map[string]string{"STATE_DIR": "./not-this-one"})))(t)
 	folder := filepath.Dir(file)
 	if c.StateDir != folder+"/state" || c.WebConfigFile != filepath.Dir(folder)+"/web.yaml" || c.Receivers[0].URLFile != folder+"/slack" {
@@ -229,7 +229,7 @@ func TestAPathWithDotsBeginsAtTheFilesFolder(t *testing.T) {
 	}
 }
 
-func TestEveryFaultOfAnErrorCanBeHad(t *testing.T) {
+func TestInvalidErrorListsEveryFault(t *testing.T) {
 	t.Parallel()
 	_, err := config.Load("testdata/bad/several.yaml", noEnvironment)
 	var invalid *config.InvalidError
@@ -238,8 +238,8 @@ func TestEveryFaultOfAnErrorCanBeHad(t *testing.T) {
 	}
 }
 
-// A socket's path begins where other paths with dots do, and an address stays as it is.
-func TestASocketBeginsAtTheFilesFolder(t *testing.T) {
+// An absolute path and a TCP address stay unchanged.
+func TestRelativeSocketPathStartsAtConfigDirectory(t *testing.T) {
 	t.Parallel()
 	text := "proxies:\n  - {name: a, listen: 'unix:./a.sock'}\n  - {name: b, listen: 'unix:/run/b.sock'}\n  - {name: c}\n"
 	c := must(config.Parse("/etc/x/agent.yaml", []byte(text), noEnvironment))(t)

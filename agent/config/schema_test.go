@@ -23,7 +23,7 @@ const (
 	exampleFile = "../../deploy/agent/config.example.yaml"
 )
 
-// rawSchema is the published schema as JSON.
+// rawSchema returns the published schema as decoded JSON.
 func rawSchema(t *testing.T) map[string]any {
 	t.Helper()
 	text, err := os.ReadFile(schemaFile)
@@ -37,7 +37,7 @@ func rawSchema(t *testing.T) map[string]any {
 	return schema
 }
 
-func compiled(t testing.TB) *jsonschema.Schema {
+func compileSchema(t testing.TB) *jsonschema.Schema {
 	t.Helper()
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(must(os.ReadFile(schemaFile))(t)))
 	if err != nil {
@@ -60,13 +60,13 @@ func must[T any](value T, err error) func(testing.TB) T {
 	}
 }
 
-// bySchema is what the schema says of a YAML text; an error of the YAML itself is one as well.
-func bySchema(schema *jsonschema.Schema, text []byte) error {
+// validateBySchema validates a YAML text against the schema. A YAML syntax error is returned too.
+func validateBySchema(schema *jsonschema.Schema, text []byte) error {
 	var document any
 	if err := yaml.Unmarshal(text, &document); err != nil {
 		return err
 	}
-	if document == nil { // a file without keys is one without a document
+	if document == nil { // a file without a document counts as an empty mapping
 		document = map[string]any{}
 	}
 	asJSON, err := json.Marshal(document)
@@ -80,7 +80,7 @@ func bySchema(schema *jsonschema.Schema, text []byte) error {
 	return schema.Validate(value)
 }
 
-// structKeys lists every key of the Go structs, with its section before it.
+// structKeys returns the dotted name of every key in the Go structs.
 func structKeys(section reflect.Type, path string) []string {
 	var keys []string
 	for field := range section.Fields() {
@@ -100,23 +100,23 @@ func structKeys(section reflect.Type, path string) []string {
 	return keys
 }
 
-// schemaKeys lists every key of a schema's object with its description.
+// schemaKeys returns the schema of every key below object, by dotted name.
 func schemaKeys(root, object map[string]any, path string) map[string]map[string]any {
 	keys := map[string]map[string]any{}
-	properties, _ := follow(root, object)["properties"].(map[string]any)
-	for name, said := range properties {
-		property := said.(map[string]any)
+	properties, _ := resolveRef(root, object)["properties"].(map[string]any)
+	for name, got := range properties {
+		property := got.(map[string]any)
 		keys[path+name] = property
-		below := follow(root, property)
+		below := resolveRef(root, property)
 		if items, ok := below["items"].(map[string]any); ok {
-			below = follow(root, items)
+			below = resolveRef(root, items)
 		}
 		maps.Copy(keys, schemaKeys(root, below, path+name+"."))
 	}
 	return keys
 }
 
-func follow(root, object map[string]any) map[string]any {
+func resolveRef(root, object map[string]any) map[string]any {
 	target, ok := object["$ref"].(string)
 	if !ok {
 		return object
@@ -124,7 +124,7 @@ func follow(root, object map[string]any) map[string]any {
 	return root["$defs"].(map[string]any)[strings.TrimPrefix(target, "#/$defs/")].(map[string]any)
 }
 
-func TestTheSchemaAndTheLoaderNameTheSameKeys(t *testing.T) {
+func TestSchemaAndLoaderHaveSameKeys(t *testing.T) {
 	t.Parallel()
 	root := rawSchema(t)
 	got := slices.Sorted(maps.Keys(schemaKeys(root, root, "")))
@@ -137,7 +137,7 @@ func TestTheSchemaAndTheLoaderNameTheSameKeys(t *testing.T) {
 	}
 }
 
-func TestEverySectionOfTheSchemaIsClosed(t *testing.T) {
+func TestSchemaForbidsUnknownKeys(t *testing.T) {
 	t.Parallel()
 	var walk func(path string, value any)
 	walk = func(path string, value any) {
@@ -155,7 +155,7 @@ func TestEverySectionOfTheSchemaIsClosed(t *testing.T) {
 	walk("", rawSchema(t))
 }
 
-func TestTheSchemasDefaultsAreTheLoaders(t *testing.T) {
+func TestSchemaAndLoaderHaveSameDefaults(t *testing.T) {
 	t.Parallel()
 	root := rawSchema(t)
 	keys := schemaKeys(root, root, "")
@@ -178,7 +178,7 @@ func TestTheSchemasDefaultsAreTheLoaders(t *testing.T) {
 	}
 }
 
-// receiver is a receiver with what the schema says that its defaults are.
+// receiver returns a configuration with one receiver, which sets the defaults given in keys explicitly.
 func receiver(keys map[string]map[string]any, t *testing.T) string {
 	t.Helper()
 	text := "state_dir: /var/lib/agent\nreceivers:\n  - name: a\n    type: slack\n    url_file: /etc/a\n"
@@ -191,28 +191,28 @@ func receiver(keys map[string]map[string]any, t *testing.T) string {
 	return text
 }
 
-// onlyTheLoader knows what a schema can't say: what is compared with something else, counted, or not YAML's data at all.
-func onlyTheLoader() []string {
+// loaderOnlyFiles returns the invalid files that a JSON schema cannot reject.
+func loaderOnlyFiles() []string {
 	return []string{
-		"alias",                      // a schema sees what an alias stands for
-		"tag",                        // nor does it see a tag
-		"merge-key",                  // nor a merge
-		"second-document",            // it is asked of the first
+		"alias",                      // a schema sees the resolved alias
+		"tag",                        // a schema sees no tags
+		"merge-key",                  // a schema sees the merged result
+		"second-document",            // only the first document is validated
 		"second-document-broken",     // the same
-		"interval-short",             // a text is not compared with a number
+		"interval-short",             // a schema cannot compare a string with a number
 		"interval-overflow",          // the same
 		"listen-port",                // the same
-		"receiver-without-state-dir", // the environment may say it
+		"receiver-without-state-dir", // an environment variable may set state_dir
 	}
 }
 
-func TestTheSchemaRefusesWhatTheLoaderRefuses(t *testing.T) {
+func TestSchemaRejectsInvalidFiles(t *testing.T) {
 	t.Parallel()
-	schema := compiled(t)
+	schema := compileSchema(t)
 	for _, file := range badFiles(t) {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
-		err := bySchema(schema, must(os.ReadFile(file))(t))
-		if known := slices.Contains(onlyTheLoader(), name); (err == nil) != known {
+		err := validateBySchema(schema, must(os.ReadFile(file))(t))
+		if known := slices.Contains(loaderOnlyFiles(), name); (err == nil) != known {
 			t.Errorf("%s: the schema says %v", name, err)
 		}
 	}

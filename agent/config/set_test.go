@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-func TestAFlagWinsAndItsFaultsNameIt(t *testing.T) {
+func TestFlagOverridesFileAndIsNamedInErrors(t *testing.T) {
 	t.Parallel()
 	before := must(config.Load("../../deploy/agent/config.example.yaml", noEnvironment))(t)
 	kept := before
@@ -34,30 +34,30 @@ func TestAFlagWinsAndItsFaultsNameIt(t *testing.T) {
 	if err := c.Set("--listen", "listen", "9720"); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff("--listen: listen: must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP", said(c.Check())); diff != "" {
+	if diff := cmp.Diff("--listen: listen: must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP", errorText(c.Check())); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func said(err error) string {
+func errorText(err error) string {
 	if err == nil {
 		return ""
 	}
 	return err.Error()
 }
 
-func TestAFlagThatCannotBeSetIsRefused(t *testing.T) {
+func TestSetRejectsInvalidFlag(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct{ key, text, want string }{
-		"a key of the file only": {"receivers", "x", "--flag: receivers: can be set in the configuration file only"},
-		"a key that is none":     {"listne", "x", "--flag: listne: can be set in the configuration file only"},
-		"no value":               {"log_level", " ", "--flag: log_level: has no value: set one, or remove the setting"},
-		"no mount":               {"mounts", "", "--flag: mounts: has no value: set one, or remove the setting"},
-		"no unit":                {"interval", "90", "--flag: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day"},
-		"no number":              {"interval", "soon", "--flag: interval: must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day"},
+		"a key that only a file can set": {"receivers", "x", "--flag: receivers: can be set in the configuration file only"},
+		"an unknown key":                 {"listne", "x", "--flag: listne: can be set in the configuration file only"},
+		"no value":                       {"log_level", " ", "--flag: log_level: has no value: set one, or remove the setting"},
+		"no mount":                       {"mounts", "", "--flag: mounts: has no value: set one, or remove the setting"},
+		"no unit":                        {"interval", "90", "--flag: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day"},
+		"no number":                      {"interval", "soon", "--flag: interval: must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day"},
 	} {
 		c := config.Defaults()
-		if got := said(c.Set("--flag", row.key, row.text)); got != row.want {
+		if got := errorText(c.Set("--flag", row.key, row.text)); got != row.want {
 			t.Errorf("%s: got %s", name, got)
 		}
 		if !c.Equal(config.Defaults()) {
@@ -66,7 +66,7 @@ func TestAFlagThatCannotBeSetIsRefused(t *testing.T) {
 	}
 }
 
-func TestListenNoneIsNoHTTP(t *testing.T) {
+func TestListenNoneDisablesHTTP(t *testing.T) {
 	t.Parallel()
 	for text, serves := range map[string]bool{"none": false, ":0": true, "localhost:9720": true, "[::]:9720": true} {
 		file := must(config.Parse("agent.yaml", []byte("listen: \""+text+"\"\n"), noEnvironment))(t)
@@ -83,22 +83,22 @@ func TestListenNoneIsNoHTTP(t *testing.T) {
 	}
 }
 
-func TestAConfigurationMadeInCodeIsCheckedWithoutAPlace(t *testing.T) {
+func TestErrorsOfZeroConfigHaveNoLocation(t *testing.T) {
 	t.Parallel()
 	want := `vault.auth.method: must be token, token_file, approle, kubernetes, jwt or cert
 mounts: is empty: name at least one mount of the engine, such as oracle-financials
 interval: is too short: set at least 1s
 log_level: must be trace, debug, info, warn or error
 log_format: must be standard or json`
-	if diff := cmp.Diff(want, said(config.Config{}.Check())); diff != "" {
+	if diff := cmp.Diff(want, errorText(config.Config{}.Check())); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff(want, said(config.Config{}.Validate())); diff != "" {
+	if diff := cmp.Diff(want, errorText(config.Config{}.Validate())); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestACopyThatIsSetLeavesTheOtherAsItIs(t *testing.T) {
+func TestSetOnCopyLeavesOriginalUnchanged(t *testing.T) {
 	t.Parallel()
 	kept := must(config.Parse("agent.yaml", []byte("listen: \":1\"\n"), noEnvironment))(t)
 	kept.Mounts = []string{"/a/"}
@@ -110,7 +110,7 @@ func TestACopyThatIsSetLeavesTheOtherAsItIs(t *testing.T) {
 		t.Errorf("got %+v from %+v", c, kept)
 	}
 	kept.Mounts, kept.Listen = []string{"a"}, "a"
-	if got := said(kept.Check()); !strings.HasPrefix(got, "agent.yaml:1: listen: ") {
+	if got := errorText(kept.Check()); !strings.HasPrefix(got, "agent.yaml:1: listen: ") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// saved are the ways in which editors and shells save a text, by name.
-func saved(t *testing.T, text string) map[string][]byte {
+// encodings returns text in the forms in which editors and shells save it.
+func encodings(t *testing.T, text string) map[string][]byte {
 	t.Helper()
 	wide := func(order unicode.Endianness, mark unicode.BOMPolicy) []byte {
 		return must(unicode.UTF16(order, mark).NewEncoder().Bytes([]byte(text)))(t)
@@ -31,33 +31,33 @@ func saved(t *testing.T, text string) map[string][]byte {
 	}
 }
 
-func TestAConfigurationIsTheSameHoweverItWasSaved(t *testing.T) {
+func TestLoadAcceptsCommonEncodings(t *testing.T) {
 	t.Parallel()
 	const text = "# the agent of Zurich\ninterval: 90s\nlog_level: debug\nmounts: [a, b]\n"
-	want := must(config.Load(written(t, text), noEnvironment))(t)
-	for name, raw := range saved(t, text) {
-		if got, err := config.Load(written(t, string(raw)), noEnvironment); err != nil || !got.Equal(want) {
+	want := must(config.Load(writeConfig(t, text), noEnvironment))(t)
+	for name, raw := range encodings(t, text) {
+		if got, err := config.Load(writeConfig(t, string(raw)), noEnvironment); err != nil || !got.Equal(want) {
 			t.Errorf("%s: %v\ngot %+v", name, err, got)
 		}
 	}
 }
 
-func TestWhatIsNoTextIsSaidWithItsLine(t *testing.T) {
+func TestInvalidTextIsReportedWithLine(t *testing.T) {
 	t.Parallel()
 	german := must(charmap.Windows1252.NewEncoder().String("interval: 60s\n# Zürich\n"))(t)
 	for name, row := range map[string]struct{ text, want string }{
-		"a code page":       {german, ":2: this line is not valid UTF-8: save the file as UTF-8"},
-		"bytes that are no": {"interval: 60s\nlisten: a\x00b\n", ":2: this line is not valid UTF-8"},
-		"with its fence":    {"```yaml\ninterval: 60s\n```\n", ":1: the three backticks are from a Markdown example"},
+		"a code page":      {german, ":2: this line is not valid UTF-8: save the file as UTF-8"},
+		"a NUL byte":       {"interval: 60s\nlisten: a\x00b\n", ":2: this line is not valid UTF-8"},
+		"a Markdown fence": {"```yaml\ninterval: 60s\n```\n", ":1: the three backticks are from a Markdown example"},
 	} {
-		if _, err := config.Load(written(t, row.text), noEnvironment); err == nil || !strings.Contains(err.Error(), row.want) {
+		if _, err := config.Load(writeConfig(t, row.text), noEnvironment); err == nil || !strings.Contains(err.Error(), row.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
-// A secret may be any bytes, so that nothing but marks is taken off it.
-func TestWhatIsNoTextStaysAsItIs(t *testing.T) {
+// A secret may consist of any bytes, so Text removes only byte-order marks.
+func TestTextLeavesBinaryDataUnchanged(t *testing.T) {
 	t.Parallel()
 	for _, raw := range []string{"", "\xc2", "\x31\xf2\x90\xaf\xca\x1a\xc0\x00\x01\x02", "a\x00b", "\x00\x00"} {
 		if got := config.Text([]byte(raw)); !bytes.Equal(got, []byte(raw)) {
@@ -66,23 +66,23 @@ func TestWhatIsNoTextStaysAsItIs(t *testing.T) {
 	}
 }
 
-func TestValidateSaysWhatTheLoginToVaultCannotRead(t *testing.T) {
+func TestValidateIgnoresByteOrderMarkInTokenFile(t *testing.T) {
 	t.Parallel()
 	f := newFolder(t)
 	f.file("marked", "\uFEFFhvs.CANARY\r\n")
 	f.file("only-a-mark", "\uFEFF\r\n")
 	c := config.Defaults()
 	c.Vault.Auth = config.Auth{Method: config.MethodTokenFile, TokenFile: f.at("marked")}
-	if got := said(c.Validate()); got != "" {
+	if got := errorText(c.Validate()); got != "" {
 		t.Errorf("got %q", got)
 	}
 	c.Vault.Auth.TokenFile = f.at("only-a-mark")
-	if got := said(c.Validate()); !strings.Contains(got, "is an empty file") {
+	if got := errorText(c.Validate()); !strings.Contains(got, "is an empty file") {
 		t.Errorf("got %q", got)
 	}
 }
 
-func TestWordsOfClosedListsAreTakenInAnyCase(t *testing.T) {
+func TestEnumValuesIgnoreCase(t *testing.T) {
 	t.Parallel()
 	const text = `vault: {auth: {method: %Token%}}
 log_level: %Info%
@@ -93,8 +93,8 @@ receivers:
   - {name: Ops, type: %Slack%, url_file: /Path, min_severity: %Critical%, quiet_hours: [{from: "22:00", to: "07:00", time_zone: UTC, days: [%Mon%]}]}
 `
 	lower := regexp.MustCompile(`%\w+%`).ReplaceAllStringFunc(text, strings.ToLower)
-	want := must(config.Load(written(t, strings.ReplaceAll(lower, "%", "")), noEnvironment))(t)
-	if got, err := config.Load(written(t, strings.ReplaceAll(text, "%", "")), noEnvironment); err != nil || !got.Equal(want) {
+	want := must(config.Load(writeConfig(t, strings.ReplaceAll(lower, "%", "")), noEnvironment))(t)
+	if got, err := config.Load(writeConfig(t, strings.ReplaceAll(text, "%", "")), noEnvironment); err != nil || !got.Equal(want) {
 		t.Errorf("%v\ngot  %+v\nwant %+v", err, got, want)
 	}
 	got := must(config.Load("", environment(map[string]string{"LOG_LEVEL": "WARN"})))(t)

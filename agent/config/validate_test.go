@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// folder is a place with files in it, some of them as they should be.
+// folder is a temporary directory with valid and invalid files.
 type folder struct {
 	t    *testing.T
 	path string
@@ -29,7 +29,7 @@ func newFolder(t *testing.T) folder {
 	f.file("token", "hvs.CANARY")
 	f.file("empty", "")
 	for _, name := range []string{"pair", "other"} {
-		certificate, key := pair(t)
+		certificate, key := newKeyPair(t)
 		f.file(name+".pem", certificate)
 		f.file(name+"-key.pem", key)
 	}
@@ -52,8 +52,8 @@ func (f folder) file(name, text string) {
 	must(0, os.WriteFile(f.at(name), []byte(text), 0o600))(f.t)
 }
 
-// pair is a certificate and its key, in PEM.
-func pair(t *testing.T) (certificate, key string) {
+// newKeyPair returns a certificate and its key, in PEM.
+func newKeyPair(t *testing.T) (certificate, key string) {
 	t.Helper()
 	private := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))(t)
 	template := &x509.Certificate{SerialNumber: big.NewInt(1)}
@@ -72,47 +72,47 @@ const (
 	notWeb   = "is not a valid web configuration for Prometheus exporters: "
 )
 
-// TestValidateLooksAtEveryFile writes DIR where the folder's path comes.
-func TestValidateLooksAtEveryFile(t *testing.T) {
+// In the table, DIR stands for the directory's path.
+func TestValidateChecksEveryFile(t *testing.T) {
 	t.Parallel()
 	f := newFolder(t)
 	tokenFile := "vault:\n  auth:\n    method: token_file\n    token_file: "
 	cert := "vault:\n  auth:\n    method: cert\n    client_cert: DIR/pair.pem\n    client_key: "
 	hook := "state_dir: DIR\nreceivers:\n  - name: a\n    type: webhook\n    url_file: DIR/token\n    secret_file: "
 	for name, row := range map[string]struct{ text, want string }{
-		"a token that is there":            {tokenFile + "DIR/token", ""},
-		"a token that is not":              {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
-		"a token below a file":             {tokenFile + "DIR/token/below", "agent.yaml:4: vault.auth.token_file: the file cannot be read (not a directory): correct the path"},
-		"an empty token":                   {tokenFile + "DIR/empty", "agent.yaml:4: vault.auth.token_file: " + isEmpty},
-		"a folder for a token":             {tokenFile + "DIR/folder", "agent.yaml:4: vault.auth.token_file: " + isFolder},
-		"a token that may not be read":     {tokenFile + "DIR/locked", "agent.yaml:4: vault.auth.token_file: " + noRight},
-		"a device for a token":             {tokenFile + "/dev/null", ""},
-		"an authority":                     {"vault:\n  ca_cert: DIR/pair.pem", ""},
-		"an authority that is none":        {"vault:\n  ca_cert: DIR/token", "agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the authority of Vault's certificate"},
-		"a server's authority":             {"proxies: [{name: a, server_ca_cert: DIR/pair.pem, web_config_file: DIR/web.yaml}]", ""},
-		"a server's authority of none":     {"proxies: [{name: a, server_ca_cert: DIR/token}]", "agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the authority of the server's certificate"},
-		"a proxy's web configuration":      {"proxies: [{name: a, web_config_file: DIR/none}]", "agent.yaml:1: proxies[0].web_config_file: " + noFile},
-		"a certificate and its key":        {cert + "DIR/pair-key.pem", ""},
-		"a certificate and another's key":  {cert + "DIR/other-key.pem", "agent.yaml:5: vault.auth.client_key: " + noPair},
-		"a certificate without a key":      {cert + "DIR/none", "agent.yaml:5: vault.auth.client_key: " + noFile},
-		"a key without a certificate":      {strings.Replace(cert, "pair.pem", "none", 1) + "DIR/pair-key.pem", "agent.yaml:4: vault.auth.client_cert: " + noFile},
-		"an approle":                       {"vault:\n  auth:\n    method: approle\n    role_id_file: DIR/no-role\n    secret_id_file: DIR/no-id", "agent.yaml:4: vault.auth.role_id_file: " + noFile + "\nagent.yaml:5: vault.auth.secret_id_file: " + noFile},
-		"a pod's token outside of a pod":   {"vault:\n  auth:\n    method: kubernetes\n    role: a", "agent.yaml:2: vault.auth.jwt_file: " + noFile},
-		"a webhook":                        {hook + "DIR/token", ""},
-		"a webhook without its secret":     {hook + "DIR/none", "agent.yaml:6: receivers[0].secret_file: " + noFile},
-		"a pager without its key":          {"state_dir: DIR\nreceivers: [{name: a, type: pagerduty, routing_key_file: DIR/none}]", "agent.yaml:2: receivers[0].routing_key_file: " + noFile},
-		"a channel without its address":    {"state_dir: DIR\nreceivers: [{name: a, type: slack, url_file: DIR/none}]", "agent.yaml:2: receivers[0].url_file: " + noFile},
-		"a folder for the state":           {"state_dir: DIR/folder", ""},
-		"a folder that is to be made":      {"state_dir: DIR/folder/state", ""},
-		"a folder that is nowhere":         {"state_dir: DIR/none/state", "agent.yaml:1: state_dir: neither the folder nor its parent exists: create it, or correct the path"},
-		"a file for a folder":              {"state_dir: DIR/token", "agent.yaml:1: state_dir: is not a folder: name a folder that only the agent uses"},
-		"a web configuration":              {"web_config_file: DIR/web.yaml", ""},
-		"none of a web configuration":      {"web_config_file: DIR/none", "agent.yaml:1: web_config_file: " + noFile},
-		"a key's place in one":             {"web_config_file: DIR/web-key.yaml", "agent.yaml:1: web_config_file: " + notWeb + "missing one of key or key_file"},
-		"a hash that is none in one":       {"web_config_file: DIR/web-hash.yaml", "agent.yaml:1: web_config_file: " + notWeb + "crypto/bcrypt: hashedSecret too short to be a bcrypted password"},
-		"a password in the wrong place":    {"web_config_file: DIR/web-kind.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]secret.Secret"},
-		"a hash that begins with a star":   {"web_config_file: DIR/web-anchor.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unknown anchor (not shown) referenced"},
-		"a key that exporters do not know": {"web_config_file: DIR/web-unknown.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: field basic_auth_user not found in type web.Config"},
+		"an existing token":                     {tokenFile + "DIR/token", ""},
+		"a missing token":                       {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
+		"a token below a file":                  {tokenFile + "DIR/token/below", "agent.yaml:4: vault.auth.token_file: the file cannot be read (not a directory): correct the path"},
+		"an empty token":                        {tokenFile + "DIR/empty", "agent.yaml:4: vault.auth.token_file: " + isEmpty},
+		"a folder for a token":                  {tokenFile + "DIR/folder", "agent.yaml:4: vault.auth.token_file: " + isFolder},
+		"a token that may not be read":          {tokenFile + "DIR/locked", "agent.yaml:4: vault.auth.token_file: " + noRight},
+		"a device for a token":                  {tokenFile + "/dev/null", ""},
+		"a CA file":                             {"vault:\n  ca_cert: DIR/pair.pem", ""},
+		"a CA file without a certificate":       {"vault:\n  ca_cert: DIR/token", "agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the authority of Vault's certificate"},
+		"a proxy's CA file":                     {"proxies: [{name: a, server_ca_cert: DIR/pair.pem, web_config_file: DIR/web.yaml}]", ""},
+		"a proxy's CA file without certificate": {"proxies: [{name: a, server_ca_cert: DIR/token}]", "agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the authority of the server's certificate"},
+		"a proxy's web configuration":           {"proxies: [{name: a, web_config_file: DIR/none}]", "agent.yaml:1: proxies[0].web_config_file: " + noFile},
+		"a certificate and its key":             {cert + "DIR/pair-key.pem", ""},
+		"a certificate and another's key":       {cert + "DIR/other-key.pem", "agent.yaml:5: vault.auth.client_key: " + noPair},
+		"a certificate without a key":           {cert + "DIR/none", "agent.yaml:5: vault.auth.client_key: " + noFile},
+		"a key without a certificate":           {strings.Replace(cert, "pair.pem", "none", 1) + "DIR/pair-key.pem", "agent.yaml:4: vault.auth.client_cert: " + noFile},
+		"an approle":                            {"vault:\n  auth:\n    method: approle\n    role_id_file: DIR/no-role\n    secret_id_file: DIR/no-id", "agent.yaml:4: vault.auth.role_id_file: " + noFile + "\nagent.yaml:5: vault.auth.secret_id_file: " + noFile},
+		"a pod's token outside of a pod":        {"vault:\n  auth:\n    method: kubernetes\n    role: a", "agent.yaml:2: vault.auth.jwt_file: " + noFile},
+		"a webhook":                             {hook + "DIR/token", ""},
+		"a webhook without its secret":          {hook + "DIR/none", "agent.yaml:6: receivers[0].secret_file: " + noFile},
+		"a pager without its key":               {"state_dir: DIR\nreceivers: [{name: a, type: pagerduty, routing_key_file: DIR/none}]", "agent.yaml:2: receivers[0].routing_key_file: " + noFile},
+		"a channel without its address":         {"state_dir: DIR\nreceivers: [{name: a, type: slack, url_file: DIR/none}]", "agent.yaml:2: receivers[0].url_file: " + noFile},
+		"a folder for the state":                {"state_dir: DIR/folder", ""},
+		"a folder that can be created":          {"state_dir: DIR/folder/state", ""},
+		"a folder without a parent":             {"state_dir: DIR/none/state", "agent.yaml:1: state_dir: neither the folder nor its parent exists: create it, or correct the path"},
+		"a file for a folder":                   {"state_dir: DIR/token", "agent.yaml:1: state_dir: is not a folder: name a folder that only the agent uses"},
+		"a web configuration":                   {"web_config_file: DIR/web.yaml", ""},
+		"a missing web configuration":           {"web_config_file: DIR/none", "agent.yaml:1: web_config_file: " + noFile},
+		"a TLS certificate without a key":       {"web_config_file: DIR/web-key.yaml", "agent.yaml:1: web_config_file: " + notWeb + "missing one of key or key_file"},
+		"an invalid password hash":              {"web_config_file: DIR/web-hash.yaml", "agent.yaml:1: web_config_file: " + notWeb + "crypto/bcrypt: hashedSecret too short to be a bcrypted password"},
+		"a password in the wrong place":         {"web_config_file: DIR/web-kind.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]secret.Secret"},
+		"a hash that begins with a star":        {"web_config_file: DIR/web-anchor.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unknown anchor (not shown) referenced"},
+		"a key that exporters do not know":      {"web_config_file: DIR/web-unknown.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: field basic_auth_user not found in type web.Config"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -124,16 +124,16 @@ func TestValidateLooksAtEveryFile(t *testing.T) {
 			if err == nil {
 				err = c.Validate()
 			}
-			if got := said(err); got != row.want || strings.Contains(got, "CANARY") || strings.Contains(got, f.path) {
+			if got := errorText(err); got != row.want || strings.Contains(got, "CANARY") || strings.Contains(got, f.path) {
 				t.Errorf("got  %s\nwant %s", got, row.want)
 			}
 		})
 	}
 }
 
-func TestValidateDoesNotWaitForAPipe(t *testing.T) {
+func TestValidateDoesNotOpenSpecialFiles(t *testing.T) {
 	t.Parallel()
-	folder := must(os.MkdirTemp("", "s"))(t) // the path of a socket has to be short, and t.TempDir has the test's name in it
+	folder := must(os.MkdirTemp("", "s"))(t) // a socket's path must be short, and t.TempDir contains the test's name
 	defer func() { _ = os.RemoveAll(folder) }()
 	socket := filepath.Join(folder, "s")
 	listener := must(new(net.ListenConfig).Listen(t.Context(), "unix", socket))(t)
@@ -151,20 +151,20 @@ func TestValidateDoesNotWaitForAPipe(t *testing.T) {
 	}
 }
 
-func TestAPathThatIsNoneIsNotMissingAsWell(t *testing.T) {
+func TestInvalidPathIsNotAlsoReportedMissing(t *testing.T) {
 	t.Parallel()
 	c := config.Defaults()
 	c.StateDir, c.WebConfigFile = "/none/none", "whsec_CANARY"
 	want := `web_config_file: must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file
 state_dir: neither the folder nor its parent exists: create it, or correct the path`
-	if got := said(c.Validate()); got != want {
+	if got := errorText(c.Validate()); got != want {
 		t.Errorf("got %s", got)
 	}
 }
 
-func TestAFileThatMayNotBeReadIsSaidSo(t *testing.T) {
+func TestPermissionErrorIsExplained(t *testing.T) {
 	t.Parallel()
-	if got := config.Cause(&fs.PathError{Op: "open", Path: "CANARY", Err: fs.ErrPermission}); got != noRight {
+	if got := config.DescribeFileError(&fs.PathError{Op: "open", Path: "CANARY", Err: fs.ErrPermission}); got != noRight {
 		t.Errorf("got %s", got)
 	}
 }

@@ -44,7 +44,7 @@ func startUnaudited(t *testing.T) *api.Client {
 func TestFailedAuditDeviceIsNamed(t *testing.T) {
 	client := startUnaudited(t)
 	for _, auth := range []config.Auth{approle(t, "secret-id-1"), {Method: config.MethodTokenFile, TokenFile: file(t, client.Token())}} {
-		session, err := login.New(config.Vault{Address: client.Address(), Auth: auth}, (&journal{}).logger())
+		session, err := login.New(config.Vault{Address: client.Address(), Auth: auth}, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}

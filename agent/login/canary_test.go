@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// plain is the address of a server without TLS.
-func plain(t *testing.T) string {
+// plainHTTPServer starts a server without TLS and returns its URL.
+func plainHTTPServer(t *testing.T) string {
 	t.Helper()
 	server := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(server.Close)
@@ -23,9 +23,8 @@ func plain(t *testing.T) string {
 // canary is in every secret of these tests.
 const canary = "canary"
 
-// TestNoSecretIsLoggedOrSaid plays every method through a login, a revocation and refusals against a Vault that repeats all
-// that it was sent.
-func TestNoSecretIsLoggedOrSaid(t *testing.T) {
+// Each auth method goes through a login, a revocation and refusals, against a Vault whose errors repeat the whole request.
+func TestNoSecretInLogsOrErrors(t *testing.T) {
 	wrapped := config.Auth{Method: config.MethodAppRole, RoleID: "role", SecretIDFile: file(t, "wrap-canary"), SecretIDWrapped: true}
 	methods := map[string]config.Auth{
 		"token":              {Method: config.MethodToken},
@@ -41,21 +40,21 @@ func TestNoSecretIsLoggedOrSaid(t *testing.T) {
 	for name, auth := range methods {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				v := newVault()
+				v := newFakeVault()
 				v.echo, v.secretID = true, "secret-canary"
 				if name != "approle, used up" {
 					v.wrappings["wrap-canary"] = v.secretID
 				}
 				for _, token := range []string{"hvs.canary-of-environment", "hvs.canary-file"} {
-					v.give(token, time.Hour, true)
+					v.addToken(token, time.Hour, true)
 				}
-				session, log := open(t, v, auth)
+				session, log := newSession(t, v, auth)
 				var errors strings.Builder
-				running(t, session, func() {
-					turns(t, session, 2*time.Hour)
-					v.set(func(v *vault) { clear(v.tokens); v.refuses = "no" })
+				whileRunning(t, session, func() {
+					failedPolls(t, session, 2*time.Hour)
+					v.set(func(v *fakeVault) { clear(v.tokens); v.loginError = "no" })
 					for range 3 {
-						turns(t, session, time.Hour)
+						failedPolls(t, session, time.Hour)
 						_, err := session.Client()
 						fmt.Fprintf(&errors, "%v %+v %#v", err, err, err)
 					}

@@ -13,34 +13,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// byEnvironment makes a session with the fake that logs in as the vault command does.
-func byEnvironment(t *testing.T, v *vault) *login.Session {
+// newCLISession returns a session that finds its token as the vault command does.
+func newCLISession(t *testing.T, v *fakeVault) *login.Session {
 	t.Helper()
-	session, err := login.NewOver(config.Vault{Auth: config.Auth{Method: config.MethodToken}}, (&journal{}).logger(), v)
+	session, err := login.NewWithFake(config.Vault{Auth: config.Auth{Method: config.MethodToken}}, (&logBuffer{}).logger(), v)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return session
 }
 
-// helper writes a token helper, and the configuration of the vault command that names it.
-func helper(t *testing.T, script string) (program string) {
+// writeTokenHelper writes a shell script, and a configuration of the vault command that names it as the token helper.
+func writeTokenHelper(t *testing.T, script string) (program string) {
 	t.Helper()
-	program = filepath.Join(filepath.Dir(home(t, "hvs.left-behind")), "helper")
-	fill(t, program, "#!/bin/sh\n"+script+"\n")
+	program = filepath.Join(filepath.Dir(setHome(t, "hvs.left-behind")), "helper")
+	writeFile(t, program, "#!/bin/sh\n"+script+"\n")
 	if err := os.Chmod(program, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	fill(t, os.Getenv("VAULT_CONFIG_PATH"), fmt.Sprintf("token_helper = %q\n", program))
+	writeFile(t, os.Getenv("VAULT_CONFIG_PATH"), fmt.Sprintf("token_helper = %q\n", program))
 	return program
 }
 
-func TestTheTokenIsTheOneThatTheVaultCommandWouldUse(t *testing.T) {
+func TestTokenSourceMatchesVaultCLI(t *testing.T) {
 	testTokenSources(t, map[string]tokenSource{
-		"what vault login left":   {func(t *testing.T) { home(t, loginToken) }, loginToken},
-		"it, and a Vault Agent":   {func(t *testing.T) { home(t, loginToken); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, loginToken},
-		"none, and a Vault Agent": {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, ""},
-		"none, and a Vault Proxy": {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_ADDR", "http://proxy.test") }, ""},
+		"the token of vault login":       {func(t *testing.T) { setHome(t, loginToken) }, loginToken},
+		"vault login, and a Vault Agent": {func(t *testing.T) { setHome(t, loginToken); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, loginToken},
+		"none, and a Vault Agent":        {func(t *testing.T) { setHome(t, ""); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, ""},
+		"none, and a Vault Proxy":        {func(t *testing.T) { setHome(t, ""); t.Setenv("VAULT_ADDR", "http://proxy.test") }, ""},
 	})
 }
 
@@ -57,15 +57,15 @@ func testTokenSources(t *testing.T, cases map[string]tokenSource) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			c.set(t)
-			v := newVault()
-			for _, token := range []string{loginToken, helperToken, envToken, ""} { // "": whoever stands before Vault adds his own
-				v.give(token, time.Hour, true)
+			v := newFakeVault()
+			for _, token := range []string{loginToken, helperToken, envToken, ""} { // with "", a Vault Agent or Proxy adds its own token
+				v.addToken(token, time.Hour, true)
 			}
-			session := byEnvironment(t, v)
+			session := newCLISession(t, v)
 			if err := session.Login(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 			if got := v.last(t, "/report").header.Get("X-Vault-Token"); got != c.want {
@@ -75,23 +75,23 @@ func testTokenSources(t *testing.T, cases map[string]tokenSource) {
 	}
 }
 
-// Somebody who adds his own token renews it, too; and who then runs vault login is heard.
-func TestATokenThatAVaultAgentAddsIsNotRenewed(t *testing.T) {
-	left := home(t, "")
+// Vault Agent renews the token that it adds. The session still picks up the token of a later vault login.
+func TestTokenAddedByVaultAgentIsNotRenewed(t *testing.T) {
+	left := setHome(t, "")
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		v.give("", 24*time.Hour, true)
-		session := byEnvironment(t, v)
-		running(t, session, func() {
-			turns(t, session, 20*time.Hour)
+		v := newFakeVault()
+		v.addToken("", 24*time.Hour, true)
+		session := newCLISession(t, v)
+		whileRunning(t, session, func() {
+			failedPolls(t, session, 20*time.Hour)
 			if v.count("renew-self") != 0 {
 				t.Error("it was renewed")
 			}
-			v.give("second", time.Hour, true)
-			fill(t, left, "second")
+			v.addToken("second", time.Hour, true)
+			writeFile(t, left, "second")
 			time.Sleep(login.PollEvery)
 			synctest.Wait()
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 			if got := v.last(t, "/report").header.Get("X-Vault-Token"); got != "second" {
@@ -101,15 +101,15 @@ func TestATokenThatAVaultAgentAddsIsNotRenewed(t *testing.T) {
 	})
 }
 
-func TestWithoutATokenItSaysWhatToDo(t *testing.T) {
+func TestMissingTokenIsExplained(t *testing.T) {
 	testMissingTokens(t, map[string]missingToken{
-		"none at all":       {func(t *testing.T) { home(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
-		"no home directory": {func(t *testing.T) { home(t, ""); t.Setenv("HOME", "") }, []string{"there is no token: set VAULT_TOKEN"}},
-		"a configuration of something else": {
-			func(t *testing.T) { home(t, ""); fill(t, os.Getenv("VAULT_CONFIG_PATH"), "canary") },
+		"none at all":       {func(t *testing.T) { setHome(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
+		"no home directory": {func(t *testing.T) { setHome(t, ""); t.Setenv("HOME", "") }, []string{"there is no token: set VAULT_TOKEN"}},
+		"an invalid configuration file": {
+			func(t *testing.T) { setHome(t, ""); writeFile(t, os.Getenv("VAULT_CONFIG_PATH"), "canary") },
 			[]string{"there is no token", "the agent cannot look for a token helper"},
 		},
-		"Vault is sealed": {func(t *testing.T) { home(t, "") }, []string{"Vault is sealed"}},
+		"Vault is sealed": {func(t *testing.T) { setHome(t, "") }, []string{"Vault is sealed"}},
 	})
 }
 
@@ -124,9 +124,9 @@ func testMissingTokens(t *testing.T, cases map[string]missingToken) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			c.set(t)
-			v := newVault()
+			v := newFakeVault()
 			v.sealed = name == "Vault is sealed"
-			err := byEnvironment(t, v).Login(t.Context())
+			err := newCLISession(t, v).Login(t.Context())
 			for _, words := range c.says {
 				if err == nil || !strings.Contains(err.Error(), words) {
 					t.Errorf("it does not say %q: %v", words, err)

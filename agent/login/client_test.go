@@ -13,29 +13,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// tlsVault is a server with TLS that answers as the handler says, and the session that asks it with AppRole.
+// tlsVault starts a TLS server with the handler, and returns settings that log in to it with AppRole.
 func tlsVault(t *testing.T, handle http.HandlerFunc) (config.Vault, *httptest.Server) {
 	t.Helper()
 	server := httptest.NewTLSServer(handle)
 	t.Cleanup(server.Close)
-	return config.Vault{Address: server.URL, CACert: authority(t, server), Auth: approle(t, "secret-id-1")}, server
+	return config.Vault{Address: server.URL, CACert: writeCA(t, server), Auth: approle(t, "secret-id-1")}, server
 }
 
-// accept answers a login.
-func accept(w http.ResponseWriter) {
+// acceptLogin writes the response to a successful login.
+func acceptLogin(w http.ResponseWriter) {
 	fmt.Fprint(w, `{"auth":{"client_token":"hvs.new","renewable":true,"lease_duration":3600}}`)
 }
 
-func TestTheEnvironmentOfVaultCounts(t *testing.T) {
+func TestVaultEnvironmentVariablesApply(t *testing.T) {
 	var got *http.Request
-	cfg, server := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; accept(w) })
+	cfg, server := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; acceptLogin(w) })
 	t.Setenv("VAULT_ADDR", server.URL)
 	t.Setenv("VAULT_CACERT", cfg.CACert)
 	t.Setenv("VAULT_NAMESPACE", "of/environment")
 	t.Setenv("VAULT_HEADERS", `{"X-House":"ours"}`)
 	t.Setenv("VAULT_TOKEN", "hvs.of-somebody-else")
 	t.Setenv("VAULT_WRAP_TTL", "5m")
-	session, err := login.New(config.Vault{Auth: cfg.Auth}, (&journal{}).logger())
+	session, err := login.New(config.Vault{Auth: cfg.Auth}, (&logBuffer{}).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,14 +59,14 @@ func TestTheEnvironmentOfVaultCounts(t *testing.T) {
 	}
 }
 
-func TestTheConfigurationWinsOverTheEnvironment(t *testing.T) {
+func TestConfigurationOverridesEnvironment(t *testing.T) {
 	var got *http.Request
-	cfg, _ := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; accept(w) })
+	cfg, _ := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; acceptLogin(w) })
 	t.Setenv("VAULT_ADDR", "https://192.0.2.1:1")
 	t.Setenv("VAULT_AGENT_ADDR", "https://192.0.2.1:2")
 	t.Setenv("VAULT_NAMESPACE", "of/environment")
 	cfg.Namespace = "of/file"
-	session, err := login.New(cfg, (&journal{}).logger())
+	session, err := login.New(cfg, (&logBuffer{}).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,34 +78,34 @@ func TestTheConfigurationWinsOverTheEnvironment(t *testing.T) {
 	}
 }
 
-func TestAnEnvironmentThatIsWrongIsSaidSo(t *testing.T) {
+func TestNewRejectsInvalidSettings(t *testing.T) {
 	cases := map[string]struct{ name, value string }{
-		"a number that is none": {"VAULT_MAX_RETRIES", "many"},
-		"headers that are none": {"VAULT_HEADERS", "none"},
-		"an authority missing":  {"VAULT_CACERT", "/nowhere/ca.pem"},
+		"an invalid number": {"VAULT_MAX_RETRIES", "many"},
+		"invalid headers":   {"VAULT_HEADERS", "none"},
+		"a missing CA file": {"VAULT_CACERT", "/nowhere/ca.pem"},
 	}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv(c.name, c.value)
-			if _, err := login.New(config.Vault{Auth: approle(t, "x")}, (&journal{}).logger()); err == nil {
+			if _, err := login.New(config.Vault{Auth: approle(t, "x")}, (&logBuffer{}).logger()); err == nil {
 				t.Error("it was taken")
 			}
 		})
 	}
-	if _, err := login.New(config.Vault{CACert: "/nowhere/ca.pem", Auth: approle(t, "x")}, (&journal{}).logger()); err == nil || !strings.Contains(err.Error(), "vault.ca_cert") {
+	if _, err := login.New(config.Vault{CACert: "/nowhere/ca.pem", Auth: approle(t, "x")}, (&logBuffer{}).logger()); err == nil || !strings.Contains(err.Error(), "vault.ca_cert") {
 		t.Errorf("vault.ca_cert: %v", err)
 	}
-	if _, err := login.New(config.Vault{Auth: config.Auth{Method: "userpass"}}, (&journal{}).logger()); err == nil || !strings.Contains(err.Error(), "use token") {
+	if _, err := login.New(config.Vault{Auth: config.Auth{Method: "userpass"}}, (&logBuffer{}).logger()); err == nil || !strings.Contains(err.Error(), "use token") {
 		t.Errorf("an unknown method: %v", err)
 	}
 }
 
-func TestNothingIsSentTwice(t *testing.T) {
+func TestLoginRequestIsNotRetried(t *testing.T) {
 	t.Setenv("VAULT_MAX_RETRIES", "5")
 	for _, status := range []int{412, 429, 500, 502, 503} {
 		asked := 0
 		cfg, _ := tlsVault(t, func(w http.ResponseWriter, _ *http.Request) { asked++; w.WriteHeader(status) })
-		session, err := login.New(cfg, (&journal{}).logger())
+		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -115,9 +115,9 @@ func TestNothingIsSentTwice(t *testing.T) {
 	}
 }
 
-func TestAnAnswerWithoutEndIsCutOff(t *testing.T) {
+func TestOversizedResponseIsCutOff(t *testing.T) {
 	for _, status := range []int{200, 400} {
-		var sent atomic.Int64 // the server may go on while the client has hung up
+		var sent atomic.Int64 // the handler may still write after the client has disconnected
 		cfg, _ := tlsVault(t, func(w http.ResponseWriter, _ *http.Request) {
 			w.WriteHeader(status)
 			for chunk := bytes.Repeat([]byte(" "), 1<<20); sent.Load() < 4*login.MaxAnswer; sent.Add(int64(len(chunk))) {
@@ -126,7 +126,7 @@ func TestAnAnswerWithoutEndIsCutOff(t *testing.T) {
 				}
 			}
 		})
-		session, err := login.New(cfg, (&journal{}).logger())
+		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,43 +10,43 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// NewOver is New over a transport of the test's.
-func NewOver(cfg config.Vault, logger hclog.Logger, transport http.RoundTripper) (*Session, error) {
+// NewWithFake is like New, but sends all requests to transport.
+func NewWithFake(cfg config.Vault, logger hclog.Logger, transport http.RoundTripper) (*Session, error) {
 	return NewWithTransport(cfg, logger, func(http.RoundTripper) http.RoundTripper { return transport })
 }
 
-// MaxAnswer is the bound of an answer.
+// MaxAnswer is the size limit of a response.
 const MaxAnswer = maxResponseBytes
 
-// Wait is how long a login waits after failures.
-var Wait = backoff
+// Backoff returns the delay before the next login after failures.
+var Backoff = backoff
 
-// The named times.
+// Unexported durations, for tests.
 const (
-	MaxWait        = maxWait
-	MaxRefusedWait = sameSecretDelay + sameSecretDelay/4 // with the most that is drawn
-	PollEvery      = pollEvery
-	LookEvery      = minLookupInterval
-	BlindEvery     = minReloginInterval
+	MaxWait            = maxWait
+	MaxRefusedWait     = sameSecretDelay + sameSecretDelay/4 // including the largest jitter
+	PollEvery          = pollEvery
+	MinLookupInterval  = minLookupInterval
+	MinReloginInterval = minReloginInterval
 )
 
-// Facts are what is known of a token and of how it came.
-type Facts struct {
-	Left                   time.Duration // until its end; 0: it has none
-	Lifetime               int           // in seconds, at its login
-	Renewable, Given, Kept bool
+// TokenFacts describes a token and its origin.
+type TokenFacts struct {
+	Left                                  time.Duration // time until it expires, or 0 for never
+	Lifetime                              int           // its TTL at the login, in seconds
+	Renewable, External, RenewedElsewhere bool
 }
 
-func (f Facts) token(now time.Time) (token, method) {
+func (f TokenFacts) token(now time.Time) (token, method) {
 	held := token{value: secret.New("hvs.some"), renewable: f.Renewable, lifetime: f.Lifetime}
 	if f.Left != 0 {
 		held.expiry, held.expires = now.Add(f.Left), true
 	}
-	return held, method{external: f.Given, renewedElsewhere: f.Kept}
+	return held, method{external: f.External, renewedElsewhere: f.RenewedElsewhere}
 }
 
-// Next is what is to be done about a token, and in how long.
-func Next(now time.Time, facts Facts, draw float64) (todo string, in time.Duration) {
+// NextStep returns the session's next step for a token, and the time until that step.
+func NextStep(now time.Time, facts TokenFacts, draw float64) (todo string, in time.Duration) {
 	held, way := facts.token(now)
 	step, at := held.next(now, way, draw)
 	if step == stepNone {
@@ -55,16 +55,16 @@ func Next(now time.Time, facts Facts, draw float64) (todo string, in time.Durati
 	return string(step), at.Sub(now)
 }
 
-// Renewed is the token after a renewal that gave it so many seconds.
-func Renewed(now time.Time, facts Facts, seconds int) Facts {
+// AfterRenewal returns the token after a renewal that granted the given TTL.
+func AfterRenewal(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 	held, _ := facts.token(now)
 	held = held.renewed(now, seconds)
 	facts.Left, facts.Renewable = held.expiry.Sub(now), held.renewable
 	return facts
 }
 
-// Looked is the token after a look at it that gave it so many seconds.
-func Looked(now time.Time, facts Facts, seconds int) Facts {
+// AfterLookup returns the token after a lookup that showed the given TTL.
+func AfterLookup(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 	held, _ := facts.token(now)
 	facts.Left = 0
 	if held = held.withTTL(now, seconds); held.expires {

@@ -11,57 +11,57 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// said is an answer of Vault's with words of an error.
-func said(status int, words ...string) http.HandlerFunc {
+// vaultError returns a handler that answers with Vault's error format.
+func vaultError(status int, words ...string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
 		_ = json.NewEncoder(w).Encode(map[string]any{"errors": words})
 	}
 }
 
-func page(status int) http.HandlerFunc {
+func htmlPage(status int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(status)
 		fmt.Fprint(w, "<html>canary of a proxy</html>")
 	}
 }
 
-func TestALoginThatFailsSaysWhyAndWhatToDo(t *testing.T) {
+func TestFailedLoginIsExplained(t *testing.T) {
 	cases := map[string]struct {
 		answer http.HandlerFunc
 		change func(*config.Vault)
 		reason login.Reason
 		says   string
 	}{
-		"Vault is sealed": {said(503, "Vault is sealed"), nil, login.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
+		"Vault is sealed": {vaultError(503, "Vault is sealed"), nil, login.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
 		"a standby without an active node": {
-			said(500, "local node not active but active cluster node not found"), nil, login.Standby, "is a standby that cannot reach an active node: check the cluster",
+			vaultError(500, "local node not active but active cluster node not found"), nil, login.Standby, "is a standby that cannot reach an active node: check the cluster",
 		},
-		"a failed audit device": {said(500, "internal error"), nil, login.Unreachable, "no audit device could record"},
-		"another 500":           {said(500, "storage is gone"), nil, login.Unreachable, "(message: storage is gone): check Vault's log"},
-		"a standby":             {said(400, "Vault is in standby mode"), nil, login.Standby, "is a standby"},
-		"a performance standby": {said(473), nil, login.Standby, "is a standby"},
-		"a secondary":           {said(472), nil, login.Standby, "is a standby"},
-		"a quota":               {said(429, "request path: rate limit quota exceeded"), nil, login.Unreachable, "increase the quota"},
-		"a node that lags":      {said(412, "required index state not present"), nil, login.Unreachable, "has not replicated the latest changes"},
-		"a proxy without Vault": {page(502), nil, login.Unreachable, "answered 502: check that Vault is running"},
-		"an overloaded Vault":   {said(503, "overloaded, try again later"), nil, login.Unreachable, "(message: overloaded, try again later)"},
-		"a page":                {page(200), nil, login.Unreachable, "the server that answered is not Vault"},
-		"a page with an error":  {page(404), nil, login.Unreachable, "the server that answered is not Vault"},
+		"a failed audit device": {vaultError(500, "internal error"), nil, login.Unreachable, "no audit device could record"},
+		"another 500":           {vaultError(500, "storage is gone"), nil, login.Unreachable, "(message: storage is gone): check Vault's log"},
+		"a standby":             {vaultError(400, "Vault is in standby mode"), nil, login.Standby, "is a standby"},
+		"a performance standby": {vaultError(473), nil, login.Standby, "is a standby"},
+		"a secondary":           {vaultError(472), nil, login.Standby, "is a standby"},
+		"a quota":               {vaultError(429, "request path: rate limit quota exceeded"), nil, login.Unreachable, "increase the quota"},
+		"a node that lags":      {vaultError(412, "required index state not present"), nil, login.Unreachable, "has not replicated the latest changes"},
+		"a proxy without Vault": {htmlPage(502), nil, login.Unreachable, "answered 502: check that Vault is running"},
+		"an overloaded Vault":   {vaultError(503, "overloaded, try again later"), nil, login.Unreachable, "(message: overloaded, try again later)"},
+		"a page":                {htmlPage(200), nil, login.Unreachable, "the server that answered is not Vault"},
+		"a page with an error":  {htmlPage(404), nil, login.Unreachable, "the server that answered is not Vault"},
 		"an empty answer":       {func(http.ResponseWriter, *http.Request) {}, nil, login.Unreachable, "is not Vault"},
 		"a plain 404":           {http.NotFound, nil, login.Unreachable, "is not Vault"},
 		"a gateway's JSON": {func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, `{"message":"Forbidden"}`, http.StatusForbidden)
 		}, nil, login.Unreachable, "is not Vault"},
-		"an auth plugin that is down":    {said(404, "route entry found, but backend is nil."), nil, login.Unreachable, "checksum"},
-		"an answer that asks for MFA":    {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"auth":{"mfa_requirement":{}}}`) }, nil, login.Refused, "does not require MFA"},
-		"a secret id that is not known":  {said(400, "invalid role or secret ID"), nil, login.Refused, "Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id"},
-		"several errors":                 {said(403, "2 errors occurred:\n\t* permission denied\n\t* and more\n\n"), nil, login.Refused, "(403 permission denied; and more)"},
-		"words without end":              {said(400, strings.Repeat("long ", 1000)), nil, login.Refused, "long …): check"},
-		"nobody listens":                 {nil, func(c *config.Vault) { c.Address = "https://127.0.0.1:1" }, login.Unreachable, "connection refused): check that it is running, and check vault.address (or VAULT_ADDR)"},
-		"an authority that is not known": {said(200), func(c *config.Vault) { c.CACert = "" }, login.Unreachable, "set vault.ca_cert (or VAULT_CACERT)"},
-		"http where https is spoken":     {said(200), func(c *config.Vault) { c.Address = strings.Replace(c.Address, "https", "http", 1) }, login.Unreachable, "including http or https"},
-		"no secret id":                   {said(200), func(c *config.Vault) { c.Auth.SecretIDFile += "-not" }, login.Unready, "create the file"},
+		"an auth plugin that is down":   {vaultError(404, "route entry found, but backend is nil."), nil, login.Unreachable, "checksum"},
+		"an answer that asks for MFA":   {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"auth":{"mfa_requirement":{}}}`) }, nil, login.Refused, "does not require MFA"},
+		"a secret id that is not known": {vaultError(400, "invalid role or secret ID"), nil, login.Refused, "Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id"},
+		"several errors":                {vaultError(403, "2 errors occurred:\n\t* permission denied\n\t* and more\n\n"), nil, login.Refused, "(403 permission denied; and more)"},
+		"a very long message":           {vaultError(400, strings.Repeat("long ", 1000)), nil, login.Refused, "long …): check"},
+		"nobody listens":                {nil, func(c *config.Vault) { c.Address = "https://127.0.0.1:1" }, login.Unreachable, "connection refused): check that it is running, and check vault.address (or VAULT_ADDR)"},
+		"an unknown CA":                 {vaultError(200), func(c *config.Vault) { c.CACert = "" }, login.Unreachable, "set vault.ca_cert (or VAULT_CACERT)"},
+		"http to an https server":       {vaultError(200), func(c *config.Vault) { c.Address = strings.Replace(c.Address, "https", "http", 1) }, login.Unreachable, "including http or https"},
+		"no secret id":                  {vaultError(200), func(c *config.Vault) { c.Auth.SecretIDFile += "-not" }, login.Unready, "create the file"},
 		"an answer that breaks off": {func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "1000")
 			fmt.Fprint(w, `{"auth":`)
@@ -74,7 +74,7 @@ func TestALoginThatFailsSaysWhyAndWhatToDo(t *testing.T) {
 			if c.change != nil {
 				c.change(&cfg)
 			}
-			session, err := login.New(cfg, (&journal{}).logger())
+			session, err := login.New(cfg, (&logBuffer{}).logger())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -98,8 +98,8 @@ func TestALoginThatFailsSaysWhyAndWhatToDo(t *testing.T) {
 	}
 }
 
-func TestAServerOfHTTPBehindHTTPSIsNamed(t *testing.T) {
-	session, err := login.New(config.Vault{Address: strings.Replace(plain(t), "http", "https", 1), Auth: approle(t, "x")}, (&journal{}).logger())
+func TestHTTPSAddressOfHTTPServerIsExplained(t *testing.T) {
+	session, err := login.New(config.Vault{Address: strings.Replace(plainHTTPServer(t), "http", "https", 1), Auth: approle(t, "x")}, (&logBuffer{}).logger())
 	if err != nil {
 		t.Fatal(err)
 	}

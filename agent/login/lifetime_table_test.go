@@ -7,49 +7,49 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-func TestWhatTimeAsksOfAToken(t *testing.T) {
+func TestNextStepForToken(t *testing.T) {
 	cases := map[string]struct {
-		facts login.Facts
+		facts login.TokenFacts
 		draw  float64
 		todo  string
 		in    time.Duration
 	}{
-		"one without an end is left alone":                 {login.Facts{Renewable: true}, 0, "none", 0},
-		"ours is renewed at half of its time":              {login.Facts{Left: time.Hour, Renewable: true}, 0, "renew", 30 * time.Minute},
-		"or up to two thirds":                              {login.Facts{Left: time.Hour, Renewable: true}, 1, "renew", 40 * time.Minute},
-		"one that was given is renewed, too":               {login.Facts{Left: time.Hour, Renewable: true, Given: true}, 0, "renew", 30 * time.Minute},
-		"one that cannot be is replaced before its end":    {login.Facts{Left: time.Hour}, 0, "login", 48 * time.Minute},
-		"and never at its end":                             {login.Facts{Left: time.Hour}, 1, "login", 54 * time.Minute},
-		"one that was given and cannot be is used up":      {login.Facts{Left: time.Hour, Given: true}, 0, "end", time.Hour},
-		"what somebody else renews is looked at":           {login.Facts{Left: time.Hour, Renewable: true, Given: true, Kept: true}, 0, "look", 30 * time.Minute},
-		"at most once a minute":                            {login.Facts{Left: time.Second, Given: true, Kept: true}, 0, "look", time.Minute},
-		"whose end is past is replaced at once":            {login.Facts{Left: -time.Second}, 0, "login", -800 * time.Millisecond},
-		"what somebody else renews and ended is looked at": {login.Facts{Left: -time.Hour, Kept: true}, 0, "look", time.Minute},
+		"no expiry":                                    {login.TokenFacts{Renewable: true}, 0, "none", 0},
+		"own token, renewed after half its TTL":        {login.TokenFacts{Left: time.Hour, Renewable: true}, 0, "renew", 30 * time.Minute},
+		"own token, with the largest jitter":           {login.TokenFacts{Left: time.Hour, Renewable: true}, 1, "renew", 40 * time.Minute},
+		"external token is renewed too":                {login.TokenFacts{Left: time.Hour, Renewable: true, External: true}, 0, "renew", 30 * time.Minute},
+		"non-renewable token is replaced early":        {login.TokenFacts{Left: time.Hour}, 0, "login", 48 * time.Minute},
+		"non-renewable token, with the largest jitter": {login.TokenFacts{Left: time.Hour}, 1, "login", 54 * time.Minute},
+		"external non-renewable token expires":         {login.TokenFacts{Left: time.Hour, External: true}, 0, "end", time.Hour},
+		"token renewed elsewhere is looked up":         {login.TokenFacts{Left: time.Hour, Renewable: true, External: true, RenewedElsewhere: true}, 0, "look", 30 * time.Minute},
+		"lookups are a minute apart":                   {login.TokenFacts{Left: time.Second, External: true, RenewedElsewhere: true}, 0, "look", time.Minute},
+		"expired token is replaced at once":            {login.TokenFacts{Left: -time.Second}, 0, "login", -800 * time.Millisecond},
+		"expired token renewed elsewhere is looked up": {login.TokenFacts{Left: -time.Hour, RenewedElsewhere: true}, 0, "look", time.Minute},
 	}
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			if todo, in := login.Next(now, c.facts, c.draw); todo != c.todo || in.Round(time.Millisecond) != c.in {
+			if todo, in := login.NextStep(now, c.facts, c.draw); todo != c.todo || in.Round(time.Millisecond) != c.in {
 				t.Errorf("%s in %v, want %s in %v", todo, in, c.todo, c.in)
 			}
 		})
 	}
 }
 
-func TestWhatARenewalMakesOfAToken(t *testing.T) {
+func TestTokenAfterRenewal(t *testing.T) {
 	cases := map[string]struct {
 		seconds int
-		want    login.Facts
+		want    login.TokenFacts
 	}{
-		"as much as before":              {3600, login.Facts{Left: time.Hour, Lifetime: 3600, Renewable: true}},
-		"half of it, near Vault's limit": {1800, login.Facts{Left: 30 * time.Minute, Lifetime: 3600, Renewable: true}},
-		"less, for it is at the limit":   {1799, login.Facts{Left: 1799 * time.Second, Lifetime: 3600}},
-		"nothing":                        {0, login.Facts{Left: time.Minute, Lifetime: 3600}},
+		"the full TTL":                   {3600, login.TokenFacts{Left: time.Hour, Lifetime: 3600, Renewable: true}},
+		"half the TTL, near the maximum": {1800, login.TokenFacts{Left: 30 * time.Minute, Lifetime: 3600, Renewable: true}},
+		"less than half, at the maximum": {1799, login.TokenFacts{Left: 1799 * time.Second, Lifetime: 3600}},
+		"nothing":                        {0, login.TokenFacts{Left: time.Minute, Lifetime: 3600}},
 	}
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			got := login.Renewed(now, login.Facts{Left: time.Minute, Lifetime: 3600, Renewable: true}, c.seconds)
+			got := login.AfterRenewal(now, login.TokenFacts{Left: time.Minute, Lifetime: 3600, Renewable: true}, c.seconds)
 			if got != c.want {
 				t.Errorf("it is %+v, want %+v", got, c.want)
 			}
@@ -57,21 +57,21 @@ func TestWhatARenewalMakesOfAToken(t *testing.T) {
 	}
 }
 
-func TestWhatALookMakesOfAToken(t *testing.T) {
+func TestTokenAfterLookup(t *testing.T) {
 	cases := map[string]struct {
 		left    time.Duration
 		seconds int
 		want    time.Duration
 	}{
-		"somebody renewed it":                    {time.Minute, 3600, time.Hour},
-		"less than a second is left, and no end": {time.Minute, 0, time.Minute},
-		"it has no end":                          {0, 0, 0},
-		"its end was not known":                  {0, 60, time.Minute},
+		"somebody renewed it":             {time.Minute, 3600, time.Hour},
+		"a TTL of 0 keeps a known expiry": {time.Minute, 0, time.Minute},
+		"no expiry":                       {0, 0, 0},
+		"the expiry was unknown":          {0, 60, time.Minute},
 	}
 	now := time.Date(2026, 11, 23, 0, 0, 0, 0, time.UTC)
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			if got := login.Looked(now, login.Facts{Left: c.left}, c.seconds); got.Left != c.want {
+			if got := login.AfterLookup(now, login.TokenFacts{Left: c.left}, c.seconds); got.Left != c.want {
 				t.Errorf("%v are left, want %v", got.Left, c.want)
 			}
 		})

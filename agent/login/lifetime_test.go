@@ -7,15 +7,14 @@ import (
 	"time"
 )
 
-// TestRenewalsOfAVaultThatIsAwayAreSpread is about the whole life of a token, because the API's own LifetimeWatcher stops
-// waiting towards its end.
-func TestRenewalsOfAVaultThatIsAwayAreSpread(t *testing.T) {
+// The test covers a token's whole lifetime, because the API's own LifetimeWatcher stops waiting between attempts near the expiry.
+func TestRenewalsBackOffDuringOutage(t *testing.T) {
 	for range 5 {
 		synctest.Test(t, func(t *testing.T) {
-			v := newVault()
-			session, _ := open(t, v, approle(t, "secret-id-1"))
-			running(t, session, func() {
-				v.set(func(v *vault) { v.sealed = true })
+			v := newFakeVault()
+			session, _ := newSession(t, v, approle(t, "secret-id-1"))
+			whileRunning(t, session, func() {
+				v.set(func(v *fakeVault) { v.sealed = true })
 				time.Sleep(2 * time.Hour)
 				if tries := v.count("renew-self"); tries < 20 || tries > 60 {
 					t.Errorf("%d renewals", tries)
@@ -28,16 +27,16 @@ func TestRenewalsOfAVaultThatIsAwayAreSpread(t *testing.T) {
 	}
 }
 
-func TestATokenSurvivesAVaultThatIsAwayForLessThanItsTime(t *testing.T) {
+func TestTokenSurvivesOutageShorterThanTTL(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			time.Sleep(29 * time.Minute)
-			v.set(func(v *vault) { v.down = true })
+			v.set(func(v *fakeVault) { v.down = true })
 			time.Sleep(25 * time.Minute)
-			v.set(func(v *vault) { v.down = false })
-			if failed := turns(t, session, 2*time.Hour); failed != 0 {
+			v.set(func(v *fakeVault) { v.down = false })
+			if failed := failedPolls(t, session, 2*time.Hour); failed != 0 {
 				t.Errorf("%d turns failed", failed)
 			}
 		})
@@ -47,14 +46,14 @@ func TestATokenSurvivesAVaultThatIsAwayForLessThanItsTime(t *testing.T) {
 	})
 }
 
-func TestARenewalThatVaultRefusesIsFollowedByALogin(t *testing.T) {
+func TestRefusedRenewalLeadsToLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			// It was renewable when it was given.
-			v.set(func(v *vault) { v.tokens["hvs.canary-1"].renewable = false })
-			if failed := turns(t, session, time.Hour); failed != 0 {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			// The token was renewable when it was issued.
+			v.set(func(v *fakeVault) { v.tokens["hvs.canary-1"].renewable = false })
+			if failed := failedPolls(t, session, time.Hour); failed != 0 {
 				t.Errorf("%d turns failed", failed)
 			}
 		})
@@ -64,14 +63,14 @@ func TestARenewalThatVaultRefusesIsFollowedByALogin(t *testing.T) {
 	})
 }
 
-func TestATokenThatARenewalFindsGoneIsReplaced(t *testing.T) {
+func TestRevocationFoundByRenewalLeadsToLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			v.set(func(v *vault) { clear(v.tokens) })
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			v.set(func(v *fakeVault) { clear(v.tokens) })
 			time.Sleep(41 * time.Minute)
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 		})
@@ -83,14 +82,14 @@ func TestATokenThatARenewalFindsGoneIsReplaced(t *testing.T) {
 
 func TestRenewalResumesAfterFailedAuditDevice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			time.Sleep(29 * time.Minute)
-			v.set(func(v *vault) { v.unaudited = true })
+			v.set(func(v *fakeVault) { v.unaudited = true })
 			time.Sleep(25 * time.Minute)
-			v.set(func(v *vault) { v.unaudited = false })
-			if failed := turns(t, session, 2*time.Hour); failed != 0 {
+			v.set(func(v *fakeVault) { v.unaudited = false })
+			if failed := failedPolls(t, session, 2*time.Hour); failed != 0 {
 				t.Errorf("%d requests failed", failed)
 			}
 		})

@@ -61,8 +61,8 @@ func (c serverCase) run(t *testing.T) {
 	openBao, _ := tlsVault(t, record("bao"))
 	vault := httptest.NewServer(record("vault"))
 	defer vault.Close()
-	files := filepath.Dir(helper(t, "echo helped"))
-	fill(t, filepath.Join(files, ".vault-token"), "stored")
+	files := filepath.Dir(writeTokenHelper(t, "echo helped"))
+	writeFile(t, filepath.Join(files, ".vault-token"), "stored")
 	expand := strings.NewReplacer("$bao", openBao.Address, "$ca", openBao.CACert, "$vault", vault.URL, "$files", files).Replace
 	setEnvironment(t, expand(c.env))
 
@@ -80,7 +80,7 @@ func (c serverCase) run(t *testing.T) {
 func TestVaultTokenIsNotSentToBaoAddr(t *testing.T) {
 	setEnvironment(t, "VAULT_TOKEN=v BAO_ADDR=http://bao.test")
 	var transport hostRecorder
-	session, err := login.NewOver(config.Vault{Auth: config.Auth{Method: config.MethodToken}}, hclog.NewNullLogger(), &transport)
+	session, err := login.NewWithFake(config.Vault{Auth: config.Auth{Method: config.MethodToken}}, hclog.NewNullLogger(), &transport)
 	if err != nil {
 		t.Fatal(err)
 	}

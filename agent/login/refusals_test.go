@@ -14,30 +14,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// locksNobody holds that the role was never locked, and that refusals were tried at all.
-func locksNobody(t *testing.T, v *vault, least int) {
+// assertRoleNotLocked checks that the role was never locked, although Vault refused at least the given number of logins.
+func assertRoleNotLocked(t *testing.T, v *fakeVault, least int) {
 	t.Helper()
-	v.set(func(v *vault) {
+	v.set(func(v *fakeVault) {
 		if v.lockout.most >= 5 || v.lockout.all < least {
 			t.Errorf("%d refusals in a row at most, which locks the role at five; %d in all, want %d or more", v.lockout.most, v.lockout.all, least)
 		}
 	})
 }
 
-// An outdated secret id is the agent's own trouble, and must not become that of all who share its role.
-func TestAnOutdatedSecretIDLocksNobody(t *testing.T) {
+// An outdated secret ID must not lock out the other users of the role.
+func TestOutdatedSecretIDDoesNotLockRole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		auth := approle(t, "outdated")
-		session, _ := open(t, v, auth)
-		running(t, session, func() {
+		session, _ := newSession(t, v, auth)
+		whileRunning(t, session, func() {
 			time.Sleep(24 * time.Hour)
-			locksNobody(t, v, 15)
+			assertRoleNotLocked(t, v, 15)
 			before := v.count("/login")
-			fill(t, auth.SecretIDFile, "secret-id-1\n")
+			writeFile(t, auth.SecretIDFile, "secret-id-1\n")
 			time.Sleep(login.PollEvery)
 			synctest.Wait()
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Errorf("after the secret id was mended: %v", err)
 			}
 			if tries := v.count("/login") - before; tries != 1 {
@@ -47,54 +47,54 @@ func TestAnOutdatedSecretIDLocksNobody(t *testing.T) {
 	})
 }
 
-// Four agents, or machines, that were forgotten when a secret id was replaced: whenever each began.
-func TestFourAgentsWithAnOutdatedSecretIDLockNobody(t *testing.T) {
+// Four agents that started at different times still have a secret ID that was replaced.
+func TestFourAgentsWithOutdatedSecretIDDoNotLockRole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		ctx, cancel := context.WithCancel(t.Context())
 		for range 4 {
-			session, _ := open(t, v, approle(t, "outdated"))
+			session, _ := newSession(t, v, approle(t, "outdated"))
 			go session.Run(ctx)
 			time.Sleep(7 * time.Minute)
 		}
 		time.Sleep(24 * time.Hour)
-		locksNobody(t, v, 4*15)
+		assertRoleNotLocked(t, v, 4*15)
 		cancel()
 		synctest.Wait()
 	})
 }
 
-// A job that writes secret ids of another role is tried at once each time, and no more often than the role bears.
-func TestSecretIDsThatAreAllWrongLockNobody(t *testing.T) {
+// A job keeps writing wrong secret IDs. Each new one is tried at once, unless that could lock the role.
+func TestSeriesOfWrongSecretIDsDoesNotLockRole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		auth := approle(t, "wrong")
-		session, _ := open(t, v, auth)
-		running(t, session, func() {
+		session, _ := newSession(t, v, auth)
+		whileRunning(t, session, func() {
 			for n := range 24 * 60 {
-				fill(t, auth.SecretIDFile, fmt.Sprintf("wrong-%d", n))
+				writeFile(t, auth.SecretIDFile, fmt.Sprintf("wrong-%d", n))
 				time.Sleep(time.Minute)
 				if _, err := session.Client(); n == 5 && (err == nil || !strings.Contains(err.Error(), "rejected 3 logins in a row with the method approle")) {
 					t.Errorf("the session says %v", err)
 				}
 			}
-			locksNobody(t, v, 100)
-			fill(t, auth.SecretIDFile, "secret-id-1")
+			assertRoleNotLocked(t, v, 100)
+			writeFile(t, auth.SecretIDFile, "secret-id-1")
 			time.Sleep(20 * time.Minute)
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Errorf("with the right one at last: %v", err)
 			}
 		})
 	})
 }
 
-// What begins anew every minute (a supervisor, a crash loop, a monitoring system that runs status) goes on counting.
-func TestProcessesThatBeginAnewLockNobody(t *testing.T) {
+// The count of refusals survives restarts, such as those of a crash loop or of a monitoring system that runs status every minute.
+func TestRestartsDoNotLockRole(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v, dir := newVault(), filepath.Join(t.TempDir(), "made", "by us")
+		v, dir := newFakeVault(), filepath.Join(t.TempDir(), "made", "by us")
 		auth := approle(t, "outdated")
 		begin := func() error {
-			session, _ := open(t, v, auth)
+			session, _ := newSession(t, v, auth)
 			session.Remember(dir)
 			return session.Login(t.Context())
 		}
@@ -110,7 +110,7 @@ func TestProcessesThatBeginAnewLockNobody(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 		}
-		locksNobody(t, v, 20)
+		assertRoleNotLocked(t, v, 20)
 		if !strings.Contains(first.Error(), "400 invalid role or secret ID") {
 			t.Errorf("the first says %v", first)
 		}
@@ -127,7 +127,7 @@ func TestProcessesThatBeginAnewLockNobody(t *testing.T) {
 			t.Errorf("it keeps %s, %v", raw, err)
 		}
 
-		// Who deletes the file, or brings another secret id, is not held back; a login that succeeds leaves nothing.
+		// Deleting the file or changing the secret ID allows a login at once. A successful login removes the file.
 		before := v.count("/login")
 		if err := os.Remove(kept[0]); err != nil {
 			t.Fatal(err)
@@ -135,7 +135,7 @@ func TestProcessesThatBeginAnewLockNobody(t *testing.T) {
 		if begin() == nil || v.count("/login") != before+1 {
 			t.Error("after the file was deleted, Vault was not asked")
 		}
-		fill(t, auth.SecretIDFile, "secret-id-1")
+		writeFile(t, auth.SecretIDFile, "secret-id-1")
 		if err := begin(); err != nil {
 			t.Error(err)
 		}
@@ -145,21 +145,21 @@ func TestProcessesThatBeginAnewLockNobody(t *testing.T) {
 	})
 }
 
-func TestAFolderThatCannotBeWrittenKeepsNobodyFromLoggingIn(t *testing.T) {
+func TestUnwritableStateDirDoesNotBlockLogins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		auth := approle(t, "outdated")
-		session, _ := open(t, v, auth)
+		session, _ := newSession(t, v, auth)
 		session.Remember(filepath.Join(auth.SecretIDFile, "is a file"))
-		running(t, session, func() {
+		whileRunning(t, session, func() {
 			time.Sleep(24 * time.Hour)
-			locksNobody(t, v, 15)
+			assertRoleNotLocked(t, v, 15)
 		})
 	})
 }
 
-// What Vault does not count is tried again soon: nobody is locked by it.
-func TestWhatVaultDoesNotCountIsTriedAgainSoon(t *testing.T) {
+// Vault's user lockout does not count these refusals.
+func TestRefusalThatCannotLockRoleIsRetriedSoon(t *testing.T) {
 	kubernetes := config.Auth{Method: config.MethodKubernetes, Role: "agent", JWTFile: file(t, "jwt")}
 	for name, c := range map[string]struct {
 		auth  config.Auth
@@ -170,14 +170,14 @@ func TestWhatVaultDoesNotCountIsTriedAgainSoon(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				v := newVault()
-				v.refuses = c.words
-				session, _ := open(t, v, c.auth)
-				running(t, session, func() {
+				v := newFakeVault()
+				v.loginError = c.words
+				session, _ := newSession(t, v, c.auth)
+				whileRunning(t, session, func() {
 					time.Sleep(time.Hour)
-					v.set(func(v *vault) { v.refuses = "" })
+					v.set(func(v *fakeVault) { v.loginError = "" })
 					time.Sleep(10 * time.Minute)
-					if err := agent(t, session); err != nil {
+					if err := readReport(t, session); err != nil {
 						t.Errorf("ten minutes after it was mended in Vault: %v", err)
 					}
 				})
@@ -186,15 +186,15 @@ func TestWhatVaultDoesNotCountIsTriedAgainSoon(t *testing.T) {
 	}
 }
 
-// A role that others have locked: the secret id is good, and nothing about it can be mended.
-func TestALockedRoleIsNamedAndWaitedFor(t *testing.T) {
+// Other clients have locked the role. The secret ID is valid, so the session can only wait.
+func TestLockedRoleIsReportedAndRetried(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		for range 5 {
 			v.lockout.refuse(time.Now())
 		}
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			_, err := session.Client()
 			for _, words := range []string{"(403 permission denied)", "user lockout", "15 minutes", "sys/locked-users", "mounted at auth/approle"} {
 				if err == nil || !strings.Contains(err.Error(), words) {
@@ -202,7 +202,7 @@ func TestALockedRoleIsNamedAndWaitedFor(t *testing.T) {
 				}
 			}
 			time.Sleep(25 * time.Minute)
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Errorf("ten minutes after the lockout: %v", err)
 			}
 		})

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// approle is the auth of a role whose secret id is in a file that the test may write anew.
+// approle returns AppRole settings whose secret ID is in a file that the test may rewrite.
 func approle(t *testing.T, secretID string) config.Auth {
 	t.Helper()
 	return config.Auth{Method: config.MethodAppRole, Mount: "approle", RoleID: "role-id", SecretIDFile: file(t, secretID)}
@@ -22,19 +22,19 @@ func approle(t *testing.T, secretID string) config.Auth {
 func file(t *testing.T, content string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "file")
-	fill(t, path, content)
+	writeFile(t, path, content)
 	return path
 }
 
-func fill(t *testing.T, path, content string) {
+func writeFile(t *testing.T, path, content string) {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// running runs the session in a bubble until the test's story is told.
-func running(t *testing.T, session *login.Session, story func()) {
+// whileRunning runs the session until test returns. Call it inside synctest.Test.
+func whileRunning(t *testing.T, session *login.Session, test func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
@@ -43,32 +43,32 @@ func running(t *testing.T, session *login.Session, story func()) {
 		close(ended)
 	}()
 	synctest.Wait()
-	story()
+	test()
 	cancel()
 	<-ended
 }
 
-// turns lets the agent ask once a minute for so long, and gives how many turns came to nothing.
-func turns(t *testing.T, session *login.Session, long time.Duration) (failed int) {
+// failedPolls reads the report once a minute for the given time, and returns the number of failed reads.
+func failedPolls(t *testing.T, session *login.Session, long time.Duration) (failed int) {
 	t.Helper()
 	for begin := time.Now(); time.Since(begin) < long; time.Sleep(time.Minute) {
-		if agent(t, session) != nil {
+		if readReport(t, session) != nil {
 			failed++
 		}
 	}
 	return failed
 }
 
-func TestATokenIsRenewedAndReplacedInTimeForADay(t *testing.T) {
+func TestTokenIsRenewedAndReplacedBeforeExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			if failed := turns(t, session, 24*time.Hour); failed != 0 {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			if failed := failedPolls(t, session, 24*time.Hour); failed != 0 {
 				t.Errorf("%d turns were without a token", failed)
 			}
 		})
-		// Four hours at most for each token, and renewals of an hour.
+		// Each token lasts at most four hours, and each renewal grants one hour.
 		if logins := v.count("/login"); logins < 6 || logins > 8 {
 			t.Errorf("%d logins in a day", logins)
 		}
@@ -78,19 +78,19 @@ func TestATokenIsRenewedAndReplacedInTimeForADay(t *testing.T) {
 		if looks := v.count("lookup-self"); looks != 0 {
 			t.Errorf("%d looks at a token that nobody refused", looks)
 		}
-		if told := log.says("logged in to Vault"); told != v.count("/login") {
+		if told := log.count("logged in to Vault"); told != v.count("/login") {
 			t.Errorf("%d logins were logged:\n%s", told, log)
 		}
 	})
 }
 
-func TestABatchTokenIsReplacedBeforeItEnds(t *testing.T) {
+func TestBatchTokenIsReplacedBeforeExpiry(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		v.batch = true
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			if failed := turns(t, session, 6*time.Hour); failed != 0 {
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			if failed := failedPolls(t, session, 6*time.Hour); failed != 0 {
 				t.Errorf("%d turns were without a token", failed)
 			}
 		})
@@ -100,27 +100,27 @@ func TestABatchTokenIsReplacedBeforeItEnds(t *testing.T) {
 	})
 }
 
-func TestAVaultThatIsAwayForAnHourIsFoundAgain(t *testing.T) {
+func TestSessionRecoversFromLongOutage(t *testing.T) {
 	away := map[string]struct {
-		set  func(*vault, bool)
+		set  func(*fakeVault, bool)
 		says string
 	}{
-		"gone":     {func(v *vault, on bool) { v.down = on }, "connection refused"},
-		"silent":   {func(v *vault, on bool) { v.silent = on }, "did not answer in time"},
-		"sealed":   {func(v *vault, on bool) { v.sealed = on }, "unseal it"},
-		"refusing": {func(v *vault, on bool) { v.refuses = map[bool]string{true: "invalid role"}[on] }, "invalid role"},
+		"gone":     {func(v *fakeVault, on bool) { v.down = on }, "connection refused"},
+		"silent":   {func(v *fakeVault, on bool) { v.hangs = on }, "did not answer in time"},
+		"sealed":   {func(v *fakeVault, on bool) { v.sealed = on }, "unseal it"},
+		"refusing": {func(v *fakeVault, on bool) { v.loginError = map[bool]string{true: "invalid role"}[on] }, "invalid role"},
 	}
 	for name, way := range away {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				v := newVault()
+				v := newFakeVault()
 				v.ttl, v.max = 10*time.Minute, 10*time.Minute
-				session, log := open(t, v, approle(t, "secret-id-1"))
-				running(t, session, func() {
-					turns(t, session, 10*time.Minute)
-					v.set(func(v *vault) { way.set(v, true) })
+				session, log := newSession(t, v, approle(t, "secret-id-1"))
+				whileRunning(t, session, func() {
+					failedPolls(t, session, 10*time.Minute)
+					v.set(func(v *fakeVault) { way.set(v, true) })
 					before, renewals := v.count("/login"), v.count("renew-self")
-					turns(t, session, time.Hour)
+					failedPolls(t, session, time.Hour)
 					if tries := v.count("renew-self") - renewals; tries > 30 {
 						t.Errorf("%d renewals of one token", tries)
 					}
@@ -130,13 +130,13 @@ func TestAVaultThatIsAwayForAnHourIsFoundAgain(t *testing.T) {
 					if tries := v.count("/login") - before; tries > 120 || name == "refusing" && tries > 20 {
 						t.Errorf("%d logins in an hour", tries)
 					}
-					v.set(func(v *vault) { way.set(v, false) })
+					v.set(func(v *fakeVault) { way.set(v, false) })
 					time.Sleep(login.MaxRefusedWait)
-					if err := agent(t, session); err != nil {
+					if err := readReport(t, session); err != nil {
 						t.Errorf("afterwards: %v", err)
 					}
 				})
-				if told := log.says(way.says); told != 1 {
+				if told := log.count(way.says); told != 1 {
 					t.Errorf("the log says it %d times:\n%s", told, log)
 				}
 			})
@@ -144,72 +144,72 @@ func TestAVaultThatIsAwayForAnHourIsFoundAgain(t *testing.T) {
 	}
 }
 
-func TestAVaultThatIsBackIsFoundWithinAMinute(t *testing.T) {
+func TestSessionRecoversWithinMinuteOfOutageEnd(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		v.down = true
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			time.Sleep(time.Hour)
-			v.set(func(v *vault) { v.down = false })
+			v.set(func(v *fakeVault) { v.down = false })
 			time.Sleep(login.MaxWait)
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 		})
 	})
 }
 
-func TestATokenThatLivesIsUsedWhileTheNextLoginIsRefused(t *testing.T) {
+func TestValidTokenIsKeptWhenNextLoginFails(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		v.batch = true
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			v.set(func(v *vault) { v.refuses = "later" })
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			v.set(func(v *fakeVault) { v.loginError = "later" })
 			for v.count("/login") < 2 {
 				time.Sleep(time.Second)
 			}
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Errorf("the token has not ended yet: %v", err)
 			}
 		})
 	})
 }
 
-func TestARevokedTokenIsReplacedAtOnce(t *testing.T) {
+func TestRevokedTokenIsReplacedAtOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			time.Sleep(10 * time.Minute)
-			v.set(func(v *vault) { clear(v.tokens) })
-			if err := agent(t, session); err == nil {
+			v.set(func(v *fakeVault) { clear(v.tokens) })
+			if err := readReport(t, session); err == nil {
 				t.Fatal("the token was not revoked")
 			}
 			synctest.Wait()
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Errorf("the turn after: %v", err)
 			}
 		})
 		if v.count("/login") != 2 || v.count("lookup-self") != 1 {
 			t.Errorf("%d logins and %d looks", v.count("/login"), v.count("lookup-self"))
 		}
-		if told := log.says("has revoked it"); told != 1 {
+		if told := log.count("has revoked it"); told != 1 {
 			t.Errorf("the log says it %d times:\n%s", told, log)
 		}
 	})
 }
 
-func TestAPathThatIsDeniedCausesNoLogin(t *testing.T) {
+func TestDeniedPathCausesNoLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		v.denies, v.max = true, 1000*time.Hour
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
-			// Twice a minute, as two mounts would be.
-			go turns(t, session, 24*time.Hour)
-			turns(t, session, 24*time.Hour)
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
+			// Two reads a minute, as with two mounts.
+			go failedPolls(t, session, 24*time.Hour)
+			failedPolls(t, session, 24*time.Hour)
 			time.Sleep(time.Minute)
 		})
 		if logins := v.count("/login"); logins != 1 {
@@ -218,40 +218,40 @@ func TestAPathThatIsDeniedCausesNoLogin(t *testing.T) {
 		if looks := v.count("lookup-self"); looks > 24*60+1 {
 			t.Errorf("%d looks in a day", looks)
 		}
-		if told := log.says("the token is valid"); told != 1 {
+		if told := log.count("the token is valid"); told != 1 {
 			t.Errorf("the log says it %d times:\n%s", told, log)
 		}
 	})
 }
 
-func TestATokenThatMayNotLookAtItselfIsReplacedSeldom(t *testing.T) {
+func TestTokenWithoutLookupSelfIsReplacedRarely(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		v.denies, v.blind, v.max = true, true, 1000*time.Hour
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() { turns(t, session, 24*time.Hour) })
+		v := newFakeVault()
+		v.denies, v.noLookup, v.max = true, true, 1000*time.Hour
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() { failedPolls(t, session, 24*time.Hour) })
 		if logins := v.count("/login"); logins < 90 || logins > 97 {
 			t.Errorf("%d logins in a day", logins)
 		}
 	})
 }
 
-func TestTokensOfASecondAreNotReplacedEverySecond(t *testing.T) {
+func TestShortLivedTokensDoNotFloodVaultWithLogins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
+		v := newFakeVault()
 		v.ttl, v.max = time.Second, time.Second
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() { time.Sleep(time.Hour) })
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() { time.Sleep(time.Hour) })
 		if logins := v.count("/login"); logins < 60 || logins > 130 {
 			t.Errorf("%d logins in an hour", logins)
 		}
 	})
 }
 
-func TestRunGoesOnWithTheTokenOfLogin(t *testing.T) {
+func TestRunReusesTokenFromLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, _ := open(t, v, approle(t, "secret-id-1"))
+		v := newFakeVault()
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		if _, err := session.Client(); err == nil {
 			t.Error("there is a client before any login")
 		}
@@ -264,9 +264,9 @@ func TestRunGoesOnWithTheTokenOfLogin(t *testing.T) {
 		if at, known := session.Expiry(); !known || !at.Equal(time.Now().Add(time.Hour)) {
 			t.Errorf("the token ends at %v (%t)", at, known)
 		}
-		running(t, session, func() {
+		whileRunning(t, session, func() {
 			time.Sleep(30 * time.Minute)
-			if err := agent(t, session); err != nil {
+			if err := readReport(t, session); err != nil {
 				t.Error(err)
 			}
 		})
@@ -276,38 +276,38 @@ func TestRunGoesOnWithTheTokenOfLogin(t *testing.T) {
 	})
 }
 
-func TestACommandGivesTheTokenOfItsLoginBack(t *testing.T) {
+func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, _ := open(t, v, approle(t, "secret-id-1"))
-		session.Leave(t.Context()) // nobody has logged in
+		v := newFakeVault()
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
+		session.Leave(t.Context()) // there is no token yet
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		over, end := context.WithCancel(t.Context())
-		end() // the command's time is over
+		end() // the command has timed out
 		session.Leave(over)
 		if len(v.tokens) != 0 || v.count("/revoke-self") != 1 {
 			t.Errorf("left behind: %d tokens, after %d requests", len(v.tokens), v.count("/revoke-self"))
 		}
-		v.give("given", time.Hour, true)
-		given, _ := open(t, v, config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, "given")})
+		v.addToken("given", time.Hour, true)
+		given, _ := newSession(t, v, config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, "given")})
 		if err := given.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
 		if given.Leave(t.Context()); len(v.tokens) != 1 {
 			t.Error("a token that somebody else made was taken from him")
 		}
-		v.set(func(v *vault) { v.down = true })
+		v.set(func(v *fakeVault) { v.down = true })
 		session.Leave(t.Context())
 	})
 }
 
-func TestALoginThatIsNotAnsweredIsGivenUp(t *testing.T) {
+func TestUnansweredLoginTimesOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		v.silent = true
-		session, _ := open(t, v, approle(t, "secret-id-1"))
+		v := newFakeVault()
+		v.hangs = true
+		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		began := time.Now()
 		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "did not answer in time") {
 			t.Errorf("it says %v", err)
@@ -318,19 +318,19 @@ func TestALoginThatIsNotAnsweredIsGivenUp(t *testing.T) {
 	})
 }
 
-func TestEachOutageIsSaidOnce(t *testing.T) {
+func TestEachOutageIsLoggedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		v := newVault()
-		session, log := open(t, v, approle(t, "secret-id-1"))
-		running(t, session, func() {
+		v := newFakeVault()
+		session, log := newSession(t, v, approle(t, "secret-id-1"))
+		whileRunning(t, session, func() {
 			for range 3 {
-				v.set(func(v *vault) { v.down = true; clear(v.tokens) })
+				v.set(func(v *fakeVault) { v.down = true; clear(v.tokens) })
 				time.Sleep(8 * time.Hour)
-				v.set(func(v *vault) { v.down = false })
+				v.set(func(v *fakeVault) { v.down = false })
 				time.Sleep(8 * time.Hour)
 			}
 		})
-		if told := log.says("connection refused"); told != 3 {
+		if told := log.count("connection refused"); told != 3 {
 			t.Errorf("three outages, and the log says it %d times:\n%s", told, log)
 		}
 	})

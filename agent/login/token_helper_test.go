@@ -12,16 +12,16 @@ import (
 
 func TestTokenHelperSuppliesToken(t *testing.T) {
 	testTokenSources(t, map[string]tokenSource{
-		"a token helper":                  {func(t *testing.T) { helper(t, `[ "$*" = get ] && echo `+helperToken) }, helperToken},
-		"a token helper, and VAULT_TOKEN": {func(t *testing.T) { helper(t, "exit 1"); t.Setenv("VAULT_TOKEN", envToken) }, envToken},
-		"a helper without one":            {func(t *testing.T) { helper(t, "exit 0") }, ""},
+		"a token helper":                  {func(t *testing.T) { writeTokenHelper(t, `[ "$*" = get ] && echo `+helperToken) }, helperToken},
+		"a token helper, and VAULT_TOKEN": {func(t *testing.T) { writeTokenHelper(t, "exit 1"); t.Setenv("VAULT_TOKEN", envToken) }, envToken},
+		"a helper without a token":        {func(t *testing.T) { writeTokenHelper(t, "exit 0") }, ""},
 	})
 }
 
 func TestTokenHelperFailureIsReported(t *testing.T) {
 	testMissingTokens(t, map[string]missingToken{
-		"a helper that fails": {func(t *testing.T) { helper(t, "echo canary >&2; echo canary; exit 3") }, []string{"/helper failed (exit status 3): run it with the argument get"}},
-		"a helper without":    {func(t *testing.T) { helper(t, "exit 0") }, []string{"/helper has no token: run vault login"}},
+		"a helper that fails":      {func(t *testing.T) { writeTokenHelper(t, "echo canary >&2; echo canary; exit 3") }, []string{"/helper failed (exit status 3): run it with the argument get"}},
+		"a helper without a token": {func(t *testing.T) { writeTokenHelper(t, "exit 0") }, []string{"/helper has no token: run vault login"}},
 	})
 }
 
@@ -29,13 +29,13 @@ func TestOpenBaoUsesItsTokenHelper(t *testing.T) {
 	serverCase{env: bao + "HOME=$files BAO_CONFIG_PATH=~/.vault", want: "bao:helped:"}.run(t)
 }
 
-// A token helper has no file that could be watched: it is asked again when its token has ended.
-func TestATokenHelperIsAskedAgain(t *testing.T) {
+// A token helper has no file to watch, so the session runs it again when the token stops working.
+func TestTokenHelperRunsAgainAfterRevocation(t *testing.T) {
 	kept := file(t, "first")
-	helper(t, "cat "+kept)
-	v := newVault()
-	v.give("first", time.Hour, true)
-	session := byEnvironment(t, v)
+	writeTokenHelper(t, "cat "+kept)
+	v := newFakeVault()
+	v.addToken("first", time.Hour, true)
+	session := newCLISession(t, v)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan struct{})
 	go func() {
@@ -46,9 +46,9 @@ func TestATokenHelperIsAskedAgain(t *testing.T) {
 		cancel()
 		<-ended
 	}()
-	await(t, "the first token", func() bool { return agent(t, session) == nil })
-	v.give("second", time.Hour, true)
-	fill(t, kept, "second")
-	v.set(func(v *vault) { delete(v.tokens, "first") })
-	await(t, "the second token", func() bool { return agent(t, session) == nil })
+	await(t, "the first token", func() bool { return readReport(t, session) == nil })
+	v.addToken("second", time.Hour, true)
+	writeFile(t, kept, "second")
+	v.set(func(v *fakeVault) { delete(v.tokens, "first") })
+	await(t, "the second token", func() bool { return readReport(t, session) == nil })
 }

@@ -20,36 +20,36 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// lease is what the fake knows of a token.
+// lease is a token of the fake.
 type lease struct {
 	created, end time.Time
 	renewable    bool
-	blind        bool // its policies do not let it look at itself
+	noLookup     bool // its policies deny lookup-self
 }
 
-// vault is a Vault without a network, for time that passes in a moment. It knows what a session asks of one.
-type vault struct {
-	mu        sync.Mutex
-	down      bool   // nothing listens
-	silent    bool   // it takes the request, and never answers
-	sealed    bool   // it says so
-	unaudited bool   // no audit device works, so every request gets a 500
-	refuses   string // what a login is told, when that is no
-	denies    bool   // every path of the engine
-	blind     bool   // the tokens of logins to come may not look at themselves
-	batch     bool   // they cannot be renewed
-	echo      bool   // errors repeat all that was sent
-	ttl, max  time.Duration
+// fakeVault is an http.RoundTripper that serves the paths a session uses. It needs no network, so it works in fake time.
+type fakeVault struct {
+	mu         sync.Mutex
+	down       bool // connections are refused
+	hangs      bool // requests are never answered
+	sealed     bool
+	unaudited  bool   // no audit device works, so every request gets a 500
+	loginError string // if set, logins fail with this message
+	denies     bool   // the engine's paths answer 403
+	noLookup   bool   // new tokens may not call lookup-self
+	batch      bool   // new tokens cannot be renewed
+	echo       bool   // errors repeat the whole request
+	ttl, max   time.Duration
 
 	secretID  string
 	lockout   lockout
-	wrappings map[string]string // wrapping token to secret id, once
+	wrappings map[string]string // secret IDs by wrapping token; each can be unwrapped once
 	tokens    map[string]*lease
 	issued    int
 	seen      []request
 }
 
-// lockout counts as Vault's user lockout does, with its defaults.
+// lockout models Vault's user lockout with its default settings.
 type lockout struct {
 	inARow, most, all int
 	last              time.Time
@@ -67,7 +67,7 @@ func (l *lockout) refuse(now time.Time) {
 	l.most, l.all = max(l.most, l.inARow), l.all+1
 }
 
-// request is what came in.
+// request is a request that the fake received.
 type request struct {
 	at     time.Time
 	path   string
@@ -76,27 +76,27 @@ type request struct {
 	raw    string
 }
 
-func newVault() *vault {
-	return &vault{ttl: time.Hour, max: 4 * time.Hour, secretID: "secret-id-1", wrappings: map[string]string{}, tokens: map[string]*lease{}}
+func newFakeVault() *fakeVault {
+	return &fakeVault{ttl: time.Hour, max: 4 * time.Hour, secretID: "secret-id-1", wrappings: map[string]string{}, tokens: map[string]*lease{}}
 }
 
 // set changes the fake under its lock.
-func (v *vault) set(change func(*vault)) {
+func (v *fakeVault) set(change func(*fakeVault)) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	change(v)
 }
 
-// give makes a token that somebody else was given.
-func (v *vault) give(token string, ttl time.Duration, renewable bool) {
-	v.set(func(v *vault) {
+// addToken adds a token that was issued outside the session.
+func (v *fakeVault) addToken(token string, ttl time.Duration, renewable bool) {
+	v.set(func(v *fakeVault) {
 		now := time.Now()
 		v.tokens[token] = &lease{created: now, end: now.Add(ttl), renewable: renewable}
 	})
 }
 
-// count is how many requests went to paths that end so.
-func (v *vault) count(suffix string) int {
+// count returns the number of requests whose path ends with suffix.
+func (v *fakeVault) count(suffix string) int {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	n := 0
@@ -108,8 +108,8 @@ func (v *vault) count(suffix string) int {
 	return n
 }
 
-// last is the last request to a path that ends so.
-func (v *vault) last(t *testing.T, suffix string) request {
+// last returns the last request whose path ends with suffix.
+func (v *fakeVault) last(t *testing.T, suffix string) request {
 	t.Helper()
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -123,106 +123,106 @@ func (v *vault) last(t *testing.T, suffix string) request {
 }
 
 // RoundTrip implements http.RoundTripper.
-func (v *vault) RoundTrip(r *http.Request) (*http.Response, error) {
-	came := request{at: time.Now(), path: r.URL.Path, header: r.Header.Clone()}
+func (v *fakeVault) RoundTrip(r *http.Request) (*http.Response, error) {
+	req := request{at: time.Now(), path: r.URL.Path, header: r.Header.Clone()}
 	if r.Body != nil {
 		raw, err := io.ReadAll(r.Body)
 		if err != nil {
 			return nil, err
 		}
-		came.raw = string(raw)
-		_ = json.Unmarshal(raw, &came.body)
+		req.raw = string(raw)
+		_ = json.Unmarshal(raw, &req.body)
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	v.seen = append(v.seen, came)
+	v.seen = append(v.seen, req)
 	switch {
 	case v.down:
 		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: errors.New("connection refused")}
-	case v.silent:
+	case v.hangs:
 		v.mu.Unlock()
 		<-r.Context().Done()
 		v.mu.Lock()
 		return nil, r.Context().Err()
 	case v.sealed:
-		return v.answer(r, came, 503, "Vault is sealed"), nil
+		return v.answer(r, req, 503, "Vault is sealed"), nil
 	case v.unaudited:
-		return v.answer(r, came, 500, "internal error"), nil
+		return v.answer(r, req, 500, "internal error"), nil
 	}
-	return v.route(r, came), nil
+	return v.route(r, req), nil
 }
 
-func (v *vault) route(r *http.Request, came request) *http.Response {
+func (v *fakeVault) route(r *http.Request, req request) *http.Response {
 	token := r.Header.Get("X-Vault-Token")
 	held := v.tokens[token]
-	if held != nil && !came.at.Before(held.end) {
+	if held != nil && !req.at.Before(held.end) {
 		held = nil
 	}
 	path := strings.TrimPrefix(r.URL.Path, "/v1/")
 	switch {
 	case path == "sys/wrapping/unwrap":
-		wrapping, _ := came.body["token"].(string)
+		wrapping, _ := req.body["token"].(string)
 		wrapping = cmp.Or(wrapping, token)
 		secretID, found := v.wrappings[wrapping]
 		if !found {
-			return v.answer(r, came, 400, "wrapping token is not valid or does not exist")
+			return v.answer(r, req, 400, "wrapping token is not valid or does not exist")
 		}
 		delete(v.wrappings, wrapping)
-		return v.answer(r, came, 200, map[string]any{"data": map[string]any{"secret_id": secretID}})
+		return v.answer(r, req, 200, map[string]any{"data": map[string]any{"secret_id": secretID}})
 	case strings.HasSuffix(path, "/login"):
-		return v.login(r, came)
+		return v.login(r, req)
 	case held == nil:
-		return v.answer(r, came, 403, "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n")
-	case path == "auth/token/lookup-self" && !held.blind:
-		return v.answer(r, came, 200, map[string]any{"data": map[string]any{
-			"id": token, "ttl": seconds(held.end.Sub(came.at)), "renewable": held.renewable,
+		return v.answer(r, req, 403, "2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n")
+	case path == "auth/token/lookup-self" && !held.noLookup:
+		return v.answer(r, req, 200, map[string]any{"data": map[string]any{
+			"id": token, "ttl": seconds(held.end.Sub(req.at)), "renewable": held.renewable,
 		}})
 	case path == "auth/token/renew-self" && held.renewable:
-		held.end = came.at.Add(min(v.ttl, held.created.Add(v.max).Sub(came.at)))
-		return v.answer(r, came, 200, map[string]any{"auth": map[string]any{
-			"client_token": token, "renewable": true, "lease_duration": seconds(held.end.Sub(came.at)),
+		held.end = req.at.Add(min(v.ttl, held.created.Add(v.max).Sub(req.at)))
+		return v.answer(r, req, 200, map[string]any{"auth": map[string]any{
+			"client_token": token, "renewable": true, "lease_duration": seconds(held.end.Sub(req.at)),
 		}})
 	case path == "auth/token/revoke-self":
 		delete(v.tokens, token)
-		return v.answer(r, came, 204, map[string]any{})
+		return v.answer(r, req, 204, map[string]any{})
 	case strings.HasPrefix(path, "auth/"), v.denies:
-		return v.answer(r, came, 403, "1 error occurred:\n\t* permission denied\n\n")
+		return v.answer(r, req, 403, "1 error occurred:\n\t* permission denied\n\n")
 	}
-	return v.answer(r, came, 200, map[string]any{"data": map[string]any{"revision": "A-1"}})
+	return v.answer(r, req, 200, map[string]any{"data": map[string]any{"revision": "A-1"}})
 }
 
-func (v *vault) login(r *http.Request, came request) *http.Response {
-	if sent, approle := came.body["secret_id"]; approle {
+func (v *fakeVault) login(r *http.Request, req request) *http.Response {
+	if sent, approle := req.body["secret_id"]; approle {
 		switch {
-		case v.lockout.locked(came.at):
-			return v.answer(r, came, 403, "permission denied")
+		case v.lockout.locked(req.at):
+			return v.answer(r, req, 403, "permission denied")
 		case sent != v.secretID:
-			v.lockout.refuse(came.at)
-			return v.answer(r, came, 400, "invalid role or secret ID")
-		case v.refuses == "":
+			v.lockout.refuse(req.at)
+			return v.answer(r, req, 400, "invalid role or secret ID")
+		case v.loginError == "":
 			v.lockout.inARow = 0
 		}
 	}
-	if v.refuses != "" {
-		return v.answer(r, came, 400, v.refuses)
+	if v.loginError != "" {
+		return v.answer(r, req, 400, v.loginError)
 	}
 	v.issued++
 	token := fmt.Sprintf("hvs.canary-%d", v.issued)
-	v.tokens[token] = &lease{created: came.at, end: came.at.Add(v.ttl), renewable: !v.batch, blind: v.blind}
-	return v.answer(r, came, 200, map[string]any{"auth": map[string]any{
+	v.tokens[token] = &lease{created: req.at, end: req.at.Add(v.ttl), renewable: !v.batch, noLookup: v.noLookup}
+	return v.answer(r, req, 200, map[string]any{"auth": map[string]any{
 		"client_token": token, "renewable": !v.batch, "lease_duration": seconds(v.ttl),
 	}})
 }
 
-// answer makes a response of a map, or of an error's words.
-func (v *vault) answer(r *http.Request, came request, status int, said any) *http.Response {
-	if words, failed := said.(string); failed {
+// answer returns a response with a JSON body. A string is sent as Vault's error message.
+func (v *fakeVault) answer(r *http.Request, req request, status int, body any) *http.Response {
+	if words, failed := body.(string); failed {
 		if v.echo {
-			words += " of " + came.raw + fmt.Sprint(came.header)
+			words += " of " + req.raw + fmt.Sprint(req.header)
 		}
-		said = map[string]any{"errors": []string{words}}
+		body = map[string]any{"errors": []string{words}}
 	}
-	raw, err := json.Marshal(said)
+	raw, err := json.Marshal(body)
 	if err != nil {
 		panic(err)
 	}
@@ -234,45 +234,45 @@ func (v *vault) answer(r *http.Request, came request, status int, said any) *htt
 
 func seconds(d time.Duration) int { return int(d / time.Second) }
 
-// journal collects a log.
-type journal struct {
+// logBuffer collects a log.
+type logBuffer struct {
 	mu   sync.Mutex
 	text strings.Builder
 }
 
 // Write implements io.Writer.
-func (j *journal) Write(line []byte) (int, error) {
+func (j *logBuffer) Write(line []byte) (int, error) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.text.Write(line)
 }
 
-func (j *journal) String() string {
+func (j *logBuffer) String() string {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.text.String()
 }
 
-// says is how many lines have the words.
-func (j *journal) says(words string) int { return strings.Count(j.String(), words) }
+// count returns how often words occurs in the log.
+func (j *logBuffer) count(words string) int { return strings.Count(j.String(), words) }
 
-func (j *journal) logger() hclog.Logger {
+func (j *logBuffer) logger() hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{Level: hclog.Trace, Output: j, DisableTime: true})
 }
 
-// open makes a session with the fake.
-func open(t *testing.T, v *vault, auth config.Auth) (*login.Session, *journal) {
+// newSession returns a session that talks to the fake, and its log.
+func newSession(t *testing.T, v *fakeVault, auth config.Auth) (*login.Session, *logBuffer) {
 	t.Helper()
-	log := &journal{}
-	session, err := login.NewOver(config.Vault{Address: "http://vault.test", Auth: auth}, log.logger(), v)
+	log := &logBuffer{}
+	session, err := login.NewWithFake(config.Vault{Address: "http://vault.test", Auth: auth}, log.logger(), v)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return session, log
 }
 
-// agent asks a path of the engine as the daemon does, and tells the session of a 403. It says how that went.
-func agent(t *testing.T, session *login.Session) error {
+// readReport reads a path of the engine and reports a 403 to the session, as the daemon does.
+func readReport(t *testing.T, session *login.Session) error {
 	t.Helper()
 	client, err := session.Client()
 	if err != nil {

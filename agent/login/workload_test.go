@@ -24,7 +24,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-func TestAProofIsReadAgainAtEveryLogin(t *testing.T) {
+func TestJWTIsReadAtEveryLogin(t *testing.T) {
 	cases := map[string]struct {
 		auth config.Auth
 		path string
@@ -37,11 +37,11 @@ func TestAProofIsReadAgainAtEveryLogin(t *testing.T) {
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				v := newVault()
+				v := newFakeVault()
 				c.auth.JWTFile = file(t, "jwt-0\n")
-				session, _ := open(t, v, c.auth)
+				session, _ := newSession(t, v, c.auth)
 				for n := range 3 {
-					fill(t, c.auth.JWTFile, fmt.Sprintf("jwt-%d\n", n))
+					writeFile(t, c.auth.JWTFile, fmt.Sprintf("jwt-%d\n", n))
 					if err := session.Login(t.Context()); err != nil {
 						t.Fatal(err)
 					}
@@ -55,9 +55,8 @@ func TestAProofIsReadAgainAtEveryLogin(t *testing.T) {
 	}
 }
 
-// identity writes a certificate of itself with its key, for a server at the addresses where there are any,
-// and gives their paths.
-func identity(t *testing.T, dir string, serial int64, addresses ...net.IP) (certificate, key string) {
+// writeCertificate writes a self-signed certificate for the given addresses, and its key. It returns their paths.
+func writeCertificate(t *testing.T, dir string, serial int64, addresses ...net.IP) (certificate, key string) {
 	t.Helper()
 	signer, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -78,18 +77,18 @@ func identity(t *testing.T, dir string, serial int64, addresses ...net.IP) (cert
 		t.Fatal(err)
 	}
 	certificate, key = filepath.Join(dir, "agent.crt"), filepath.Join(dir, "agent.key")
-	fill(t, certificate, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
-	fill(t, key, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})))
+	writeFile(t, certificate, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der})))
+	writeFile(t, key, string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: secret})))
 	return certificate, key
 }
 
-// authority writes the certificate of a test server.
-func authority(t *testing.T, server *httptest.Server) string {
+// writeCA writes the certificate of a test server and returns its path.
+func writeCA(t *testing.T, server *httptest.Server) string {
 	t.Helper()
 	return file(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})))
 }
 
-func TestACertificateIsReadAgainAtEveryLogin(t *testing.T) {
+func TestCertificateIsReadAtEveryLogin(t *testing.T) {
 	var serials []int64
 	var paths []string
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -103,15 +102,15 @@ func TestACertificateIsReadAgainAtEveryLogin(t *testing.T) {
 	defer server.Close()
 
 	dir := t.TempDir()
-	certificate, key := identity(t, dir, 1)
-	session, err := login.New(config.Vault{Address: server.URL, CACert: authority(t, server), Auth: config.Auth{
+	certificate, key := writeCertificate(t, dir, 1)
+	session, err := login.New(config.Vault{Address: server.URL, CACert: writeCA(t, server), Auth: config.Auth{
 		Method: config.MethodCert, ClientCert: certificate, ClientKey: key, CertName: "agent",
-	}}, (&journal{}).logger())
+	}}, (&logBuffer{}).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for serial := range int64(3) {
-		identity(t, dir, serial+1)
+		writeCertificate(t, dir, serial+1)
 		if err := session.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -119,7 +118,7 @@ func TestACertificateIsReadAgainAtEveryLogin(t *testing.T) {
 	if !slices.Equal(serials, []int64{1, 2, 3}) || !slices.Equal(paths, slices.Repeat([]string{"/v1/auth/cert/login"}, 3)) {
 		t.Errorf("the server saw %v at %v", serials, paths)
 	}
-	fill(t, key, "no key")
+	writeFile(t, key, "no key")
 	if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "put a certificate into "+certificate) {
 		t.Errorf("a broken key: %v", err)
 	}

@@ -18,19 +18,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// alertmanager does with alerts what Alertmanager does: one whose end is still to come, by its own clock, never shortens one
-// that fires; whom it told of an alert it tells of the end, if it hears of that; and a restart forgets alerts, but not whom it
-// told.
+// alertmanager models Alertmanager. An update whose end is in the future by its own clock never shortens a firing alert. It
+// announces an alert's end only if it announced the alert. A restart forgets the alerts, but not what was announced.
 type alertmanager struct {
 	mu     sync.Mutex
-	behind time.Duration        // its clock
+	behind time.Duration        // how far its clock is behind
 	ends   map[string]time.Time // by name and severity
-	told   map[string]bool      // that it fires
-	over   map[string]bool      // and that it is over
-	never  []string             // ended, and never told to fire
-	said   map[string]time.Time // the last end that was said of each
-	moved  int                  // ends that were not the same at a repeat
-	heard  int                  // ends that were said
+	told   map[string]bool      // alerts announced as firing
+	over   map[string]bool      // alerts announced as resolved
+	never  []string             // alerts that ended without having fired
+	said   map[string]time.Time // the last end time received for each alert
+	moved  int                  // repeated resolutions with a different end time
+	heard  int                  // resolutions received
 }
 
 func (a *alertmanager) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -83,7 +82,7 @@ func (a *alertmanager) isOver(key string) bool {
 func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
 	t.Helper()
 	am := &alertmanager{ends: map[string]time.Time{}, told: map[string]bool{}, over: map[string]bool{}, said: map[string]time.Time{}}
-	settings := everything()
+	settings := defaultReceiver()
 	settings.Name, settings.Type, settings.URL = "am", config.ReceiverAlertmanager, "http://alertmanager.example.com"
 	made, err := receiver.New(settings, &http.Client{Transport: am})
 	if err != nil {
@@ -92,23 +91,23 @@ func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
 	return am, notify.To{Settings: settings, Receiver: made}
 }
 
-func TestAnAlertmanagerHearsOfTheEndWhateverHappens(t *testing.T) {
+func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {
 	t.Parallel()
 	soon := func(s *estate.Status) { at := time.Now().Add(5 * day); s.Expiry = &at }
 	lighter := func(s *estate.Status) { s.Severity = account.SeverityWarning }
 	for name, row := range map[string]struct {
 		behind    time.Duration
-		restarts  bool // the Alertmanager, after it heard of the end
-		restarted bool // the agent
+		restarts  bool // Alertmanager restarts after it has received the resolution
+		restarted bool // the agent restarts
 		first     estate.Status
 		then      estate.Status
 		over      string
 	}{
-		"its clock is behind":                {behind: 5 * time.Millisecond, first: one("a", locked, 2), then: one("a", ok, 3), over: "Trouble a critical"},
-		"it restarts":                        {restarts: true, first: one("a", locked, 2), then: one("a", ok, 3), over: "Trouble a critical"},
-		"both restart":                       {restarts: true, restarted: true, first: one("a", limited, 2), then: one("a", ok, 3), over: "Trouble a warning"},
-		"another severity is another alert":  {restarts: true, restarted: true, first: one("a", account.StateExpired, 2), then: one("a", account.StateExpired, 3, lighter), over: "Trouble a critical"},
-		"the reminder of a date has its own": {behind: 5 * time.Millisecond, first: one("a", ok, 2, soon), then: one("a", ok, 3), over: "ExpiryReminder a warning"},
+		"its clock is behind":  {behind: 5 * time.Millisecond, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
+		"it restarts":          {restarts: true, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
+		"both restart":         {restarts: true, restarted: true, first: integration("a", limited, 2), then: integration("a", ok, 3), over: "Trouble a warning"},
+		"the severity changes": {restarts: true, restarted: true, first: integration("a", account.StateExpired, 2), then: integration("a", account.StateExpired, 3, lighter), over: "Trouble a critical"},
+		"an expiry reminder":   {behind: 5 * time.Millisecond, first: integration("a", ok, 2, soon), then: integration("a", ok, 3), over: "ExpiryReminder a warning"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -121,9 +120,9 @@ func TestAnAlertmanagerHearsOfTheEndWhateverHappens(t *testing.T) {
 				}
 				from.set(row.first)
 				s := run(t, disk, from, told)
-				after(20 * time.Minute)
+				advance(20 * time.Minute)
 				from.set(row.then)
-				after(11 * time.Second)
+				advance(11 * time.Second)
 				if row.restarts {
 					am.restart()
 				}
@@ -133,13 +132,13 @@ func TestAnAlertmanagerHearsOfTheEndWhateverHappens(t *testing.T) {
 					again.Receiver, _ = receiver.New(again.Settings, &http.Client{Transport: am})
 					s = run(t, disk, from, again)
 				}
-				after(3 * time.Minute)
+				advance(3 * time.Minute)
 				if !am.isOver(row.over) {
 					t.Errorf("%s: that it is over is lost: %+v", row.over, am)
 				}
-				after(15 * time.Minute)
+				advance(15 * time.Minute)
 				heard := am.heard
-				after(time.Hour)
+				advance(time.Hour)
 				if len(am.never) > 0 || am.moved > 0 || am.heard != heard {
 					t.Errorf("ended, and never told: %q; %d ends moved; %d were said after a quarter of an hour", am.never, am.moved, am.heard-heard)
 				}
@@ -149,29 +148,29 @@ func TestAnAlertmanagerHearsOfTheEndWhateverHappens(t *testing.T) {
 	}
 }
 
-// What an earlier version stored is read: nothing is told twice, and what it had not delivered is.
-func TestWhatAnEarlierVersionToldIsKnown(t *testing.T) {
+// No message is sent twice, and those that were pending are delivered.
+func TestStateOfEarlierVersionIsRead(t *testing.T) {
 	t.Parallel()
 	stored, err := os.ReadFile("testdata/stored-by-v0.1.json")
 	if err != nil {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(61 * time.Minute) // it was stored an hour into the year 2000, when a bubble's time begins
+		time.Sleep(61 * time.Minute) // the file was stored an hour after the start of synctest's clock
 		am, told := newAlertmanager(t)
 		from, disk := &source{}, &fakeDisk{data: stored}
 		date := time.Date(2000, 1, 6, 1, 0, 0, 0, time.UTC)
-		from.set(one("a", locked, 2), one("b", ok, 3), one("c", limited, 2), one("d", ok, 1, expires(date)))
+		from.set(integration("a", locked, 2), integration("b", ok, 3), integration("c", limited, 2), integration("d", ok, 1, expires(date)))
 		s := run(t, disk, from, told)
-		after(time.Minute)
+		advance(time.Minute)
 		if got := s.counts("am"); got[notify.Delivered] != 2 || len(got) != 1 {
 			t.Errorf("of what waited %v", got)
 		}
 		if _, ended := am.said["Trouble b critical"]; !ended || am.told["Trouble b critical"] {
 			t.Errorf("the end that waited: %+v", am)
 		}
-		from.set(one("a", ok, 4), one("b", ok, 3), one("c", limited, 2), one("d", ok, 1, expires(date)))
-		after(3 * time.Minute)
+		from.set(integration("a", ok, 4), integration("b", ok, 3), integration("c", limited, 2), integration("d", ok, 1, expires(date)))
+		advance(3 * time.Minute)
 		if ends := am.ends["Trouble a critical"]; ends.IsZero() || ends.After(time.Now()) || !am.told["Trouble c warning"] {
 			t.Errorf("of what stood: %+v", am)
 		}

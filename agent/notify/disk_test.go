@@ -15,9 +15,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-func TestWhatWasToldIsReadBackAsItWas(t *testing.T) {
+func TestStateSurvivesRoundTrip(t *testing.T) {
 	t.Parallel()
-	messages, told := play(t, everything(), []step{{0, estateOf(one("gl", locked, 2), one("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
+	messages, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2), integration("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
 	want := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: told, Pending: messages}}}
 	data, err := want.Encode()
 	if err != nil {
@@ -30,9 +30,9 @@ func TestWhatWasToldIsReadBackAsItWas(t *testing.T) {
 	if err := disk.Write(data); err != nil {
 		t.Fatal(err)
 	}
-	got, said := notify.Load(disk)
-	if diff := cmp.Diff(want, got); diff != "" || said != "" {
-		t.Errorf("%q (-want +got):\n%s", said, diff)
+	got, warning := notify.Load(disk)
+	if diff := cmp.Diff(want, got); diff != "" || warning != "" {
+		t.Errorf("%q (-want +got):\n%s", warning, diff)
 	}
 	left, _ := os.ReadDir(string(disk))
 	if len(left) != 1 {
@@ -43,15 +43,15 @@ func TestWhatWasToldIsReadBackAsItWas(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReadIsSetAsideAndSaid(t *testing.T) {
+func TestInvalidStateIsSetAsideAndReported(t *testing.T) {
 	t.Parallel()
 	for name, data := range map[string]string{
 		"nothing":            "",
-		"half of it":         `{"schema":"oracle-financials.notify/v1","receivers":{"a":{"told"`,
+		"truncated":          `{"schema":"oracle-financials.notify/v1","receivers":{"a":{"told"`,
 		"of another program": `{"groups":[]}`,
 		"of a newer agent":   `{"schema":"oracle-financials.notify/v2","receivers":{}}`,
 		"no JSON":            "\x00\x00\x00",
-		"another form":       `{"schema":"oracle-financials.notify/v1","receivers":["a"]}`,
+		"another structure":  `{"schema":"oracle-financials.notify/v1","receivers":["a"]}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -59,22 +59,22 @@ func TestWhatCannotBeReadIsSetAsideAndSaid(t *testing.T) {
 			if err := disk.Write([]byte(data)); err != nil {
 				t.Fatal(err)
 			}
-			state, said := notify.Load(disk)
+			state, warning := notify.Load(disk)
 			aside := filepath.Join(string(disk), "notifications.json.bad")
-			if len(state.Receivers) != 0 || !strings.Contains(said, aside) {
-				t.Errorf("got %v, said %q", state, said)
+			if len(state.Receivers) != 0 || !strings.Contains(warning, aside) {
+				t.Errorf("got %v, said %q", state, warning)
 			}
 			if kept, err := os.ReadFile(aside); err != nil || string(kept) != data {
 				t.Errorf("set aside is %q, %v", kept, err)
 			}
-			if _, said = notify.Load(disk); said != "" {
-				t.Errorf("the next start says %q", said)
+			if _, warning = notify.Load(disk); warning != "" {
+				t.Errorf("the next start says %q", warning)
 			}
 		})
 	}
 }
 
-func TestWhatWasSetAsideBeforeIsKept(t *testing.T) {
+func TestSetAsideKeepsUpToTenFiles(t *testing.T) {
 	t.Parallel()
 	disk := notify.Dir(t.TempDir())
 	names := map[string]string{}
@@ -106,18 +106,18 @@ func TestWhatWasSetAsideBeforeIsKept(t *testing.T) {
 	}
 }
 
-// A folder in the place of the file can be read by nobody, also not by root.
-func TestAFileThatCannotBeReadIsSetAside(t *testing.T) {
+// The test puts a directory in place of the file, because even root cannot read that.
+func TestUnreadableFileIsSetAside(t *testing.T) {
 	t.Parallel()
 	disk := notify.Dir(t.TempDir())
 	inside := filepath.Join(string(disk), "notifications.json", "precious")
 	if err := os.MkdirAll(inside, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	_, said := notify.Load(disk)
+	_, warning := notify.Load(disk)
 	aside := filepath.Join(string(disk), "notifications.json.bad")
-	if !strings.Contains(said, aside) {
-		t.Errorf("said %q", said)
+	if !strings.Contains(warning, aside) {
+		t.Errorf("said %q", warning)
 	}
 	if _, err := os.Stat(filepath.Join(aside, "precious")); err != nil {
 		t.Error(err)
@@ -127,13 +127,13 @@ func TestAFileThatCannotBeReadIsSetAside(t *testing.T) {
 	}
 }
 
-func TestAnAgentKilledWhileItWritesLeavesWhatWasThere(t *testing.T) {
+func TestInterruptedWriteKeepsPreviousFile(t *testing.T) {
 	t.Parallel()
 	disk := notify.Dir(t.TempDir())
 	if err := disk.Write([]byte("whole")); err != nil {
 		t.Fatal(err)
 	}
-	// What a kill before the rename leaves.
+	// A crash before the rename leaves this file.
 	left := filepath.Join(string(disk), "notifications.json.123.tmp")
 	if err := os.WriteFile(left, []byte("a half that is longer than the next"), 0o600); err != nil {
 		t.Fatal(err)
@@ -162,8 +162,8 @@ func TestAnAgentKilledWhileItWritesLeavesWhatWasThere(t *testing.T) {
 	}
 }
 
-// Two agents are a mistake, but none that mixes what both write.
-func TestTwoThatWriteAtOnceWriteWhole(t *testing.T) {
+// Two agents should not share a directory, but if they do, the file must not mix their writes.
+func TestConcurrentWritesAreAtomic(t *testing.T) {
 	t.Parallel()
 	disk := notify.Dir(t.TempDir())
 	texts := []string{strings.Repeat("a", 300_000), strings.Repeat("b", 200_000)}
@@ -183,8 +183,8 @@ func TestTwoThatWriteAtOnceWriteWhole(t *testing.T) {
 	work.Wait()
 }
 
-// A write that fails leaves nothing behind: on a full disk that would make it worse.
-func TestAWriteThatFailsLeavesNothing(t *testing.T) {
+// A leftover file would make a full disk worse.
+func TestFailedWriteLeavesNoTemporaryFile(t *testing.T) {
 	t.Parallel()
 	disk := notify.Dir(t.TempDir())
 	if err := os.MkdirAll(filepath.Join(string(disk), "notifications.json", "x"), 0o700); err != nil {
@@ -205,11 +205,11 @@ func TestAWriteThatFailsLeavesNothing(t *testing.T) {
 	}
 }
 
-func TestAFolderThatIsNotThereIsMadeAndOneThatCannotBeIsSaid(t *testing.T) {
+func TestStateDirIsCreatedOrReported(t *testing.T) {
 	t.Parallel()
 	gone := notify.Dir(filepath.Join(t.TempDir(), "gone", "too"))
-	if _, said := notify.Load(gone); said != "" {
-		t.Errorf("nothing was ever written there, and it says %q", said)
+	if _, warning := notify.Load(gone); warning != "" {
+		t.Errorf("nothing was ever written there, and it says %q", warning)
 	}
 	if err := gone.Write([]byte("x")); err != nil {
 		t.Error(err)
@@ -224,18 +224,18 @@ func TestAFolderThatIsNotThereIsMadeAndOneThatCannotBeIsSaid(t *testing.T) {
 	if err := notify.Dir(file).Write([]byte("x")); err == nil {
 		t.Error("written into a file as if it were a folder")
 	}
-	if _, said := notify.Load(notify.Dir(file)); !strings.Contains(said, "state_dir") {
-		t.Errorf("of a file in the place of the folder it says %q", said)
+	if _, warning := notify.Load(notify.Dir(file)); !strings.Contains(warning, "state_dir") {
+		t.Errorf("of a file in the place of the folder it says %q", warning)
 	}
 }
 
-func TestNowhereForgets(t *testing.T) {
+func TestNowhereStoresNothing(t *testing.T) {
 	t.Parallel()
 	if err := (notify.Nowhere{}).Write([]byte("x")); err != nil {
 		t.Error(err)
 	}
-	if state, said := notify.Load(notify.Nowhere{}); said != "" || len(state.Receivers) != 0 {
-		t.Errorf("got %v, %q", state, said)
+	if state, warning := notify.Load(notify.Nowhere{}); warning != "" || len(state.Receivers) != 0 {
+		t.Errorf("got %v, %q", state, warning)
 	}
 	if m := notify.TestMessage(start); m.Kind != receiver.Test || m.ID == "" || m.ID == notify.TestMessage(start.Add(1)).ID {
 		t.Errorf("a test message must have an id of its own: %+v", m)

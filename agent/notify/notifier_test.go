@@ -21,25 +21,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// fakeDisk keeps one text in memory.
+// fakeDisk keeps the state file in memory.
 type fakeDisk struct {
-	mu     sync.Mutex
-	data   []byte
-	fault  error // of every write
-	unread error // of every read
-	fixed  error // of every setting aside
-	kept   string
-	life   *life
-	writes int
-	hangs  chan struct{} // a write takes until it is closed
-	slow   time.Duration // a write takes so long
+	mu          sync.Mutex
+	data        []byte
+	fault       error // returned by Write
+	readErr     error // returned by Read
+	setAsideErr error // returned by SetAside
+	kept        string
+	process     *process
+	writes      int
+	hangs       chan struct{} // Write blocks until this is closed
+	slow        time.Duration // how long Write takes
 }
 
 func (d *fakeDisk) Read() ([]byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.unread != nil {
-		return nil, d.unread
+	if d.readErr != nil {
+		return nil, d.readErr
 	}
 	if d.data == nil {
 		return nil, fs.ErrNotExist
@@ -59,11 +59,11 @@ func (d *fakeDisk) Write(data []byte) error {
 	if d.fault != nil {
 		return d.fault
 	}
-	if !d.life.step() {
+	if !d.process.step() {
 		return errKilled
 	}
 	d.data, d.writes = data, d.writes+1
-	if !d.life.step() {
+	if !d.process.step() {
 		return errKilled
 	}
 	return nil
@@ -72,28 +72,28 @@ func (d *fakeDisk) Write(data []byte) error {
 func (d *fakeDisk) SetAside() (string, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.fixed != nil {
-		return "", d.fixed
+	if d.setAsideErr != nil {
+		return "", d.setAsideErr
 	}
-	d.kept, d.data, d.unread = string(d.data), nil, nil
+	d.kept, d.data, d.readErr = string(d.data), nil, nil
 	return "aside", nil
 }
 
-// fakeReceiver takes messages, or does not.
+// fakeReceiver records the messages that it accepts.
 type fakeReceiver struct {
-	mu     sync.Mutex
-	got    []receiver.Message
-	asked  []time.Duration // when, after the bubble's start
-	answer func(n int) error
-	sees   func(m receiver.Message)
-	life   *life
-	began  time.Time
+	mu      sync.Mutex
+	got     []receiver.Message
+	asked   []time.Duration // the time of each attempt, since began
+	answer  func(n int) error
+	sees    func(m receiver.Message)
+	process *process
+	began   time.Time
 }
 
 func (r *fakeReceiver) Send(ctx context.Context, m receiver.Message) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if !r.life.step() {
+	if !r.process.step() {
 		return errKilled
 	}
 	r.asked = append(r.asked, time.Since(r.began))
@@ -106,7 +106,7 @@ func (r *fakeReceiver) Send(ctx context.Context, m receiver.Message) error {
 		}
 	}
 	r.got = append(r.got, m)
-	if !r.life.step() {
+	if !r.process.step() {
 		return errKilled
 	}
 	return ctx.Err()
@@ -126,13 +126,13 @@ func (hanging) Send(ctx context.Context, _ receiver.Message) error {
 	return ctx.Err()
 }
 
-// refreshing wants what stands every minute.
+// refreshing is a receiver that wants open incidents resent every minute.
 type refreshing struct{ *fakeReceiver }
 
 func (refreshing) Every() time.Duration { return time.Minute }
 
-func (r refreshing) Refresh(ctx context.Context, standing []receiver.Message) error {
-	for _, m := range standing {
+func (r refreshing) Refresh(ctx context.Context, open []receiver.Message) error {
+	for _, m := range open {
 		if err := r.Send(ctx, m); err != nil {
 			return err
 		}
@@ -140,7 +140,7 @@ func (r refreshing) Refresh(ctx context.Context, standing []receiver.Message) er
 	return nil
 }
 
-// source is an estate that a test changes.
+// source supplies the snapshot, which a test can change.
 type source struct {
 	mu  sync.Mutex
 	now estate.Snapshot
@@ -149,7 +149,7 @@ type source struct {
 func (s *source) set(statuses ...estate.Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.now = estateOf(statuses...)
+	s.now = snapshotOf(statuses...)
 }
 
 func (s *source) snapshot() estate.Snapshot {
@@ -158,8 +158,8 @@ func (s *source) snapshot() estate.Snapshot {
 	return s.now
 }
 
-// scene is a notifier that runs in a bubble.
-type scene struct {
+// fixture is a notifier that runs in fake time.
+type fixture struct {
 	*notify.Notifier
 	source *source
 	disk   *fakeDisk
@@ -185,12 +185,12 @@ func (b *lockedBuffer) String() string {
 }
 
 func to(name string, r receiver.Receiver) notify.To {
-	settings := everything()
+	settings := defaultReceiver()
 	settings.Name = name
 	return notify.To{Settings: settings, Receiver: r}
 }
 
-func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *scene {
+func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *fixture {
 	t.Helper()
 	log := &lockedBuffer{}
 	n, err := notify.New(notify.Options{
@@ -203,16 +203,16 @@ func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *sce
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
 	go func() { n.Run(ctx); close(done) }()
-	return &scene{Notifier: n, source: from, disk: disk, log: log, stop: func() { cancel(); <-done }}
+	return &fixture{Notifier: n, source: from, disk: disk, log: log, stop: func() { cancel(); <-done }}
 }
 
-// after lets time pass.
-func after(d time.Duration) {
+// advance lets fake time pass.
+func advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 }
 
-func (s *scene) counts(name string) map[notify.Result]int64 {
+func (s *fixture) counts(name string) map[notify.Result]int64 {
 	all := map[notify.Result]int64{}
 	for _, c := range s.Counts() {
 		if c.Receiver == name && c.Count > 0 {
@@ -222,7 +222,7 @@ func (s *scene) counts(name string) map[notify.Result]int64 {
 	return all
 }
 
-func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
+func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		down := true
@@ -234,11 +234,11 @@ func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
 			return nil
 		}
 		from := &source{}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("bad", bad), to("hangs", hanging{}), to("good", good))
-		after(time.Second)
-		from.set(one("a", ok, 3), one("b", locked, 2))
-		after(time.Minute)
+		advance(time.Second)
+		from.set(integration("a", ok, 3), integration("b", locked, 2))
+		advance(time.Minute)
 		want := []string{"m/a/2", "m/b/2", "m/a/2/resolved"}
 		if diff := cmp.Diff(want, ids(good.messages())); diff != "" {
 			t.Errorf("the good one (-want +got):\n%s", diff)
@@ -246,7 +246,7 @@ func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if len(bad.messages()) > 0 {
 			t.Error("the bad one got something")
 		}
-		after(10 * time.Hour)
+		advance(10 * time.Hour)
 		bad.mu.Lock()
 		tries := len(bad.asked)
 		down = false
@@ -254,8 +254,8 @@ func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if tries < 120 || tries > 180 {
 			t.Errorf("%d tries in ten hours", tries)
 		}
-		after(5 * time.Minute)
-		// Each message has waits of its own, so that another one may be the first; an end is never before its trouble.
+		advance(5 * time.Minute)
+		// Each message has its own backoff, so the order may change. But a resolution never comes before its incident.
 		late := ids(bad.messages())
 		if slices.Index(late, want[2]) < slices.Index(late, want[0]) {
 			t.Errorf("an end overtook its trouble: %v", late)
@@ -269,7 +269,7 @@ func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
 		if got := s.counts("good"); got[notify.Delivered] != 3 || len(got) != 1 {
 			t.Errorf("counted %v for the good one", got)
 		}
-		if n := strings.Count(s.log.String(), "not delivered"); n != 2 { // one of the bad one, one of the one that hangs
+		if n := strings.Count(s.log.String(), "not delivered"); n != 2 { // one line for each failing receiver
 			t.Errorf("%d lines in the log:\n%s", n, s.log)
 		}
 		if link := good.messages()[0].Link; link != "https://agent/m/a" {
@@ -279,14 +279,14 @@ func TestAReceiverThatIsDownDelaysNoOtherAndLosesNothing(t *testing.T) {
 	})
 }
 
-func TestARefusalForGoodIsTriedAgainHourlyAndLoggedOnce(t *testing.T) {
+func TestPermanentRefusalIsRetriedHourlyAndLoggedOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		r := &fakeReceiver{began: time.Now(), answer: func(int) error { return errForGood }}
+		r := &fakeReceiver{began: time.Now(), answer: func(int) error { return errPermanent }}
 		from := &source{}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("a", r))
-		after(5*time.Hour + time.Minute)
+		advance(5*time.Hour + time.Minute)
 		if len(r.asked) != 6 || strings.Count(s.log.String(), "not delivered") != 1 {
 			t.Errorf("asked at %v, the log:\n%s", r.asked, s.log)
 		}
@@ -294,18 +294,18 @@ func TestARefusalForGoodIsTriedAgainHourlyAndLoggedOnce(t *testing.T) {
 	})
 }
 
-func TestARestartTellsNothingTwice(t *testing.T) {
+func TestRestartRepeatsNoMessage(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{}, &source{}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2), one("b", ok, 1, expires(time.Now().Add(2*day))))
+		from.set(integration("a", locked, 2), integration("b", ok, 1, expires(time.Now().Add(2*day))))
 		s := run(t, disk, from, to("a", r))
-		after(time.Minute)
+		advance(time.Minute)
 		s.stop()
 		told := len(r.messages())
 		writes := disk.writes
 		s = run(t, disk, from, to("a", r))
-		after(time.Hour)
+		advance(time.Hour)
 		s.stop()
 		if got := len(r.messages()); told != 2 || got != told {
 			t.Errorf("%d messages before, %d after", told, got)
@@ -315,7 +315,7 @@ func TestARestartTellsNothingTwice(t *testing.T) {
 		}
 		disk.data = nil // state_dir is lost
 		s = run(t, disk, from, to("a", r))
-		after(time.Hour)
+		advance(time.Hour)
 		s.stop()
 		if got := r.messages(); len(got) != 2*told || got[2].ID != got[0].ID {
 			t.Errorf("after the loss: %v", ids(got))
@@ -323,13 +323,13 @@ func TestARestartTellsNothingTwice(t *testing.T) {
 	})
 }
 
-func TestADiskThatIsFullIsSaidAndDelivers(t *testing.T) {
+func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{fault: errors.New("no space left on device")}, &source{}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
-		after(time.Hour)
+		advance(time.Hour)
 		if diff := cmp.Diff([]string{"m/a/2"}, ids(r.messages())); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
@@ -339,7 +339,7 @@ func TestADiskThatIsFullIsSaidAndDelivers(t *testing.T) {
 		disk.mu.Lock()
 		disk.fault = nil
 		disk.mu.Unlock()
-		after(time.Minute)
+		advance(time.Minute)
 		if s.Fault() != "" || disk.data == nil {
 			t.Errorf("with room again: %q", s.Fault())
 		}
@@ -347,13 +347,13 @@ func TestADiskThatIsFullIsSaidAndDelivers(t *testing.T) {
 	})
 }
 
-func TestAFileThatCannotBeUsedIsSaidAndTheTroubleToldOnceMore(t *testing.T) {
+func TestInvalidStateIsLoggedAndIncidentsAreResent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{data: []byte("{}")}, &source{}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
-		after(time.Minute)
+		advance(time.Minute)
 		s.stop()
 		if len(r.messages()) != 1 || !strings.Contains(s.log.String(), "renamed") {
 			t.Errorf("got %v, the log:\n%s", ids(r.messages()), s.log)
@@ -361,24 +361,24 @@ func TestAFileThatCannotBeUsedIsSaidAndTheTroubleToldOnceMore(t *testing.T) {
 	})
 }
 
-// What a person could still save is not written over.
-func TestAFileThatCannotBeReadIsSetAsideBeforeItIsWrittenOver(t *testing.T) {
+// An operator may still be able to recover the file.
+func TestUnreadableStateIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk, from, r := &fakeDisk{data: []byte("precious"), unread: errors.New("input/output error"), fixed: errors.New("read-only file system")}, &source{}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2))
+		disk, from, r := &fakeDisk{data: []byte("precious"), readErr: errors.New("input/output error"), setAsideErr: errors.New("read-only file system")}, &source{}, &fakeReceiver{began: time.Now()}
+		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
-		after(time.Minute)
+		advance(time.Minute)
 		disk.mu.Lock()
 		if string(disk.data) != "precious" || len(r.messages()) != 1 {
 			t.Errorf("stored is %q, told was %v", disk.data, ids(r.messages()))
 		}
-		disk.fixed = nil
+		disk.setAsideErr = nil
 		disk.mu.Unlock()
 		if !strings.Contains(s.Fault(), "rename the unreadable record") {
 			t.Errorf("the fault is %q", s.Fault())
 		}
-		after(time.Minute)
+		advance(time.Minute)
 		s.stop()
 		if disk.kept != "precious" || len(disk.data) == 0 || s.Fault() != "" {
 			t.Errorf("kept is %q, stored %q, the fault %q", disk.kept, disk.data, s.Fault())
@@ -386,13 +386,13 @@ func TestAFileThatCannotBeReadIsSetAsideBeforeItIsWrittenOver(t *testing.T) {
 	})
 }
 
-func TestWhatStandsIsSentAgainToWhoWantsThat(t *testing.T) {
+func TestOnlyRefreshersGetOpenIncidentsAgain(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		from, r, once := &source{}, &fakeReceiver{began: time.Now()}, &fakeReceiver{began: time.Now()}
-		from.set(append(many(20, locked, 2), one("x", rejected, 2))...)
+		from.set(append(many(20, locked, 2), integration("x", rejected, 2))...)
 		s := run(t, &fakeDisk{}, from, to("a", refreshing{r}), to("b", once))
-		after(3*time.Minute + time.Second)
+		advance(3*time.Minute + time.Second)
 		got := r.messages()
 		if len(got) != 8 || got[0].ID != got[2].ID && got[0].ID != got[3].ID || len(once.messages()) != 2 {
 			t.Errorf("got %v, and %v", ids(got), ids(once.messages()))
@@ -403,7 +403,7 @@ func TestWhatStandsIsSentAgainToWhoWantsThat(t *testing.T) {
 			}
 		}
 		from.set(many(20, ok, 3)...)
-		after(time.Hour)
+		advance(time.Hour)
 		ends := map[string]int{}
 		for _, m := range r.messages()[8:] {
 			if m.Kind != receiver.Resolved {
@@ -411,7 +411,7 @@ func TestWhatStandsIsSentAgainToWhoWantsThat(t *testing.T) {
 			}
 			ends[m.ID]++
 		}
-		for id, n := range ends { // once by itself, and every minute for a quarter of an hour
+		for id, n := range ends { // once as a message, and then every minute for 15 minutes
 			if n < 15 || n > 16 {
 				t.Errorf("%s is sent %d times", id, n)
 			}
@@ -423,20 +423,20 @@ func TestWhatStandsIsSentAgainToWhoWantsThat(t *testing.T) {
 	})
 }
 
-func TestThatMessagesAreLostIsLoggedOnce(t *testing.T) {
+func TestDroppedMessagesAreLoggedOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pending := crowd(notify.MaxPending, receiver.Trouble, account.SeverityWarning, "x")
+		pending := manyMessages(notify.MaxPending, receiver.Trouble, account.SeverityWarning, "x")
 		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Pending: pending}}}.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}
-		from, s := &source{}, (*scene)(nil)
-		from.set(one("a", locked, 2), one("b", locked, 2))
+		from, s := &source{}, (*fixture)(nil)
+		from.set(integration("a", locked, 2), integration("b", locked, 2))
 		s = run(t, &fakeDisk{data: data}, from, to("a", hanging{}))
-		after(11 * time.Second)
-		from.set(one("a", locked, 2), one("b", locked, 2), one("c", locked, 2))
-		after(11 * time.Second)
+		advance(11 * time.Second)
+		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", locked, 2))
+		advance(11 * time.Second)
 		if got := s.counts("a")[notify.Dropped]; got != 3 || strings.Count(s.log.String(), "too many notifications") != 1 || !strings.Contains(s.log.String(), "lost=2") {
 			t.Errorf("%d dropped, the log:\n%s", got, s.log)
 		}
@@ -444,15 +444,15 @@ func TestThatMessagesAreLostIsLoggedOnce(t *testing.T) {
 	})
 }
 
-func TestOtherReceiversComeIntoForce(t *testing.T) {
+func TestUseReplacesReceivers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		from, first, second := &source{}, &fakeReceiver{began: time.Now()}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, &fakeDisk{}, from, to("one", first), to("gone", hanging{}))
-		after(time.Minute)
+		advance(time.Minute)
 		s.Use([]notify.To{to("one", first), to("two", second)})
-		after(time.Minute)
+		advance(time.Minute)
 		if len(first.messages()) != 1 || len(second.messages()) != 1 {
 			t.Errorf("the one that stays got %v, the new one %v", ids(first.messages()), ids(second.messages()))
 		}
@@ -463,26 +463,26 @@ func TestOtherReceiversComeIntoForce(t *testing.T) {
 	})
 }
 
-// slowly takes a message after a while.
-type slowly struct{ *fakeReceiver }
+// slowReceiver takes 20 seconds to accept a message.
+type slowReceiver struct{ *fakeReceiver }
 
-func (r slowly) Send(ctx context.Context, m receiver.Message) error {
-	time.Sleep(20 * time.Second) // not while the lock is held: a bubble's clock stands still for who waits for it
+func (r slowReceiver) Send(ctx context.Context, m receiver.Message) error {
+	time.Sleep(20 * time.Second) // outside the lock, because fake time stops while a goroutine waits for a mutex
 	return r.fakeReceiver.Send(ctx, m)
 }
 
-func TestAReloadDisturbsNoReceiverThatStaysAsItWas(t *testing.T) {
+func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		from, other := &source{}, &fakeReceiver{began: time.Now()}
-		asks := &fakeReceiver{began: time.Now(), answer: func(int) error { return errLater }} // for 20 minutes
+		asks := &fakeReceiver{began: time.Now(), answer: func(int) error { return errRetryIn20Minutes }} // for 20 minutes
 		slow := &fakeReceiver{began: time.Now()}
-		stands := &lapsing{heard: map[string]time.Time{}}
-		from.set(one("a", locked, 2))
-		before := []notify.To{to("asks", asks), to("slow", slowly{slow}), to("stands", stands)}
+		stands := &fakeRefresher{heard: map[string]time.Time{}}
+		from.set(integration("a", locked, 2))
+		before := []notify.To{to("asks", asks), to("slow", slowReceiver{slow}), to("stands", stands)}
 		s := run(t, &fakeDisk{}, from, before...)
 		for range 60 {
-			after(10 * time.Second)
+			advance(10 * time.Second)
 			s.Use(append(before[:3:3], to("other", other)))
 		}
 		if len(asks.asked) != 1 {
@@ -494,15 +494,15 @@ func TestAReloadDisturbsNoReceiverThatStaysAsItWas(t *testing.T) {
 		if stale := stands.stale(2*time.Minute + time.Second); len(stale) > 0 || len(stands.heard) != 1 {
 			t.Errorf("what stands lapses: %v", stale)
 		}
-		from.set(one("a", locked, 2), one("b", locked, 2))
-		after(12 * time.Second)
+		from.set(integration("a", locked, 2), integration("b", locked, 2))
+		advance(12 * time.Second)
 		if len(stands.heard) != 2 || len(other.messages()) != 2 {
 			t.Errorf("after the reloads %d and %d are told", len(stands.heard), len(other.messages()))
 		}
 		changed := to("asks", other)
 		changed.Settings.RepeatInterval++
 		s.Use([]notify.To{changed})
-		after(time.Minute)
+		advance(time.Minute)
 		if len(other.messages()) != 4 {
 			t.Errorf("one that is changed was told %v", ids(other.messages()[2:]))
 		}
@@ -510,7 +510,7 @@ func TestAReloadDisturbsNoReceiverThatStaysAsItWas(t *testing.T) {
 	})
 }
 
-func TestANotifierWithoutWhatItNeedsIsRefused(t *testing.T) {
+func TestNewRequiresSource(t *testing.T) {
 	t.Parallel()
 	if _, err := notify.New(notify.Options{Disk: notify.Nowhere{}, Log: hclog.NewNullLogger()}, nil); err == nil {
 		t.Error("made without a source")

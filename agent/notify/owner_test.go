@@ -26,7 +26,7 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 			{many(n, account.StateOK, 1, ownedBy("Ann"), expires(start.Add(20*day))), 0, 1},
 			{many(n, account.StateOK, 1, ownedBy("Ann"), gains), 0, 0},
 		} {
-			expect := restarting(t, everything())
+			expect := newRestartingPlanner(t, defaultReceiver())
 			for _, m := range slices.Concat(expect(1, 0, c.statuses...), expect(c.reminders, day, c.statuses...), expect(c.ends, 2*day)) {
 				if m.Owner != "Ann" || (m.Description == "Journals") != (n == 1) {
 					t.Errorf("%s %q has %+v", m.Kind, m.Title, m.About)
@@ -38,17 +38,17 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 
 func TestGroupWithSeveralOwnersNamesThemByMember(t *testing.T) {
 	t.Parallel()
-	statuses := append(many(60, account.StateLocked, 1, ownedBy("Ann")), one("z", account.StateLocked, 1, ownedBy("Bob")))
-	if m := restarting(t, everything())(1, 0, statuses...)[0]; m.Owner != "" || m.Members[0].Owner != "Ann" {
+	statuses := append(many(60, account.StateLocked, 1, ownedBy("Ann")), integration("z", account.StateLocked, 1, ownedBy("Bob")))
+	if m := newRestartingPlanner(t, defaultReceiver())(1, 0, statuses...)[0]; m.Owner != "" || m.Members[0].Owner != "Ann" {
 		t.Errorf("the group has %+v, its first member %+v", m.About, m.Members[0])
 	}
 }
 
 func TestNewOwnerIsNoNewProblem(t *testing.T) {
 	t.Parallel()
-	expect := restarting(t, everything())
-	expect(1, 0, one("gl", account.StateLocked, 1, ownedBy("Ann")))
-	expect(0, time.Hour, one("gl", account.StateLocked, 1, ownedBy("Bob")))
+	expect := newRestartingPlanner(t, defaultReceiver())
+	expect(1, 0, integration("gl", account.StateLocked, 1, ownedBy("Ann")))
+	expect(0, time.Hour, integration("gl", account.StateLocked, 1, ownedBy("Bob")))
 	if m := expect(1, 2*time.Hour)[0]; m.Owner != "Bob" {
 		t.Errorf("the end went to %q", m.Owner)
 	}
@@ -57,7 +57,7 @@ func TestNewOwnerIsNoNewProblem(t *testing.T) {
 func TestDisabledInVaultIsNotBlamedOnOracle(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 20} {
-		expect := restarting(t, everything())
+		expect := newRestartingPlanner(t, defaultReceiver())
 		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = account.ReasonDisabled, account.SeverityCritical })
 		for _, m := range slices.Concat(expect(1, 0, statuses...), expect(1, day, statuses...), expect(1, 2*day, many(n, account.StateOK, 2)...)) {
 			if !strings.HasSuffix(m.Title, "disabled in Vault") {

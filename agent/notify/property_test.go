@@ -15,29 +15,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// reader is somebody who believes what was told last.
+// reader models a person who believes the last message about each key, and checks each new message against the earlier ones.
 type reader struct {
 	t    *testing.T
 	to   config.Receiver
 	open map[string]receiver.Message // by key
 	last map[string]receiver.Message // by key
 	ids  map[string]bool
-	// grave is who was last told to be critical, by key, alone or in a group: that it is over may be told at night.
-	grave map[string]bool
+	// critical holds the keys whose last message, alone or in a group, was critical. Their resolution may be sent in quiet hours.
+	critical map[string]bool
 }
 
 func newReader(t *testing.T, to config.Receiver) *reader {
-	return &reader{t: t, to: to, open: map[string]receiver.Message{}, last: map[string]receiver.Message{}, ids: map[string]bool{}, grave: map[string]bool{}}
+	return &reader{t: t, to: to, open: map[string]receiver.Message{}, last: map[string]receiver.Message{}, ids: map[string]bool{}, critical: map[string]bool{}}
 }
 
-// same says whether two messages tell the same thing.
+// same reports whether two messages have the same meaning.
 func same(a, z receiver.Message) bool {
 	return (a.Kind == receiver.Resolved) == (z.Kind == receiver.Resolved) && a.Kind != receiver.Expiry && z.Kind != receiver.Expiry &&
 		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity
 }
 
 func (r *reader) read(m receiver.Message) {
-	if r.ids[m.ID] && !strings.Contains(m.ID, "/expiry/") { // a date that comes back is the same date
+	if r.ids[m.ID] && !strings.Contains(m.ID, "/expiry/") { // an expiry date that returns keeps its ID
 		r.t.Errorf("the id %s was used for two messages", m.ID)
 	}
 	r.ids[m.ID] = true
@@ -52,15 +52,15 @@ func (r *reader) read(m receiver.Message) {
 	case m.Kind == receiver.Reminder && !open:
 		r.t.Errorf("%s reminds of what was not told", m.ID)
 	}
-	if quiet := notify.Quiet(r.to.QuietHours, m.Time); quiet && m.Severity != account.SeverityCritical && (m.Kind != receiver.Resolved || !r.grave[m.Key]) {
+	if quiet := notify.Quiet(r.to.QuietHours, m.Time); quiet && m.Severity != account.SeverityCritical && (m.Kind != receiver.Resolved || !r.critical[m.Key]) {
 		r.t.Errorf("%s disturbs at night", m.ID)
 	}
-	r.grave[m.Key] = m.Severity == account.SeverityCritical
+	r.critical[m.Key] = m.Severity == account.SeverityCritical
 	if strings.HasPrefix(m.Key, "together/") && m.Kind == receiver.Trouble {
 		for _, member := range m.Members {
 			key := "integration/m/" + member.Name
-			r.grave[key] = m.Severity == account.SeverityCritical
-			delete(r.last, key) // what was told last of it was told in the group
+			r.critical[key] = m.Severity == account.SeverityCritical
+			delete(r.last, key) // the group's message is its last one
 		}
 	}
 	r.last[m.Key], r.open[m.Key] = m, m
@@ -69,7 +69,7 @@ func (r *reader) read(m receiver.Message) {
 	}
 }
 
-// knows says whether the reader believes that an integration is in its state.
+// knows reports whether the reader has an open message with the integration's current state.
 func (r *reader) knows(s estate.Status) bool {
 	for _, m := range r.open {
 		named := m.Name == s.Name || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return member.Name == s.Name })
@@ -80,13 +80,13 @@ func (r *reader) knows(s estate.Status) bool {
 	return false
 }
 
-func TestWhateverHappensTheLastWordIsTrue(t *testing.T) {
+func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 	t.Parallel()
 	night := []config.QuietHours{{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}}
 	states := []account.State{ok, ok, ok, locked, rejected, limited, expiring, unreachable, paused, account.StateUnchecked}
 	for seed := range uint64(300) {
 		draw := rand.New(rand.NewPCG(seed, 6))
-		to := everything()
+		to := defaultReceiver()
 		if seed%3 == 1 {
 			to.QuietHours = night
 		}
@@ -102,13 +102,13 @@ func TestWhateverHappensTheLastWordIsTrue(t *testing.T) {
 		now := start
 		look := func() {
 			var messages []receiver.Message
-			messages, told = notify.Next(told, notify.Look(estateOf(all...), nil, now), to, now)
+			messages, told = notify.Next(told, notify.Look(snapshotOf(all...), nil, now), to, now)
 			for _, m := range messages {
 				r.read(m)
 			}
 		}
 		become := func(i int, state account.State) {
-			all[i] = one(all[i].Name, state, all[i].Seq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
+			all[i] = integration(all[i].Name, state, all[i].Seq+1, on(all[i].ServerURL), expires(*all[i].Expiry))
 		}
 		for range 150 {
 			switch state := states[draw.IntN(len(states))]; draw.IntN(10) {
@@ -118,7 +118,7 @@ func TestWhateverHappensTheLastWordIsTrue(t *testing.T) {
 						become(i, state)
 					}
 				}
-			case 1, 2, 3, 4: // one
+			case 1, 2, 3, 4: // one integration
 				become(draw.IntN(len(all)), state)
 			case 5:
 				i := draw.IntN(len(all))
@@ -127,7 +127,7 @@ func TestWhateverHappensTheLastWordIsTrue(t *testing.T) {
 			now = now.Add(time.Duration(1+draw.IntN(200)) * time.Minute)
 			look()
 		}
-		for range 30 { // it stays as it is for more than a day, so that every night has an end
+		for range 30 { // nothing changes for more than a day, so that quiet hours end
 			now = now.Add(time.Hour)
 			look()
 		}
@@ -137,9 +137,9 @@ func TestWhateverHappensTheLastWordIsTrue(t *testing.T) {
 			}
 		}
 		for i := range all {
-			all[i] = one(all[i].Name, ok, all[i].Seq+1, on(all[i].ServerURL))
+			all[i] = integration(all[i].Name, ok, all[i].Seq+1, on(all[i].ServerURL))
 		}
-		for range 60 { // what is over is forgotten after a day
+		for range 60 { // resolved incidents are forgotten after a day
 			now = now.Add(time.Hour)
 			look()
 		}

@@ -15,10 +15,10 @@ import (
 )
 
 var (
-	errNoAnswer = errors.New("no answer")
-	errForGood  = fmt.Errorf("tell: %w", &receiver.Refused{Permanent: true})
-	errLater    = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Minute})
-	errMuch     = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Hour})
+	errNoAnswer         = errors.New("no answer")
+	errPermanent        = fmt.Errorf("tell: %w", &receiver.Refused{Permanent: true})
+	errRetryIn20Minutes = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Minute})
+	errRetryIn20Hours   = fmt.Errorf("tell: %w", &receiver.Refused{RetryAfter: 20 * time.Hour})
 )
 
 func msg(key, id string, kind receiver.Kind) receiver.Message {
@@ -33,7 +33,7 @@ func ids(messages []receiver.Message) []string {
 	return all
 }
 
-func TestAReceiverThatFailsIsLeftAloneForLongerAndLonger(t *testing.T) {
+func TestFailingReceiverBacksOff(t *testing.T) {
 	t.Parallel()
 	pending := []receiver.Message{msg("a", "1", receiver.Trouble)}
 	var q notify.Queue
@@ -59,10 +59,10 @@ func TestAReceiverThatFailsIsLeftAloneForLongerAndLonger(t *testing.T) {
 	}
 }
 
-func TestWhatAReceiverAsksForIsHonouredWithinReason(t *testing.T) {
+func TestRetryAfterIsHonouredUpToOneHour(t *testing.T) {
 	t.Parallel()
 	pending := []receiver.Message{msg("a", "1", receiver.Trouble)}
-	for err, want := range map[error]time.Duration{errNoAnswer: 5 * time.Second, errLater: 20 * time.Minute, errMuch: time.Hour} {
+	for err, want := range map[error]time.Duration{errNoAnswer: 5 * time.Second, errRetryIn20Minutes: 20 * time.Minute, errRetryIn20Hours: time.Hour} {
 		q, _ := notify.Queue{}.After("1", err, start, 0)
 		if _, _, wait := q.Next(pending, start); wait != want {
 			t.Errorf("%v: wait %s, want %s", err, wait, want)
@@ -70,10 +70,10 @@ func TestWhatAReceiverAsksForIsHonouredWithinReason(t *testing.T) {
 	}
 }
 
-func TestWhatIsRefusedForGoodDelaysOnlyItsOwnKey(t *testing.T) {
+func TestPermanentRefusalDelaysOnlyItsOwnKey(t *testing.T) {
 	t.Parallel()
 	pending := []receiver.Message{msg("a", "1", receiver.Trouble), msg("a", "2", receiver.Resolved), msg("b", "3", receiver.Trouble)}
-	q, news := notify.Queue{}.After("1", errForGood, start, 0)
+	q, news := notify.Queue{}.After("1", errPermanent, start, 0)
 	if !news {
 		t.Error("a refusal is no news")
 	}
@@ -85,7 +85,7 @@ func TestWhatIsRefusedForGoodDelaysOnlyItsOwnKey(t *testing.T) {
 	if m, found, _ := q.Next(pending[:2], now); !found || m.ID != "1" {
 		t.Errorf("got %t %q: the receiver takes messages again, and an end must not overtake its trouble", found, m.ID)
 	}
-	q, _ = q.After("1", errForGood, now.Add(-5*time.Second), 0)
+	q, _ = q.After("1", errPermanent, now.Add(-5*time.Second), 0)
 	if m, found, wait := q.Next(pending[:2], now); found || wait != time.Hour-5*time.Second {
 		t.Errorf("got %t %q and the wait %s: an end must not overtake its trouble", found, m.ID, wait)
 	}
@@ -93,13 +93,13 @@ func TestWhatIsRefusedForGoodDelaysOnlyItsOwnKey(t *testing.T) {
 	if m, found, _ := q.Next(pending[:2], now); !found || m.ID != "1" {
 		t.Errorf("after an hour got %t %q", found, m.ID)
 	}
-	if _, news = q.After("1", errForGood, now, 0); news {
+	if _, news = q.After("1", errPermanent, now, 0); news {
 		t.Error("the same refusal is news again")
 	}
 }
 
-// A receiver that refuses some messages for good gets all others, and the refused ones in turn.
-func TestManyThatAreRefusedForGoodKeepNoOtherFromItsTurn(t *testing.T) {
+// The other messages are delivered, and the refused ones are retried in turn.
+func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 	t.Parallel()
 	var pending []receiver.Message
 	for i := range 20 {
@@ -120,7 +120,7 @@ func TestManyThatAreRefusedForGoodKeepNoOtherFromItsTurn(t *testing.T) {
 		}
 		var err error
 		if m.ID != "good" {
-			err = errForGood
+			err = errPermanent
 		}
 		var news bool
 		if q, news = q.After(m.ID, err, now, 0); news {
@@ -135,7 +135,7 @@ func TestManyThatAreRefusedForGoodKeepNoOtherFromItsTurn(t *testing.T) {
 		t.Errorf("the good one behind 20 that are refused went after %s, and the log has %d lines", took, said)
 	}
 	pending = pending[:20]
-	for range 20 { // somebody may have mended them
+	for range 20 { // after a success they are retried, because the cause may be fixed
 		step()
 	}
 	if took := now.Sub(start); took > 4*time.Minute {
@@ -162,12 +162,12 @@ func TestManyThatAreRefusedForGoodKeepNoOtherFromItsTurn(t *testing.T) {
 	}
 }
 
-// What is refused for good is the message's fault: a receiver that is down is left alone for as long as before.
-func TestARefusalForGoodDoesNotCountAsAFailureOfTheReceiver(t *testing.T) {
+// A permanent refusal concerns the message, not the receiver.
+func TestPermanentRefusalDoesNotIncreaseBackoff(t *testing.T) {
 	t.Parallel()
 	var q notify.Queue
 	for i := range 12 {
-		q, _ = q.After(fmt.Sprint(i), errForGood, start, 0)
+		q, _ = q.After(fmt.Sprint(i), errPermanent, start, 0)
 	}
 	q, _ = q.After("x", errNoAnswer, start, 0)
 	if _, _, wait := q.Next([]receiver.Message{msg("a", "y", receiver.Trouble)}, start); wait != 5*time.Second {
@@ -175,7 +175,7 @@ func TestARefusalForGoodDoesNotCountAsAFailureOfTheReceiver(t *testing.T) {
 	}
 }
 
-func TestOfOneKeyTheNewestWaitsAndItsEnd(t *testing.T) {
+func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 	t.Parallel()
 	trouble, reminder, end := receiver.Trouble, receiver.Reminder, receiver.Resolved
 	for name, row := range map[string]struct {
@@ -183,15 +183,15 @@ func TestOfOneKeyTheNewestWaitsAndItsEnd(t *testing.T) {
 		want        []string
 		dropped     int
 	}{
-		"other keys":                     {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("b", "2", trouble)}, []string{"1", "2"}, 0},
-		"a newer trouble":                {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", trouble)}, []string{"2"}, 1},
-		"a trouble and its end":          {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
-		"a newer trouble after an end":   {[]receiver.Message{msg("a", "1", trouble), msg("a", "2", end)}, []receiver.Message{msg("a", "3", trouble)}, []string{"3"}, 2},
-		"a reminder beside its trouble":  {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", reminder)}, []string{"1", "2"}, 0},
-		"a second reminder":              {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", reminder)}, []string{"2"}, 1},
-		"an end of what was reminded of": {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", end)}, []string{"2"}, 1},
-		"a date and its end":             {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
-		"a nearer date":                  {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", receiver.Expiry)}, []string{"2"}, 1},
+		"other keys":                    {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("b", "2", trouble)}, []string{"1", "2"}, 0},
+		"a newer trouble":               {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", trouble)}, []string{"2"}, 1},
+		"a trouble and its end":         {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
+		"a newer trouble after an end":  {[]receiver.Message{msg("a", "1", trouble), msg("a", "2", end)}, []receiver.Message{msg("a", "3", trouble)}, []string{"3"}, 2},
+		"a reminder beside its trouble": {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", reminder)}, []string{"1", "2"}, 0},
+		"a second reminder":             {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", reminder)}, []string{"2"}, 1},
+		"a resolution after a reminder": {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", end)}, []string{"2"}, 1},
+		"a date and its end":            {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
+		"a nearer date":                 {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", receiver.Expiry)}, []string{"2"}, 1},
 	} {
 		before := notify.Outbox{Pending: row.waits}
 		after, dropped, lost := before.With(row.adds...)
@@ -204,8 +204,8 @@ func TestOfOneKeyTheNewestWaitsAndItsEnd(t *testing.T) {
 	}
 }
 
-// crowd is n messages of so many keys.
-func crowd(n int, kind receiver.Kind, severity account.Severity, prefix string) []receiver.Message {
+// manyMessages returns n messages with different keys.
+func manyMessages(n int, kind receiver.Kind, severity account.Severity, prefix string) []receiver.Message {
 	var all []receiver.Message
 	for i := range n {
 		m := msg(fmt.Sprint(prefix, i), fmt.Sprint(prefix, i, kind), kind)
@@ -215,13 +215,13 @@ func crowd(n int, kind receiver.Kind, severity account.Severity, prefix string) 
 	return all
 }
 
-func TestTooManyThatWaitLoseTheOldestThatIsNotCritical(t *testing.T) {
+func TestFullOutboxDropsOldestNonCriticalFirst(t *testing.T) {
 	t.Parallel()
 	const half = notify.MaxPending / 2
-	ends := crowd(100, receiver.Resolved, account.SeverityOK, "told")
-	over := append(crowd(100, receiver.Trouble, account.SeverityCritical, "over"), crowd(100, receiver.Resolved, account.SeverityOK, "over")...)
-	old := crowd(half, receiver.Trouble, account.SeverityCritical, "old")
-	lesser := crowd(half-300, receiver.Trouble, account.SeverityWarning, "lesser")
+	ends := manyMessages(100, receiver.Resolved, account.SeverityOK, "told")
+	over := append(manyMessages(100, receiver.Trouble, account.SeverityCritical, "over"), manyMessages(100, receiver.Resolved, account.SeverityOK, "over")...)
+	old := manyMessages(half, receiver.Trouble, account.SeverityCritical, "old")
+	lesser := manyMessages(half-300, receiver.Trouble, account.SeverityWarning, "lesser")
 	box := notify.Outbox{Pending: slices.Concat(ends, over, old, lesser)}
 	for name, row := range map[string]struct {
 		adds int
@@ -230,9 +230,9 @@ func TestTooManyThatWaitLoseTheOldestThatIsNotCritical(t *testing.T) {
 		"those of lesser severity go first":          {5, slices.Concat(ends, over, old, lesser[5:])},
 		"then those that were critical and are over": {half - 300 + 50, slices.Concat(ends, over[50:], old)},
 		"then the oldest, and never an end":          {half, slices.Concat(ends, over[100:], old[200:])},
-		"not even of very many":                      {2 * notify.MaxPending, slices.Concat(ends, over[100:])},
+		"resolutions survive a flood":                {2 * notify.MaxPending, slices.Concat(ends, over[100:])},
 	} {
-		added := crowd(row.adds, receiver.Trouble, account.SeverityCritical, "new")
+		added := manyMessages(row.adds, receiver.Trouble, account.SeverityCritical, "new")
 		want := row.want
 		if room := notify.MaxPending - len(want); room < len(added) {
 			want = slices.Concat(want, added[len(added)-room:])
@@ -244,7 +244,7 @@ func TestTooManyThatWaitLoseTheOldestThatIsNotCritical(t *testing.T) {
 			t.Errorf("%s: %d replaced, %d lost, %d wait", name, replaced, lost, len(after.Pending))
 		}
 	}
-	many := crowd(notify.MaxPending+7, receiver.Resolved, account.SeverityOK, "told")
+	many := manyMessages(notify.MaxPending+7, receiver.Resolved, account.SeverityOK, "told")
 	if after, _, lost := (notify.Outbox{}).With(many...); lost != 0 || len(after.Pending) != len(many) {
 		t.Errorf("of ends alone %d are lost", lost)
 	}

@@ -8,10 +8,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
 
-func TestQuietHoursAreOfTheClockOnTheWall(t *testing.T) {
+func TestQuietHoursUseLocalTime(t *testing.T) {
 	t.Parallel()
 	night := config.QuietHours{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}
-	small := config.QuietHours{From: 2 * 60, To: 3 * 60, TimeZone: "Europe/Berlin"} // the hour that is put forward and back
+	small := config.QuietHours{From: 2 * 60, To: 3 * 60, TimeZone: "Europe/Berlin"} // the hour that daylight saving time skips or repeats
 	weekend := config.QuietHours{From: 0, To: 24 * 60, TimeZone: "America/New_York", Days: []config.Day{config.Day(time.Saturday), config.Day(time.Sunday)}}
 	friday := config.QuietHours{From: 20 * 60, To: 8 * 60, TimeZone: "UTC", Days: []config.Day{config.Day(time.Friday)}}
 	for name, row := range map[string]struct {
@@ -29,9 +29,9 @@ func TestQuietHoursAreOfTheClockOnTheWall(t *testing.T) {
 		"the morning after the clock went forward":  {night, "2026-03-29T05:00:00Z", false},
 		"the night in which it went forward":        {night, "2026-03-29T04:59:59Z", true},
 		"the morning after it went back":            {night, "2026-10-25T05:59:59Z", true},
-		"an hour that there is not":                 {small, "2026-03-29T01:00:00Z", false},
-		"an hour that there is twice, first":        {small, "2026-10-25T00:30:00Z", true},
-		"an hour that there is twice, again":        {small, "2026-10-25T01:30:00Z", true},
+		"a skipped hour":                            {small, "2026-03-29T01:00:00Z", false},
+		"a repeated hour, first time":               {small, "2026-10-25T00:30:00Z", true},
+		"a repeated hour, second time":              {small, "2026-10-25T01:30:00Z", true},
 		"after it":                                  {small, "2026-10-25T02:00:00Z", false},
 		"Saturday begins in New York, not in UTC":   {weekend, "2026-03-07T04:59:59Z", false},
 		"Saturday in New York":                      {weekend, "2026-03-07T05:00:00Z", true},

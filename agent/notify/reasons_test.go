@@ -16,7 +16,7 @@ func warnsOf(reason account.Reason) func(*estate.Status) {
 // The engine records no event for failing storage, so the sequence numbers stay the same.
 func TestFailingStorageIsOneMessageForAMount(t *testing.T) {
 	t.Parallel()
-	poll := restarting(t, everything())
+	poll := newRestartingPlanner(t, defaultReceiver())
 	poll(0, 0, many(3, account.StateOK, 1)...)
 	failing := many(3, account.StateUnchecked, 1, warnsOf(account.ReasonStorageFailing))
 	failing[0].ServerURL = "https://other.example.com"
@@ -29,10 +29,10 @@ func TestFailingStorageIsOneMessageForAMount(t *testing.T) {
 func TestBriefUnconfirmedRotationIsNoIncident(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
-	status := one("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
+	status := integration("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
 	status.Since = &began
 	for age, want := range map[time.Duration]int{time.Minute: 0, 2 * time.Minute: 1} {
-		if got := notify.Look(estateOf(status), nil, began.Add(age)).Incidents; len(got) != want {
+		if got := notify.Look(snapshotOf(status), nil, began.Add(age)).Incidents; len(got) != want {
 			t.Errorf("after %s: %d incidents, want %d", age, len(got), want)
 		}
 	}

@@ -12,29 +12,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// lapsing takes a trouble for over of which it has not heard for ten minutes.
-type lapsing struct {
-	mu      sync.Mutex
-	heard   map[string]time.Time // by name
-	letters int
-	refuse  func(m receiver.Message) error // nil: it takes all
-	slow    time.Duration                  // so long it takes for a letter
+// fakeRefresher is a receiver that needs open incidents to be resent. It records when it last got each one.
+type fakeRefresher struct {
+	mu       sync.Mutex
+	heard    map[string]time.Time // by name
+	requests int
+	refuse   func(m receiver.Message) error // optional
+	slow     time.Duration                  // how long a request takes
 }
 
-func (*lapsing) Every() time.Duration { return 2 * time.Minute }
+func (*fakeRefresher) Every() time.Duration { return 2 * time.Minute }
 
-func (l *lapsing) Send(ctx context.Context, m receiver.Message) error {
+func (l *fakeRefresher) Send(ctx context.Context, m receiver.Message) error {
 	return l.Refresh(ctx, []receiver.Message{m})
 }
 
-func (l *lapsing) Refresh(_ context.Context, all []receiver.Message) error {
+func (l *fakeRefresher) Refresh(_ context.Context, all []receiver.Message) error {
 	l.mu.Lock()
 	slow := l.slow
 	l.mu.Unlock()
 	time.Sleep(slow)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.letters++
+	l.requests++
 	for _, m := range all {
 		if l.refuse != nil {
 			if err := l.refuse(m); err != nil {
@@ -52,8 +52,8 @@ func (l *lapsing) Refresh(_ context.Context, all []receiver.Message) error {
 	return nil
 }
 
-// stale gives the names that it has not heard of for so long.
-func (l *lapsing) stale(than time.Duration) (names []string) {
+// stale returns the names that were last received more than the given time ago.
+func (l *fakeRefresher) stale(than time.Duration) (names []string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for name, at := range l.heard {
@@ -64,13 +64,13 @@ func (l *lapsing) stale(than time.Duration) (names []string) {
 	return names
 }
 
-func TestOneAlertThatIsRefusedLetsNoOtherLapse(t *testing.T) {
+func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		from, r := &source{}, &lapsing{heard: map[string]time.Time{}}
-		from.set(one("a", locked, 2), one("b", locked, 2), one("c", rejected, 2))
+		from, r := &source{}, &fakeRefresher{heard: map[string]time.Time{}}
+		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", rejected, 2))
 		s := run(t, &fakeDisk{}, from, to("am", r))
-		after(time.Minute)
+		advance(time.Minute)
 		refuse := func(what error) {
 			r.mu.Lock()
 			defer r.mu.Unlock()
@@ -81,8 +81,8 @@ func TestOneAlertThatIsRefusedLetsNoOtherLapse(t *testing.T) {
 				return nil
 			}
 		}
-		refuse(errForGood)
-		after(time.Hour)
+		refuse(errPermanent)
+		advance(time.Hour)
 		if stale := r.stale(3 * time.Minute); len(r.heard) != 3 || len(stale) != 1 || stale[0] != "a" {
 			t.Errorf("of %d alerts %v lapse", len(r.heard), stale)
 		}
@@ -93,7 +93,7 @@ func TestOneAlertThatIsRefusedLetsNoOtherLapse(t *testing.T) {
 			t.Errorf("%d failures in an hour of which one alert was refused every two minutes", n)
 		}
 		refuse(nil)
-		after(3 * time.Minute)
+		advance(3 * time.Minute)
 		if stale := r.stale(3 * time.Minute); len(stale) > 0 || strings.Count(s.log.String(), "sent again") != 2 {
 			t.Errorf("when it takes all again %v lapse, the log:\n%s", stale, s.log)
 		}
@@ -101,38 +101,38 @@ func TestOneAlertThatIsRefusedLetsNoOtherLapse(t *testing.T) {
 	})
 }
 
-// Between the letters of a long round it is looked for what is new, and what is over meanwhile is not told again.
-func TestWhatStandsGoesInFewLettersAndNewsBetweenThem(t *testing.T) {
+// New messages are sent between the batches of a long refresh, and an incident that is resolved meanwhile is not refreshed.
+func TestRefreshIsBatchedAndYieldsToNewMessages(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const all = 504
-		from, r := &source{}, &lapsing{heard: map[string]time.Time{}}
+		from, r := &source{}, &fakeRefresher{heard: map[string]time.Time{}}
 		from.set()
 		s := run(t, &fakeDisk{}, from, to("am", r))
-		for n := 8; n <= all; n += 8 { // so few at a time are told one by one
+		for n := 8; n <= all; n += 8 { // so few at a time that they are not grouped
 			from.set(many(n, locked, 2)...)
-			after(15 * time.Second)
+			advance(15 * time.Second)
 		}
-		after(2 * time.Minute)
+		advance(2 * time.Minute)
 		r.mu.Lock()
-		before := r.letters
+		before := r.requests
 		r.mu.Unlock()
-		after(20 * time.Minute)
+		advance(20 * time.Minute)
 		r.mu.Lock()
-		if n := r.letters - before; n != 30 {
+		if n := r.requests - before; n != 30 {
 			t.Errorf("%d letters in ten rounds of 504 alerts", n)
 		}
 		r.slow = 20 * time.Second
-		before = r.letters
+		before = r.requests
 		r.mu.Unlock()
-		for round := true; round; { // until the first letter of a round is under way
-			after(time.Second)
+		for round := true; round; { // wait for the first batch of a refresh
+			advance(time.Second)
 			r.mu.Lock()
-			round = r.letters == before
+			round = r.requests == before
 			r.mu.Unlock()
 		}
-		from.set(append(many(all-1, locked, 2), one("new", rejected, 1))...)
-		after(70 * time.Second) // the second letter, the end and the new one
+		from.set(append(many(all-1, locked, 2), integration("new", rejected, 1))...)
+		advance(70 * time.Second) // time for the second batch, the resolution and the new incident
 		r.mu.Lock()
 		_, told := r.heard["new"]
 		_, over := r.heard["i503"]
@@ -140,7 +140,7 @@ func TestWhatStandsGoesInFewLettersAndNewsBetweenThem(t *testing.T) {
 		if !told || over {
 			t.Errorf("told of the new one: %t, of the end: %t", told, !over)
 		}
-		after(3 * time.Minute)
+		advance(3 * time.Minute)
 		r.mu.Lock()
 		if _, again := r.heard["i503"]; again || len(r.heard) != all {
 			t.Errorf("what is over is told again: %t; %d stand", again, len(r.heard))
@@ -154,18 +154,18 @@ func TestWhatStandsGoesInFewLettersAndNewsBetweenThem(t *testing.T) {
 func TestRefusedIncidentWithTwoAlertsIsNotResentInALoop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		from, r := &source{}, &lapsing{heard: map[string]time.Time{}, slow: time.Second}
-		from.set(one("a", limited, 2))
+		from, r := &source{}, &fakeRefresher{heard: map[string]time.Time{}, slow: time.Second}
+		from.set(integration("a", limited, 2))
 		s := run(t, &fakeDisk{}, from, to("am", r))
-		after(time.Minute)
-		from.set(one("a", locked, 3))
-		after(2 * time.Minute)
+		advance(time.Minute)
+		from.set(integration("a", locked, 3))
+		advance(2 * time.Minute)
 		r.mu.Lock()
-		r.letters, r.refuse = 0, func(receiver.Message) error { return errForGood }
+		r.requests, r.refuse = 0, func(receiver.Message) error { return errPermanent }
 		r.mu.Unlock()
-		after(10 * time.Minute)
-		if s.stop(); r.letters == 0 || r.letters > 6 {
-			t.Errorf("%d requests in five rounds", r.letters)
+		advance(10 * time.Minute)
+		if s.stop(); r.requests == 0 || r.requests > 6 {
+			t.Errorf("%d requests in five rounds", r.requests)
 		}
 	})
 }

@@ -12,13 +12,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// restarting returns a function that expects n messages at a time after start. The ledger is stored and reloaded after each call.
-func restarting(t *testing.T, to config.Receiver) func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
+// newRestartingPlanner returns a function that expects n messages at a time after start. The ledger is stored and reloaded after
+// each call.
+func newRestartingPlanner(t *testing.T, to config.Receiver) func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 	var state notify.State
 	return func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
 		t.Helper()
 		now := start.Add(after)
-		messages, ledger := notify.Next(state.Receivers["a"].Ledger, notify.Look(estateOf(statuses...), nil, now), to, now)
+		messages, ledger := notify.Next(state.Receivers["a"].Ledger, notify.Look(snapshotOf(statuses...), nil, now), to, now)
 		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: ledger}}}.Encode()
 		if err == nil {
 			state, err = notify.Decode(data)
@@ -40,8 +41,8 @@ func loses(s *estate.Status) {
 
 func TestRoleChangeIsSentOnce(t *testing.T) {
 	t.Parallel()
-	expect := restarting(t, everything())
-	status := one("gl", account.StateOK, 2, gains)
+	expect := newRestartingPlanner(t, defaultReceiver())
+	status := integration("gl", account.StateOK, 2, gains)
 	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" || !strings.Contains(m.Title, "GL_B") || !strings.Contains(m.Text, "Added: ADMIN") {
 		t.Errorf("got %+v", m)
 	}
@@ -53,13 +54,13 @@ func TestRoleChangeIsSentOnce(t *testing.T) {
 
 func TestRoleChangesSurviveQuietHoursAndLaterMessages(t *testing.T) {
 	t.Parallel()
-	to := everything()
+	to := defaultReceiver()
 	to.QuietHours = []config.QuietHours{{From: 0, To: 13 * 60, TimeZone: "UTC"}}
-	expect := restarting(t, to)
-	expect(0, 0, one("gl", account.StateOK, 2, gains))
-	expect(0, time.Hour, one("gl", account.StateOK, 3, loses))
-	box, _, _ := notify.Outbox{}.With(expect(2, 3*time.Hour, one("gl", account.StateOK, 3, loses))...)
-	box, _, _ = box.With(expect(1, 4*time.Hour, one("gl", account.StateLocked, 4, loses))...)
+	expect := newRestartingPlanner(t, to)
+	expect(0, 0, integration("gl", account.StateOK, 2, gains))
+	expect(0, time.Hour, integration("gl", account.StateOK, 3, loses))
+	box, _, _ := notify.Outbox{}.With(expect(2, 3*time.Hour, integration("gl", account.StateOK, 3, loses))...)
+	box, _, _ = box.With(expect(1, 4*time.Hour, integration("gl", account.StateLocked, 4, loses))...)
 	if len(box.Pending) != 3 || box.Pending[0].ID == box.Pending[1].ID {
 		t.Errorf("pending: %+v", box.Pending)
 	}
@@ -67,18 +68,18 @@ func TestRoleChangesSurviveQuietHoursAndLaterMessages(t *testing.T) {
 
 func TestRoleChangesAreGroupedAndFiltered(t *testing.T) {
 	t.Parallel()
-	to, statuses := everything(), append(many(20, account.StateOK, 2, gains), one("z", account.StateOK, 2, loses))
-	if got := restarting(t, to)(2, 0, statuses...); got[0].MemberCount != 20 || got[1].Name != "z" {
+	to, statuses := defaultReceiver(), append(many(20, account.StateOK, 2, gains), integration("z", account.StateOK, 2, loses))
+	if got := newRestartingPlanner(t, to)(2, 0, statuses...); got[0].MemberCount != 20 || got[1].Name != "z" {
 		t.Errorf("got %+v", got)
 	}
 	to.MinSeverity = account.SeverityCritical
-	restarting(t, to)(0, 0, statuses...)
+	newRestartingPlanner(t, to)(0, 0, statuses...)
 }
 
 // A failed rotation or a change of roles raises event_seq without changing the state.
 func TestEventWithoutNewStateRepeatsNothing(t *testing.T) {
 	t.Parallel()
-	expect := restarting(t, everything())
-	expect(1, 0, one("ap", account.StateOK, 1), one("gl", account.StateLocked, 1))
-	expect(0, time.Hour, one("ap", account.StateOK, 2), one("gl", account.StateLocked, 2))
+	expect := newRestartingPlanner(t, defaultReceiver())
+	expect(1, 0, integration("ap", account.StateOK, 1), integration("gl", account.StateLocked, 1))
+	expect(0, time.Hour, integration("ap", account.StateOK, 2), integration("gl", account.StateLocked, 2))
 }

@@ -11,36 +11,36 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// judged returns n integrations of the signer fin with the same verdict.
-func judged(n int, reason account.Reason, severity account.Severity) []estate.Status {
+// withVerdict returns n integrations of the signer fin with the same verdict.
+func withVerdict(n int, reason account.Reason, severity account.Severity) []estate.Status {
 	state, _ := reason.ShownAs()
-	return many(n, state, 1, by("fin", reason, reason), func(s *estate.Status) { s.Severity = severity })
+	return many(n, state, 1, usesSigner("fin", reason, reason), func(s *estate.Status) { s.Severity = severity })
 }
 
-func TestACriticalProblemPagesOnceAndEndsWithTheRepair(t *testing.T) {
+func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 	t.Parallel()
 	const critical, warning, year = account.SeverityCritical, account.SeverityWarning, 365 * day
-	well := signed(account.SignerOK, year, many(20, ok, 1)...)
+	well := withSigner(account.SignerOK, year, many(20, ok, 1)...)
 	for name, row := range map[string]struct{ working, broken estate.Snapshot }{
-		"unreachable pod": {well, estateOf(judged(20, account.ReasonTimeout, critical)...)},
-		"untrusted signer": {well, signed(account.SignerUnproven, year, slices.Concat(
-			judged(1, account.ReasonSigner, critical),
-			[]estate.Status{one("far", unreachable, 1, by("fin", account.ReasonSigner, account.ReasonSigner), on("https://far.example.com"),
+		"unreachable pod": {well, snapshotOf(withVerdict(20, account.ReasonTimeout, critical)...)},
+		"untrusted signer": {well, withSigner(account.SignerUnproven, year, slices.Concat(
+			withVerdict(1, account.ReasonSigner, critical),
+			[]estate.Status{integration("far", unreachable, 1, usesSigner("fin", account.ReasonSigner, account.ReasonSigner), on("https://far.example.com"),
 				func(s *estate.Status) { s.Severity = critical })})...)},
 		"unreachable signer": {
-			signed(account.SignerUnreachable, year), signed(account.SignerUnreachable, year, judged(20, account.ReasonSigner, critical)...),
+			withSigner(account.SignerUnreachable, year), withSigner(account.SignerUnreachable, year, withVerdict(20, account.ReasonSigner, critical)...),
 		},
-		"same reason": {estateOf(judged(1, account.ReasonUnverified, warning)...), estateOf(judged(1, account.ReasonUnverified, critical)...)},
+		"same reason": {snapshotOf(withVerdict(1, account.ReasonUnverified, warning)...), snapshotOf(withVerdict(1, account.ReasonUnverified, critical)...)},
 		"same reason in a group": {
-			estateOf(judged(20, account.ReasonPasswordsEnded, warning)...), estateOf(judged(20, account.ReasonPasswordsEnded, critical)...),
+			snapshotOf(withVerdict(20, account.ReasonPasswordsEnded, warning)...), snapshotOf(withVerdict(20, account.ReasonPasswordsEnded, critical)...),
 		},
 		"while a certificate expires": {
-			signed(account.SignerOK, 9*day, judged(1, account.ReasonCertificateExpiring, warning)...),
-			signed(account.SignerOK, 9*day, judged(1, account.ReasonTokenDenied, critical)...),
+			withSigner(account.SignerOK, 9*day, withVerdict(1, account.ReasonCertificateExpiring, warning)...),
+			withSigner(account.SignerOK, 9*day, withVerdict(1, account.ReasonTokenDenied, critical)...),
 		},
 	} {
 		for _, minimum := range []account.Severity{warning, critical} {
-			to := everything()
+			to := defaultReceiver()
 			to.MinSeverity = minimum
 			var told notify.Ledger
 			pages := map[string]bool{}

@@ -14,19 +14,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-func TestADiskThatHangsDelaysAMessageForSecondsAndNothingElse(t *testing.T) {
+func TestHangingDiskDelaysMessagesOnlyBriefly(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{hangs: make(chan struct{})}, &source{}, &fakeReceiver{began: time.Now()}
-		from.set(one("a", locked, 2))
+		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
-		after(4 * time.Second)
+		advance(4 * time.Second)
 		if len(r.messages()) > 0 {
 			t.Error("sent before it was stored, and before it is known that the disk hangs")
 		}
-		after(2 * time.Second)
-		from.set(one("a", locked, 2), one("b", locked, 2), one("c", locked, 2))
-		after(20 * time.Second)
+		advance(2 * time.Second)
+		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", locked, 2))
+		advance(20 * time.Second)
 		if diff := cmp.Diff([]string{"m/a/2", "m/b/2", "m/c/2"}, ids(r.messages())); diff != "" {
 			t.Errorf("(-want +got):\n%s", diff)
 		}
@@ -37,7 +37,7 @@ func TestADiskThatHangsDelaysAMessageForSecondsAndNothingElse(t *testing.T) {
 			t.Errorf("counted %v, fault %q, the log:\n%s", got, s.Fault(), s.log)
 		}
 		close(disk.hangs)
-		after(time.Minute)
+		advance(time.Minute)
 		if s.Fault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
 			t.Errorf("when the disk is back: fault %q, the log:\n%s", s.Fault(), s.log)
 		}
@@ -48,13 +48,13 @@ func TestADiskThatHangsDelaysAMessageForSecondsAndNothingElse(t *testing.T) {
 	})
 }
 
-func TestADiskThatHangsHoldsUpNoEnd(t *testing.T) {
+func TestHangingDiskDoesNotBlockShutdown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from := &fakeDisk{hangs: make(chan struct{})}, &source{}
 		from.set()
 		s := run(t, disk, from, to("a", &fakeReceiver{began: time.Now()}))
-		after(time.Minute)
+		advance(time.Minute)
 		began := time.Now()
 		s.stop()
 		if took := time.Since(began); took > 6*time.Second {
@@ -64,7 +64,7 @@ func TestADiskThatHangsHoldsUpNoEnd(t *testing.T) {
 	})
 }
 
-func TestAMessageIsStoredBeforeItIsSent(t *testing.T) {
+func TestMessageIsStoredBeforeItIsSent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{slow: 3 * time.Second}, &source{}, &fakeReceiver{began: time.Now()}
@@ -75,8 +75,8 @@ func TestAMessageIsStoredBeforeItIsSent(t *testing.T) {
 		}
 		s := run(t, disk, from, to("a", r))
 		for i := range 40 {
-			from.set(one(fmt.Sprint("n", i), locked, 2))
-			after(20*time.Second + time.Duration(i)*100*time.Millisecond)
+			from.set(integration(fmt.Sprint("n", i), locked, 2))
+			advance(20*time.Second + time.Duration(i)*100*time.Millisecond)
 		}
 		if n := len(r.messages()); n < 40 || s.counts("a")[notify.Unstored] != 0 {
 			t.Errorf("%d messages, counted %v", n, s.counts("a"))
@@ -85,16 +85,16 @@ func TestAMessageIsStoredBeforeItIsSent(t *testing.T) {
 	})
 }
 
-func TestAMessageThatComesDuringASlowWriteIsStoredToo(t *testing.T) {
+func TestMessageQueuedDuringSlowWriteIsStored(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk, from, r := &fakeDisk{slow: 4 * time.Second}, &source{}, &fakeReceiver{began: time.Now()}
 		from.set()
-		s := run(t, disk, from, to("a", r)) // and the first write begins
-		after(time.Second)
-		from.set(one("a", locked, 2))
+		s := run(t, disk, from, to("a", r)) // starts the first write
+		advance(time.Second)
+		from.set(integration("a", locked, 2))
 		s.Look(time.Now())
-		after(10 * time.Second)
+		advance(10 * time.Second)
 		if got := s.counts("a"); got[notify.Delivered] != 1 || got[notify.Unstored] != 0 || s.log.String() != "" {
 			t.Errorf("counted %v, the log:\n%s", got, s.log)
 		}
@@ -105,10 +105,10 @@ func TestAMessageThatComesDuringASlowWriteIsStoredToo(t *testing.T) {
 	})
 }
 
-func TestThatManyAreDeliveredIsStoredInAFewWrites(t *testing.T) {
+func TestDeliveriesAreStoredInBatches(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pending := crowd(3000, receiver.Trouble, account.SeverityCritical, "x")
+		pending := manyMessages(3000, receiver.Trouble, account.SeverityCritical, "x")
 		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Pending: pending}}}.Encode()
 		if err != nil {
 			t.Fatal(err)
@@ -116,7 +116,7 @@ func TestThatManyAreDeliveredIsStoredInAFewWrites(t *testing.T) {
 		disk, from, r := &fakeDisk{data: data, slow: time.Second}, &source{}, &fakeReceiver{began: time.Now()}
 		r.answer = func(int) error { time.Sleep(10 * time.Millisecond); return nil }
 		s := run(t, disk, from, to("a", r))
-		after(31 * time.Second)
+		advance(31 * time.Second)
 		if n := len(r.messages()); n != 3000 || disk.writes > 10 {
 			t.Errorf("%d delivered in half a minute, with %d writes", n, disk.writes)
 		}

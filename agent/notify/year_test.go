@@ -19,16 +19,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// year is what a thousand integrations on twenty pods live through.
+// year simulates a year of a thousand integrations on twenty pods.
 type year struct {
-	mu      sync.Mutex
-	events  []event // by time
-	all     []estate.Status
-	vault   bool                  // it can be asked
-	graves  []grave               // what was critical, and for how long
-	current map[int]*grave        // by integration
-	down    map[int]bool          // by pod
-	under   map[int]estate.Status // what is the case below a pod that is down
+	mu        sync.Mutex
+	events    []event // by time
+	all       []estate.Status
+	vault     bool                    // Vault is reachable
+	criticals []criticalPeriod        // finished periods in a critical state
+	current   map[int]*criticalPeriod // by integration
+	down      map[int]bool            // by pod
+	actual    map[int]estate.Status   // the true statuses, which an outage of the pod hides
 }
 
 type event struct {
@@ -36,7 +36,7 @@ type event struct {
 	do func(y *year)
 }
 
-type grave struct {
+type criticalPeriod struct {
 	name     string
 	state    account.State
 	from, to time.Time
@@ -53,57 +53,57 @@ func serverOf(i int) string                       { return fmt.Sprintf("https://
 func nameOf(i int) string                         { return fmt.Sprintf("i%04d", i) }
 func (y *year) at(at time.Time, do func(y *year)) { y.events = append(y.events, event{at, do}) }
 
-// become puts an integration into a state; below a pod that is down it shows later.
-func (y *year) become(i int, at time.Time, state account.State, change ...func(*estate.Status)) {
-	before := y.under[i]
-	next := one(nameOf(i), state, y.all[i].Seq+1, append([]func(*estate.Status){on(serverOf(i)), func(s *estate.Status) {
+// setState changes an integration's state. If its pod is down, the change shows after the outage.
+func (y *year) setState(i int, at time.Time, state account.State, change ...func(*estate.Status)) {
+	before := y.actual[i]
+	next := integration(nameOf(i), state, y.all[i].Seq+1, append([]func(*estate.Status){on(serverOf(i)), func(s *estate.Status) {
 		s.Expiry, s.Since = before.Expiry, &at
 	}}, change...)...)
-	y.under[i] = next
+	y.actual[i] = next
 	y.show(i, at)
 }
 
-// show makes visible what the engine can see.
+// show updates the status that the engine reports.
 func (y *year) show(i int, at time.Time) {
-	next := y.under[i]
+	next := y.actual[i]
 	if y.down[podOf(i)] {
-		next = one(nameOf(i), unreachable, y.all[i].Seq+1, on(serverOf(i)), func(s *estate.Status) { s.Expiry = next.Expiry })
+		next = integration(nameOf(i), unreachable, y.all[i].Seq+1, on(serverOf(i)), func(s *estate.Status) { s.Expiry = next.Expiry })
 	}
 	next.Seq = y.all[i].Seq + 1
 	y.all[i] = next
 	if g := y.current[i]; g != nil {
 		g.to = at
-		y.graves = append(y.graves, *g)
+		y.criticals = append(y.criticals, *g)
 		delete(y.current, i)
 	}
 	if next.Severity == account.SeverityCritical {
-		y.current[i] = &grave{name: next.Name, state: next.State, from: at}
+		y.current[i] = &criticalPeriod{name: next.Name, state: next.State, from: at}
 	}
 }
 
 func newYear(from time.Time) *year {
-	y := &year{vault: true, current: map[int]*grave{}, down: map[int]bool{}, under: map[int]estate.Status{}}
+	y := &year{vault: true, current: map[int]*criticalPeriod{}, down: map[int]bool{}, actual: map[int]estate.Status{}}
 	draw := rand.New(rand.NewPCG(2026, 6))
 	hours := func(n int) time.Duration { return time.Duration(n) * time.Hour }
 	end := from.Add(365 * day)
 	for i := range integrations {
-		y.all = append(y.all, one(nameOf(i), ok, 1, on(serverOf(i)), expires(from.Add(hours(31*24+draw.IntN(59*24))))))
-		y.under[i] = y.all[i]
+		y.all = append(y.all, integration(nameOf(i), ok, 1, on(serverOf(i)), expires(from.Add(hours(31*24+draw.IntN(59*24))))))
+		y.actual[i] = y.all[i]
 		for due := *y.all[i].Expiry; due.Before(end.Add(60 * day)); due = due.Add(maxAge - 10*day) {
 			y.password(i, due, draw)
 		}
-		if draw.IntN(50) == 0 { // somebody else's old password: first a warning, then it is locked, then somebody comes
+		if draw.IntN(50) == 0 { // another client uses an old password: a warning, then a lock, then a repair
 			at := from.Add(hours(draw.IntN(364 * 24)))
 			y.at(at, func(y *year) {
-				y.become(i, at, ok, func(s *estate.Status) {
+				y.setState(i, at, ok, func(s *estate.Status) {
 					s.Severity, s.Reason = account.SeverityWarning, account.ReasonForeignFailures
 				})
 			})
-			y.at(at.Add(hours(3)), func(y *year) { y.become(i, at.Add(hours(3)), locked) })
-			y.at(at.Add(hours(9)), func(y *year) { y.become(i, at.Add(hours(9)), ok) })
+			y.at(at.Add(hours(3)), func(y *year) { y.setState(i, at.Add(hours(3)), locked) })
+			y.at(at.Add(hours(9)), func(y *year) { y.setState(i, at.Add(hours(9)), ok) })
 		}
 	}
-	for pod := range pods { // maintenance by night each month, and an outage by day each quarter
+	for pod := range pods { // nightly maintenance each month, and a daytime outage each quarter
 		for month := range 12 {
 			y.outage(pod, from.Add(hours(month*30*24+9*24+11+pod)), hours(4))
 		}
@@ -111,10 +111,10 @@ func newYear(from time.Time) *year {
 			y.outage(pod, from.Add(hours(quarter*91*24+draw.IntN(80*24))), hours(1+draw.IntN(3)))
 		}
 	}
-	for turn := range 240 { // one whose role comes and goes, for a month; each state is seen, for it is looked at every two hours
+	for turn := range 240 { // one integration flaps for a month, slowly enough for each poll to see it
 		state := []account.State{limited, ok}[turn%2]
 		at := from.Add(200*day + hours(3*turn))
-		y.at(at, func(y *year) { y.become(7, at, state) })
+		y.at(at, func(y *year) { y.setState(7, at, state) })
 	}
 	y.at(from.Add(100*day), func(y *year) { y.vault = false })
 	y.at(from.Add(100*day+hours(3)), func(y *year) { y.vault = true })
@@ -122,22 +122,21 @@ func newYear(from time.Time) *year {
 	return y
 }
 
-// password is one life of a password: the engine renews nine of ten itself, and the rest is a person's, who forgets it now
-// and then.
+// password schedules the end of one password. The engine rotates nine in ten. People change the rest, and sometimes forget.
 func (y *year) password(i int, due time.Time, draw *rand.Rand) {
 	renew := func(at time.Time) {
-		y.at(at, func(y *year) { y.become(i, at, ok, expires(due.Add(maxAge-10*day))) })
+		y.at(at, func(y *year) { y.setState(i, at, ok, expires(due.Add(maxAge-10*day))) })
 	}
 	if i%10 != 0 {
 		renew(due.Add(-30*day - time.Hour))
 		return
 	}
-	y.at(due.Add(-14*day), func(y *year) { y.become(i, due.Add(-14*day), expiring) })
+	y.at(due.Add(-14*day), func(y *year) { y.setState(i, due.Add(-14*day), expiring) })
 	if draw.IntN(20) != 0 {
 		renew(due.Add(-time.Duration(1+draw.IntN(13*24)) * time.Hour))
 		return
 	}
-	y.at(due, func(y *year) { y.become(i, due, account.StateExpired) })
+	y.at(due, func(y *year) { y.setState(i, due, account.StateExpired) })
 	renew(due.Add(time.Duration(3+draw.IntN(60)) * time.Hour))
 }
 
@@ -156,7 +155,7 @@ func (y *year) outage(pod int, from time.Time, lasts time.Duration) {
 	}
 }
 
-// snapshot is the estate as it is now.
+// snapshot applies the events that are due and returns the statuses.
 func (y *year) snapshot() estate.Snapshot {
 	y.mu.Lock()
 	defer y.mu.Unlock()
@@ -166,7 +165,7 @@ func (y *year) snapshot() estate.Snapshot {
 	return estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r", Up: y.vault, Statuses: slices.Clone(y.all)}}}
 }
 
-func TestAYearOfAThousandIntegrations(t *testing.T) {
+func TestYearWithThousandIntegrations(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("a year takes seconds")
@@ -192,7 +191,7 @@ func TestAYearOfAThousandIntegrations(t *testing.T) {
 		for _, s := range y.all[1:] {
 			changes += s.Seq
 		}
-		t.Logf("a year, %d integrations, %d changes of state, %d of them critical", integrations, changes, len(y.graves))
+		t.Logf("a year, %d integrations, %d changes of state, %d of them critical", integrations, changes, len(y.criticals))
 		for _, person := range []struct {
 			name string
 			to   notify.To
@@ -206,22 +205,22 @@ func TestAYearOfAThousandIntegrations(t *testing.T) {
 				busiest[int(m.Time.Sub(began)/day)]++
 				r.read(m)
 			}
-			restless := 0
+			flapping := 0
 			for _, m := range person.got {
 				if at := m.Time.Sub(began); m.Name == nameOf(7) && at > 200*day && at < 231*day {
-					restless++
+					flapping++
 				}
 			}
-			if restless > 50 { // the repeat interval, a date now and then, and its first day
-				t.Errorf("%s: %d messages of the one that comes and goes 120 times in a month", person.name, restless)
+			if flapping > 50 { // daily reminders, a few expiry reminders, and the first day's messages
+				t.Errorf("%s: %d messages of the one that comes and goes 120 times in a month", person.name, flapping)
 			}
 			most := 0
 			for _, n := range busiest {
 				most = max(most, n)
 			}
 			t.Logf("%s: %d messages, %.1f a day, %d on the busiest: %v", person.name, len(person.got), float64(len(person.got))/365, most, kinds)
-			for _, g := range y.graves {
-				if g.to.Sub(g.from) >= 2*time.Hour && !heard(person.got, g) {
+			for _, g := range y.criticals {
+				if g.to.Sub(g.from) >= 2*time.Hour && !wasNotified(person.got, g) {
 					t.Errorf("%s never heard that %s was %s from %s to %s", person.name, g.name, g.state, g.from, g.to)
 				}
 			}
@@ -229,8 +228,8 @@ func TestAYearOfAThousandIntegrations(t *testing.T) {
 	})
 }
 
-// heard says whether a message told of it while it lasted, or it had been told before and never been over.
-func heard(got []receiver.Message, g grave) bool {
+// wasNotified reports whether a message about the critical state was sent during the period or in the five days before it.
+func wasNotified(got []receiver.Message, g criticalPeriod) bool {
 	for _, m := range got {
 		named := m.Name == g.name || slices.ContainsFunc(m.Members, func(member receiver.Member) bool { return member.Name == g.name })
 		if named && m.Kind != receiver.Resolved && m.State == string(g.state) && !m.Time.After(g.to) && m.Time.After(g.from.Add(-5*day)) {

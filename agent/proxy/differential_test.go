@@ -64,7 +64,7 @@ type scenario struct {
 	chunked, encoded bool
 }
 
-// generate returns the scenario of a seed. The direct one has the contract's differences built in: the integration's login,
+// generate returns the scenario of a seed. With direct, it includes the changes that the proxy may make: the integration's login,
 // and the proxy's address in links.
 func generate(seed uint64, direct bool) (s scenario) {
 	r := rand.New(rand.NewPCG(seed, 1))

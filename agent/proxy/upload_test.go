@@ -246,7 +246,7 @@ func TestRefusalOfExpectAfterALongBodyAsksToRepeat(t *testing.T) {
 	})
 }
 
-func TestThirtyTwoRequestsOfAnySizeWaitForOracle(t *testing.T) {
+func TestThirtyTwoRequestsOfAnySizeRunConcurrently(t *testing.T) {
 	t.Parallel()
 	for _, request := range []string{
 		post(rest, noise(256<<10)), post(rest, noise(1<<20)), post(publisher, report(noise(1<<20), "OLD", "Stale")),

@@ -12,32 +12,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver/receiverfake"
 )
 
-type firing struct {
+type alert struct {
 	Labels           map[string]string
 	StartsAt, EndsAt time.Time
 }
 
-// last is the alerts of the last delivery, and when they came.
-func last(t *testing.T, fake *receiverfake.Fake) ([]firing, time.Time) {
+// lastAlerts returns the alerts of the last delivery, and its time.
+func lastAlerts(t *testing.T, fake *receiverfake.Fake) ([]alert, time.Time) {
 	t.Helper()
 	all := fake.Delivered()
-	var said []firing
-	if err := json.Unmarshal(all[len(all)-1].Body, &said); err != nil {
+	var alerts []alert
+	if err := json.Unmarshal(all[len(all)-1].Body, &alerts); err != nil {
 		t.Fatal(err)
 	}
-	return said, all[len(all)-1].At
+	return alerts, all[len(all)-1].At
 }
 
-// TestATroubleIsOneAlertForAlertmanager goes through the life of one.
-func TestATroubleIsOneAlertForAlertmanager(t *testing.T) {
+// The alert keeps its labels until the severity changes or the incident is resolved.
+func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverAlertmanager)
-	send := func(m receiver.Message) ([]firing, time.Time) {
+	to, fake := withFake(t, config.ReceiverAlertmanager)
+	send := func(m receiver.Message) ([]alert, time.Time) {
 		t.Helper()
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
-		return last(t, fake)
+		return lastAlerts(t, fake)
 	}
 	m := locked()
 	first, now := send(m)
@@ -68,39 +68,39 @@ func TestATroubleIsOneAlertForAlertmanager(t *testing.T) {
 	}
 }
 
-// TestWhatStandsIsOneLetter with the labels that each alert had, so that it goes on firing.
-func TestWhatStandsIsOneLetter(t *testing.T) {
+// Each alert must keep its labels, so that it continues to fire.
+func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverAlertmanager)
+	to, fake := withFake(t, config.ReceiverAlertmanager)
 	again, ok := to.(receiver.Refresher)
 	if !ok {
 		t.Fatal("it does not want to hear again of what stands")
 	}
 	one, two := locked(), locked()
 	two.Key, two.Name = "another", "another"
-	var first []firing
+	var first []alert
 	for _, m := range []receiver.Message{one, two} {
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
-		said, _ := last(t, fake)
-		first = append(first, said...)
+		alerts, _ := lastAlerts(t, fake)
+		first = append(first, alerts...)
 	}
-	letters := len(fake.Delivered())
+	requests := len(fake.Delivered())
 	if err := again.Refresh(t.Context(), []receiver.Message{one, two}); err != nil {
 		t.Fatal(err)
 	}
-	said, now := last(t, fake)
-	if len(fake.Delivered()) != letters+1 || len(said) != 2 || !maps.Equal(said[0].Labels, first[0].Labels) || !maps.Equal(said[1].Labels, first[1].Labels) ||
-		said[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery {
-		t.Errorf("%d letters, the last %+v", len(fake.Delivered())-letters, said)
+	alerts, now := lastAlerts(t, fake)
+	if len(fake.Delivered()) != requests+1 || len(alerts) != 2 || !maps.Equal(alerts[0].Labels, first[0].Labels) || !maps.Equal(alerts[1].Labels, first[1].Labels) ||
+		alerts[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery {
+		t.Errorf("%d letters, the last %+v", len(fake.Delivered())-requests, alerts)
 	}
 	two.Severity = account.SeverityWarning
 	if err := again.Refresh(t.Context(), []receiver.Message{one, two}); err != nil {
 		t.Fatal(err)
 	}
-	if said, now = last(t, fake); len(said) != 3 || !maps.Equal(said[2].Labels, first[1].Labels) || said[2].EndsAt.After(now) {
-		t.Errorf("less severe, one is %+v", said)
+	if alerts, now = lastAlerts(t, fake); len(alerts) != 3 || !maps.Equal(alerts[2].Labels, first[1].Labels) || alerts[2].EndsAt.After(now) {
+		t.Errorf("less severe, one is %+v", alerts)
 	}
 	fake.Fail(receiverfake.Status(503))
 	two.Severity = account.SeverityCritical
@@ -111,39 +111,39 @@ func TestWhatStandsIsOneLetter(t *testing.T) {
 	if err := again.Refresh(t.Context(), []receiver.Message{two}); err != nil {
 		t.Fatal(err)
 	}
-	if said, _ = last(t, fake); len(said) != 1 {
-		t.Errorf("what was not taken is remembered: %+v", said)
+	if alerts, _ = lastAlerts(t, fake); len(alerts) != 1 {
+		t.Errorf("what was not taken is remembered: %+v", alerts)
 	}
 }
 
-// TestAReminderOfAnExpiryEndsByItself since nobody tells its end.
-func TestAReminderOfAnExpiryEndsByItself(t *testing.T) {
+// No later message is sure to end these alerts.
+func TestExpiryAndTestAlertsEndByThemselves(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []receiver.Kind{receiver.Expiry, receiver.Test} {
-		to, fake := open(t, config.ReceiverAlertmanager)
+		to, fake := withFake(t, config.ReceiverAlertmanager)
 		m := locked()
 		m.Kind = kind
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
-		said, now := last(t, fake)
-		if len(said) != 1 || !said[0].StartsAt.Equal(m.Time) || said[0].EndsAt.Sub(now) > time.Hour || said[0].Labels["alertname"] == "OracleFinancialsTrouble" {
-			t.Errorf("%s: %+v", kind, said)
+		alerts, now := lastAlerts(t, fake)
+		if len(alerts) != 1 || !alerts[0].StartsAt.Equal(m.Time) || alerts[0].EndsAt.Sub(now) > time.Hour || alerts[0].Labels["alertname"] == "OracleFinancialsTrouble" {
+			t.Errorf("%s: %+v", kind, alerts)
 		}
 		m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning
 		if err := to.Send(t.Context(), m); err != nil {
 			t.Fatal(err)
 		}
-		if said, _ := last(t, fake); len(said) != 1 {
-			t.Errorf("%s is remembered as a trouble: %+v", kind, said)
+		if alerts, _ := lastAlerts(t, fake); len(alerts) != 1 {
+			t.Errorf("%s is remembered as a trouble: %+v", kind, alerts)
 		}
 	}
 }
 
-// TestAnAlertThatWasNotTakenIsNotRemembered or its end would be told with a severity that nobody knows.
-func TestAnAlertThatWasNotTakenIsNotRemembered(t *testing.T) {
+// Otherwise the agent would later end an alert that Alertmanager never had.
+func TestRejectedAlertIsNotRemembered(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverAlertmanager)
+	to, fake := withFake(t, config.ReceiverAlertmanager)
 	m := locked()
 	fake.Fail(receiverfake.Status(503))
 	if err := to.Send(t.Context(), m); err == nil {
@@ -153,15 +153,15 @@ func TestAnAlertThatWasNotTakenIsNotRemembered(t *testing.T) {
 	if err := to.Send(t.Context(), m); err != nil {
 		t.Fatal(err)
 	}
-	if said, _ := last(t, fake); len(said) != 1 {
-		t.Errorf("%+v", said)
+	if alerts, _ := lastAlerts(t, fake); len(alerts) != 1 {
+		t.Errorf("%+v", alerts)
 	}
 }
 
-// TestAClockAheadOfOursBreaksNoAlert since Alertmanager refuses one that begins after its end.
-func TestAClockAheadOfOursBreaksNoAlert(t *testing.T) {
+// Alertmanager rejects an alert that starts after its end.
+func TestFutureTimestampsYieldValidAlerts(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverAlertmanager)
+	to, fake := withFake(t, config.ReceiverAlertmanager)
 	m := locked()
 	m.Since, m.Time = time.Now().Add(time.Hour), time.Now().Add(time.Hour)
 	for _, m.Kind = range receiver.Kinds() {
@@ -171,14 +171,14 @@ func TestAClockAheadOfOursBreaksNoAlert(t *testing.T) {
 	}
 }
 
-// TestTheAPIsPathIsAdded below whatever prefix a proxy has, and not twice.
-func TestTheAPIsPathIsAdded(t *testing.T) {
+// The path is appended to a reverse proxy's prefix, but not twice.
+func TestAlertmanagerAPIPathIsAppended(t *testing.T) {
 	t.Parallel()
 	for _, path := range []string{"", "/", "/alertmanager", "/alertmanager/", "/alertmanager/api/v2/alerts"} {
 		fake := &receiverfake.Fake{Type: "alertmanager"}
 		seen := ""
 		cfg := settings(t, config.ReceiverAlertmanager, serve(t, fake, &seen)+path)
-		if err := create(t, cfg, nil).Send(t.Context(), locked()); err != nil {
+		if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err != nil {
 			t.Errorf("%q: %v", path, err)
 		}
 		if seen != "/api/v2/alerts" && seen != "/alertmanager/api/v2/alerts" {

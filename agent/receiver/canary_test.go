@@ -18,7 +18,7 @@ import (
 
 const canary = "canary"
 
-// echo refuses with all that it was sent.
+// echo returns a handler that answers with status and repeats the whole request.
 func echo(status int) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
@@ -27,8 +27,8 @@ func echo(status int) http.HandlerFunc {
 	}
 }
 
-// secretive is a receiver whose every secret has the canary in it.
-func secretive(t *testing.T, kind config.ReceiverType, address string) config.Receiver {
+// canarySettings returns settings in which every secret contains the canary.
+func canarySettings(t *testing.T, kind config.ReceiverType, address string) config.Receiver {
 	t.Helper()
 	cfg := settings(t, kind, address)
 	if kind != config.ReceiverPagerDuty {
@@ -43,8 +43,8 @@ func secretive(t *testing.T, kind config.ReceiverType, address string) config.Re
 	return cfg
 }
 
-// TestNoErrorTellsASecret plays every way to fail, for every type.
-func TestNoErrorTellsASecret(t *testing.T) {
+// Each type of receiver fails in every way.
+func TestErrorsContainNoSecret(t *testing.T) {
 	t.Parallel()
 	const hidden = "/services/canary-in-path/x%2Fcanary?sig=canary%20of%20query&user=canary"
 	drop := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
@@ -52,15 +52,15 @@ func TestNoErrorTellsASecret(t *testing.T) {
 	elsewhere := httptest.NewServer(http.RedirectHandler("https://example.com/canary", http.StatusTemporaryRedirect))
 	t.Cleanup(elsewhere.Close)
 	secure := httptest.NewUnstartedServer(echo(200))
-	secure.Config.ErrorLog = log.New(io.Discard, "", 0) // it tells of every client that does not trust it
+	secure.Config.ErrorLog = log.New(io.Discard, "", 0) // it would log each failed handshake
 	secure.StartTLS()
 	t.Cleanup(secure.Close)
-	silly := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	notHTTP := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		connection, _, _ := http.NewResponseController(w).Hijack()
 		fmt.Fprint(connection, "HTTP/1.1 canary says no HTTP\r\n\r\n")
 		connection.Close()
 	}))
-	t.Cleanup(silly.Close)
+	t.Cleanup(notHTTP.Close)
 	var echoes [3]*httptest.Server
 	for i, status := range []int{400, 404, 503} {
 		echoes[i] = httptest.NewServer(echo(status))
@@ -68,7 +68,7 @@ func TestNoErrorTellsASecret(t *testing.T) {
 	}
 	addresses := map[string]string{
 		"dropped": drop.URL, "redirected": elsewhere.URL, "not trusted": secure.URL, "http where https is said": strings.Replace(drop.URL, "http:", "https:", 1),
-		"no HTTP": silly.URL, "echoed with 400": echoes[0].URL, "echoed with 404": echoes[1].URL, "echoed with 503": echoes[2].URL,
+		"no HTTP": notHTTP.URL, "echoed with 400": echoes[0].URL, "echoed with 404": echoes[1].URL, "echoed with 503": echoes[2].URL,
 		"nobody listens": "http://127.0.0.1:1", "no such host": "https://name.invalid", "with a password": "http://user:canary@127.0.0.1:1",
 		"no address": "canary", "a scheme nobody speaks": "canary://127.0.0.1", "a broken one": "http://127.0.0.1:canary", "two lines": "https://127.0.0.1/\ncanary",
 		"control characters": "https://127.0.0.1/\x01canary",
@@ -80,18 +80,18 @@ func TestNoErrorTellsASecret(t *testing.T) {
 			}
 			t.Run(fmt.Sprintf("%s, %s", kind, name), func(t *testing.T) {
 				t.Parallel()
-				cfg := secretive(t, kind, address+hidden)
+				cfg := canarySettings(t, kind, address+hidden)
 				if kind == config.ReceiverPagerDuty {
 					cfg.URL = address
 				}
-				to := create(t, cfg, nil)
+				to := newReceiver(t, cfg, nil)
 				err := to.Send(t.Context(), locked())
 				if err == nil {
 					t.Fatal("nothing failed")
 				}
-				said := fmt.Sprintf("%v %+v %#v %v %+v", err, err, err, to, to)
-				if strings.Contains(strings.ToLower(said), canary) {
-					t.Error(said)
+				text := fmt.Sprintf("%v %+v %#v %v %+v", err, err, err, to, to)
+				if strings.Contains(strings.ToLower(text), canary) {
+					t.Error(text)
 				}
 				if !strings.Contains(err.Error(), "notify the receiver ops: ") {
 					t.Errorf("which receiver? %v", err)
@@ -101,8 +101,8 @@ func TestNoErrorTellsASecret(t *testing.T) {
 	}
 }
 
-// TestNoPartOfAnAddressIsRepeated when an answer holds one alone.
-func TestNoPartOfAnAddressIsRepeated(t *testing.T) {
+// The response repeats only one part of the secret URL.
+func TestErrorsContainNoPartOfURL(t *testing.T) {
 	t.Parallel()
 	for name, part := range map[string]func(*http.Request) string{
 		"the path":               func(r *http.Request) string { return r.URL.Path },
@@ -119,19 +119,18 @@ func TestNoPartOfAnAddressIsRepeated(t *testing.T) {
 		}))
 		t.Cleanup(server.Close)
 		cfg := settings(t, config.ReceiverSlack, strings.Replace(server.URL, "://", "://user:word-canary@", 1)+"/services/T0/a%20canary?sig=b%20canary")
-		err := create(t, cfg, nil).Send(t.Context(), locked())
+		err := newReceiver(t, cfg, nil).Send(t.Context(), locked())
 		if err == nil || strings.Contains(strings.ToLower(err.Error()), canary) || !strings.Contains(err.Error(), "404") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 }
 
-// TestCallingOffAndTimeAreTold so that who waits knows why.
-func TestCallingOffAndTimeAreTold(t *testing.T) {
+func TestTimeoutAndCancellationAreReported(t *testing.T) {
 	t.Parallel()
 	release := make(chan struct{})
 	slow := http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-release })
-	to := at(t, config.ReceiverSlack, slow)
+	to := withHandler(t, config.ReceiverSlack, slow)
 	t.Cleanup(func() { close(release) })
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()

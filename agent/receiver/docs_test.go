@@ -12,8 +12,8 @@ import (
 
 const docs = "../../docs/receivers.md"
 
-// block is a block of code of the documentation, of which there is one in the language.
-func block(t *testing.T, language string) string {
+// codeBlock returns the documentation's only code block in the given language.
+func codeBlock(t *testing.T, language string) string {
 	t.Helper()
 	text, err := os.ReadFile(docs)
 	if err != nil {
@@ -26,10 +26,9 @@ func block(t *testing.T, language string) string {
 	return string(found[0][1]) + "\n"
 }
 
-// TestTheDocumentedEventIsWhatIsSent to the letter.
-func TestTheDocumentedEventIsWhatIsSent(t *testing.T) {
+func TestDocumentedEventMatchesSentEvent(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverWebhook)
+	to, fake := withFake(t, config.ReceiverWebhook)
 	if err := to.Send(t.Context(), locked()); err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +36,7 @@ func TestTheDocumentedEventIsWhatIsSent(t *testing.T) {
 	if err := json.Indent(&pretty, fake.Delivered()[0].Body, "", "  "); err != nil {
 		t.Fatal(err)
 	}
-	if got := pretty.String() + "\n"; got != block(t, "json") {
+	if got := pretty.String() + "\n"; got != codeBlock(t, "json") {
 		t.Errorf("it is\n%s", got)
 	}
 }

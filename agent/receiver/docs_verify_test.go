@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// delivery is what a documented check is asked.
+// A delivery is the input of a documented verify function, and whether that function must accept it.
 type delivery struct {
 	Headers map[string]string `json:"headers"`
 	Body    string            `json:"body"`
@@ -24,27 +24,27 @@ type delivery struct {
 	right   bool
 }
 
-// deliveries is one message as it was really sent, and each way in which it is not the agent's.
+// deliveries returns messages as the agent sent them, and tampered copies.
 func deliveries(t *testing.T) map[string]delivery {
 	t.Helper()
 	const raw = "another secret, as it stands"
-	to, fake := open(t, config.ReceiverWebhook)
+	to, fake := withFake(t, config.ReceiverWebhook)
 	cfg := settings(t, config.ReceiverWebhook, "")
 	if err := to.Send(t.Context(), locked()); err != nil {
 		t.Fatal(err)
 	}
-	cfg.SecretFile = file(t, raw+"\n"+signing)
+	cfg.SecretFile = file(t, raw+"\n"+signingSecret)
 	var path string
 	cfg.URL = serve(t, fake, &path)
-	if err := create(t, cfg, nil).Send(t.Context(), nasty(1)); err != nil {
+	if err := newReceiver(t, cfg, nil).Send(t.Context(), hostileMessage(1)); err != nil {
 		t.Fatal(err)
 	}
-	one, two := sent(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body), sent(t, fake.Delivered()[1].Header, fake.Delivered()[1].Body)
+	one, two := newDelivery(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body), newDelivery(t, fake.Delivered()[1].Header, fake.Delivered()[1].Body)
 	all := map[string]delivery{"as sent": one, "hostile, the second secret": two}
 	two.Secret = raw
 	all["hostile, the first secret, raw"] = two
 	wrong := func(name string, change func(*delivery)) {
-		changed := sent(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body)
+		changed := newDelivery(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body)
 		change(&changed)
 		changed.right = false
 		all[name] = changed
@@ -62,7 +62,7 @@ func deliveries(t *testing.T) map[string]delivery {
 	return all
 }
 
-func sent(t *testing.T, header map[string][]string, body []byte) delivery {
+func newDelivery(t *testing.T, header map[string][]string, body []byte) delivery {
 	t.Helper()
 	headers := map[string]string{}
 	for name, values := range header {
@@ -72,10 +72,10 @@ func sent(t *testing.T, header map[string][]string, body []byte) delivery {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return delivery{Headers: headers, Body: string(body), Secret: signing, Now: now, right: true}
+	return delivery{Headers: headers, Body: string(body), Secret: signingSecret, Now: now, right: true}
 }
 
-// The drivers read deliveries by name and write which of them are right.
+// Each driver reads deliveries by name from its standard input, and writes which of them verify.
 const (
 	goDriver = `package main
 
@@ -120,8 +120,8 @@ console.log(JSON.stringify(right));
 `
 )
 
-// TestTheDocumentedChecksTellTheAgentsMessagesFromOthers runs each of them, where its language is at hand.
-func TestTheDocumentedChecksTellTheAgentsMessagesFromOthers(t *testing.T) {
+// A language that is not installed is skipped.
+func TestDocumentedVerifiersAcceptOnlyValidSignatures(t *testing.T) {
 	t.Parallel()
 	all := deliveries(t)
 	asked, err := json.Marshal(all)
@@ -132,9 +132,9 @@ func TestTheDocumentedChecksTellTheAgentsMessagesFromOthers(t *testing.T) {
 		command []string
 		files   map[string]string
 	}{
-		"go":         {[]string{"go", "run", "."}, map[string]string{"go.mod": "module check\n\ngo 1.26\n", "verify.go": block(t, "go"), "main.go": goDriver}},
-		"python":     {[]string{"python3", "check.py"}, map[string]string{"check.py": block(t, "python") + pythonDriver}},
-		"javascript": {[]string{"node", "check.js"}, map[string]string{"check.js": block(t, "javascript") + javascriptDriver}},
+		"go":         {[]string{"go", "run", "."}, map[string]string{"go.mod": "module check\n\ngo 1.26\n", "verify.go": codeBlock(t, "go"), "main.go": goDriver}},
+		"python":     {[]string{"python3", "check.py"}, map[string]string{"check.py": codeBlock(t, "python") + pythonDriver}},
+		"javascript": {[]string{"node", "check.js"}, map[string]string{"check.js": codeBlock(t, "javascript") + javascriptDriver}},
 	}
 	for language, test := range tests {
 		t.Run(language, func(t *testing.T) {

@@ -7,12 +7,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Judge is judge, for its table.
-func Judge(status int, header http.Header, words, mend string, now time.Time) error {
+// ResponseError exports responseError.
+func ResponseError(status int, header http.Header, words, mend string, now time.Time) error {
 	return responseError(status, header, words, mend, now)
 }
 
-// Signatures reads a secret file's text and signs with it.
+// Signatures signs a message with the secrets in the text of a secret file.
 func Signatures(file, id, seconds string, body []byte) (string, error) {
 	secrets, err := signingSecrets(secret.New(file))
 	if err != nil {
@@ -21,13 +21,13 @@ func Signatures(file, id, seconds string, body []byte) (string, error) {
 	return signatures(id, seconds, body, secrets), nil
 }
 
-// OneLine is oneLine, for its table.
+// OneLine exports oneLine.
 func OneLine(text string, limit int) string { return oneLine(text, limit) }
 
-// QuotedID is quotedID, for its table.
+// QuotedID exports quotedID.
 func QuotedID(id string) string { return quotedID(id) }
 
-// MaxRetryAfter, RefreshEvery and FiresFor are the constants that tests count with.
+// Unexported constants, for tests.
 const (
 	MaxRetryAfter = maxRetryAfter
 	RefreshEvery  = refreshEvery

@@ -13,7 +13,7 @@ import (
 func TestOwnerAndDescriptionArriveAsText(t *testing.T) {
 	t.Parallel()
 	for _, kind := range config.ReceiverTypes() {
-		to, fake := open(t, kind)
+		to, fake := withFake(t, kind)
 		m := group(2)
 		m.About = receiver.About{Owner: "*Ann*\r\nX-Evil: 1", Description: "_Journals_ @here <!channel>"}
 		m.Members[1].Owner = "~Bob~"

@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// TestAProxyThatRefusesIsNamed with what it wants, whether it was to pass on a message or to open a tunnel.
-func TestAProxyThatRefusesIsNamed(t *testing.T) {
+// The proxy refuses either a forwarded request or a tunnel.
+func TestProxyRefusalIsExplained(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
 		scheme string
@@ -33,7 +33,7 @@ func TestAProxyThatRefusesIsNamed(t *testing.T) {
 		address.User = url.UserPassword("egress", "canary")
 		client := receiver.NewClient()
 		client.Transport.(*http.Transport).Proxy = http.ProxyURL(address)
-		err = create(t, settings(t, config.ReceiverWebhook, row.scheme+"://hooks.example.com/x"), client).Send(t.Context(), locked())
+		err = newReceiver(t, settings(t, config.ReceiverWebhook, row.scheme+"://hooks.example.com/x"), client).Send(t.Context(), locked())
 		if err == nil || !strings.Contains(err.Error(), "the proxy") || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), "NO_PROXY") || strings.Contains(err.Error(), "canary") {
 			t.Errorf("%s, %d: %v", row.scheme, row.status, err)
 		}

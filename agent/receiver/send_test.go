@@ -11,20 +11,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// TestEveryReceiverTakesEveryMessage sends whatever there is to each type; the fake holds it against the schema.
-func TestEveryReceiverTakesEveryMessage(t *testing.T) {
+// The fake validates each message against the receiver's schema.
+func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 	t.Parallel()
 	empty := receiver.Message{ID: "x", Key: "x", Title: "x", Severity: account.SeverityWarning}
 	messages := map[string]receiver.Message{
 		"one integration": locked(), "nothing but a title": empty, "a group": group(3), "a large group": group(200),
-		"hostile text": nasty(1), "hostile text without end": nasty(2000),
+		"hostile text": hostileMessage(1), "hostile text without end": hostileMessage(2000),
 	}
 	for _, kind := range config.ReceiverTypes() {
 		for name, m := range messages {
 			for _, why := range receiver.Kinds() {
 				t.Run(fmt.Sprintf("%s takes %s as %s", kind, name, why), func(t *testing.T) {
 					t.Parallel()
-					to, fake := open(t, kind)
+					to, fake := withFake(t, kind)
 					m := m
 					m.Kind = why
 					if err := to.Send(t.Context(), m); err != nil {
@@ -39,11 +39,10 @@ func TestEveryReceiverTakesEveryMessage(t *testing.T) {
 	}
 }
 
-// TestAPersonReadsWhatMatters looks for the words that a person acts on.
-func TestAPersonReadsWhatMatters(t *testing.T) {
+func TestMessageContainsKeyFacts(t *testing.T) {
 	t.Parallel()
 	for _, kind := range config.ReceiverTypes() {
-		to, fake := open(t, kind)
+		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), locked()); err != nil {
 			t.Fatal(err)
 		}
@@ -60,11 +59,10 @@ func TestAPersonReadsWhatMatters(t *testing.T) {
 	}
 }
 
-// TestAGroupNamesItsFirstMembersAndCountsTheOthers holds for each receiver.
-func TestAGroupNamesItsFirstMembersAndCountsTheOthers(t *testing.T) {
+func TestGroupListsFirstMembersAndCountsRest(t *testing.T) {
 	t.Parallel()
 	for _, kind := range config.ReceiverTypes() {
-		to, fake := open(t, kind)
+		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), group(200)); err != nil {
 			t.Fatal(err)
 		}
@@ -81,11 +79,10 @@ func TestAGroupNamesItsFirstMembersAndCountsTheOthers(t *testing.T) {
 	}
 }
 
-// TestWhatIsOverIsToldAsOver holds for who shows words to people.
-func TestWhatIsOverIsToldAsOver(t *testing.T) {
+func TestChatMessagesMarkResolution(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []config.ReceiverType{config.ReceiverSlack, config.ReceiverTeams} {
-		to, fake := open(t, kind)
+		to, fake := withFake(t, kind)
 		m := locked()
 		m.Kind = receiver.Resolved
 		if err := to.Send(t.Context(), m); err != nil {
@@ -97,12 +94,11 @@ func TestWhatIsOverIsToldAsOver(t *testing.T) {
 	}
 }
 
-// TestTextStaysText is what a message's own characters become.
-func TestTextStaysText(t *testing.T) {
+func TestMarkupAndControlCharactersAreEscaped(t *testing.T) {
 	t.Parallel()
 	for _, kind := range config.ReceiverTypes() {
-		to, fake := open(t, kind)
-		if err := to.Send(t.Context(), nasty(1)); err != nil {
+		to, fake := withFake(t, kind)
+		if err := to.Send(t.Context(), hostileMessage(1)); err != nil {
 			t.Fatalf("%v: %s", err, fake.Problems())
 		}
 		got := fake.Delivered()[0]
@@ -115,11 +111,10 @@ func TestTextStaysText(t *testing.T) {
 	}
 }
 
-// TestARepeatHasTheSameID sends twice, an hour apart.
-func TestARepeatHasTheSameID(t *testing.T) {
+func TestRepeatedMessageHasSameID(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []config.ReceiverType{config.ReceiverWebhook, config.ReceiverPagerDuty, config.ReceiverAlertmanager} {
-		to, fake := open(t, kind)
+		to, fake := withFake(t, kind)
 		for range 2 {
 			if err := to.Send(t.Context(), locked()); err != nil {
 				t.Fatal(err)
@@ -132,10 +127,9 @@ func TestARepeatHasTheSameID(t *testing.T) {
 	}
 }
 
-// TestOneLine is what becomes of text from elsewhere.
 func TestOneLine(t *testing.T) {
 	t.Parallel()
-	for said, want := range map[string]string{
+	for text, want := range map[string]string{
 		"":                       "",
 		"  a \t\n b\r\n":         "a b",
 		"a\x00b\x7fc":            "a\uFFFDb\uFFFDc",
@@ -145,17 +139,16 @@ func TestOneLine(t *testing.T) {
 		"12345678901":            "123456789…",
 		"ääääääääääää":           "äääääääää…",
 	} {
-		if got := receiver.OneLine(said, 10); got != want {
-			t.Errorf("%q became %q, not %q", said, got, want)
+		if got := receiver.OneLine(text, 10); got != want {
+			t.Errorf("%q became %q, not %q", text, got, want)
 		}
 	}
 }
 
-// TestAlertmanagerWantsToHearAgain is the interface that the loop asks for.
-func TestAlertmanagerWantsToHearAgain(t *testing.T) {
+func TestOnlyAlertmanagerIsRefresher(t *testing.T) {
 	t.Parallel()
 	for _, kind := range config.ReceiverTypes() {
-		to := create(t, settings(t, kind, "http://127.0.0.1:1"), nil)
+		to := newReceiver(t, settings(t, kind, "http://127.0.0.1:1"), nil)
 		refresher, is := to.(receiver.Refresher)
 		if is != (kind == config.ReceiverAlertmanager) {
 			t.Errorf("%s: %v", kind, is)

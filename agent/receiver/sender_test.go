@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver/receiverfake"
 )
 
-// serve is the address of a handler; path becomes that of the last request.
+// serve starts a server for handler and returns its URL. It stores the path of each request in path.
 func serve(t *testing.T, handler http.Handler, path *string) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -26,7 +26,7 @@ func serve(t *testing.T, handler http.Handler, path *string) string {
 	return server.URL
 }
 
-// TestNoRedirectIsFollowed whatever client is given: the message and its signature would go to whoever is named.
+// A redirect would pass the message and its signature to another server. This holds for any http.Client.
 func TestNoRedirectIsFollowed(t *testing.T) {
 	t.Parallel()
 	followed := false
@@ -36,7 +36,7 @@ func TestNoRedirectIsFollowed(t *testing.T) {
 		server := httptest.NewServer(http.RedirectHandler(target.URL, status))
 		t.Cleanup(server.Close)
 		for _, client := range []*http.Client{nil, {}} {
-			err := create(t, settings(t, config.ReceiverWebhook, server.URL), client).Send(t.Context(), locked())
+			err := newReceiver(t, settings(t, config.ReceiverWebhook, server.URL), client).Send(t.Context(), locked())
 			var refused *receiver.Refused
 			if !errors.As(err, &refused) || !refused.Permanent || followed {
 				t.Errorf("%d: %v", status, err)
@@ -45,20 +45,20 @@ func TestNoRedirectIsFollowed(t *testing.T) {
 	}
 }
 
-// TestSecretsAreReadWhenTheyAreNeeded so that who replaces one need not restart the agent.
-func TestSecretsAreReadWhenTheyAreNeeded(t *testing.T) {
+// Replacing a secret must not require a restart of the agent.
+func TestSecretsAreReadForEachMessage(t *testing.T) {
 	t.Parallel()
 	const next = "whsec_bmV4dC1zZWNyZXQtbmV4dC1zZWNyZXQtbmV4dA=="
 	fake := &receiverfake.Fake{Type: "webhook", Secrets: []string{next}}
 	server := httptest.NewServer(fake)
 	t.Cleanup(server.Close)
 	cfg := settings(t, config.ReceiverWebhook, server.URL)
-	to := create(t, cfg, nil)
+	to := newReceiver(t, cfg, nil)
 	var refused *receiver.Refused
 	if err := to.Send(t.Context(), locked()); !errors.As(err, &refused) || !refused.Permanent || !strings.Contains(err.Error(), "401") {
 		t.Errorf("a wrong secret: %v", err)
 	}
-	for _, text := range []string{signing + "\n" + next, next} {
+	for _, text := range []string{signingSecret + "\n" + next, next} {
 		if err := os.WriteFile(cfg.SecretFile, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -74,8 +74,7 @@ func TestSecretsAreReadWhenTheyAreNeeded(t *testing.T) {
 	}
 }
 
-// TestAFileThatHoldsNoSecretIsSaid with what to do.
-func TestAFileThatHoldsNoSecretIsSaid(t *testing.T) {
+func TestInvalidSecretFileIsExplained(t *testing.T) {
 	t.Parallel()
 	cfg := settings(t, config.ReceiverPagerDuty, "http://127.0.0.1:1")
 	for says, path := range map[string]string{
@@ -83,7 +82,7 @@ func TestAFileThatHoldsNoSecretIsSaid(t *testing.T) {
 		"too large": file(t, strings.Repeat("x", 1<<20)), "not an integration key": file(t, "two words"),
 	} {
 		cfg.RoutingKeyFile = path
-		err := create(t, cfg, nil).Send(t.Context(), locked())
+		err := newReceiver(t, cfg, nil).Send(t.Context(), locked())
 		var refused *receiver.Refused
 		if err == nil || !strings.Contains(err.Error(), says) || errors.As(err, &refused) {
 			t.Errorf("%q: %v", says, err)
@@ -91,19 +90,18 @@ func TestAFileThatHoldsNoSecretIsSaid(t *testing.T) {
 	}
 }
 
-// TestAFileThatHoldsNoAddressIsSaid without opening a connection.
-func TestAFileThatHoldsNoAddressIsSaid(t *testing.T) {
+func TestInvalidURLFileIsExplained(t *testing.T) {
 	t.Parallel()
 	cfg := settings(t, config.ReceiverTeams, "")
 	for _, text := range []string{"example.com", "ftp://example.com", "https://", "https:///path", "https://example.com/a b", "https://example.com\nhttps://example.org", "http://[::1", "%%"} {
 		cfg.URLFile = file(t, text)
-		if err := create(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), cfg.URLFile+" is not a URL") {
+		if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), cfg.URLFile+" is not a URL") {
 			t.Errorf("%q: %v", text, err)
 		}
 	}
 }
 
-// endless is a server whose answer has no end, and how much of it was read.
+// endless is a transport whose response body is far too long. It counts the bytes that were read.
 type endless struct{ read int }
 
 func (e *endless) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -117,20 +115,19 @@ func (e *endless) Read(into []byte) (int, error) {
 	return copy(into, strings.Repeat("no ", len(into))), nil
 }
 
-// TestAnEndlessAnswerIsLeft after its first words.
-func TestAnEndlessAnswerIsLeft(t *testing.T) {
+func TestEndlessResponseIsCutOff(t *testing.T) {
 	t.Parallel()
 	server := &endless{}
-	err := create(t, settings(t, config.ReceiverSlack, "https://slack.example.com"), &http.Client{Transport: server}).Send(t.Context(), locked())
+	err := newReceiver(t, settings(t, config.ReceiverSlack, "https://slack.example.com"), &http.Client{Transport: server}).Send(t.Context(), locked())
 	if err == nil || len(err.Error()) > 1000 || !strings.Contains(err.Error(), "no no") || server.read > 64<<10 {
 		t.Errorf("after %d bytes: %v", server.read, err)
 	}
 }
 
-// TestAPageIsNotRepeated since it is some proxy's.
-func TestAPageIsNotRepeated(t *testing.T) {
+// An HTML page comes from a proxy, not from the receiver.
+func TestHTMLResponseIsOmittedFromError(t *testing.T) {
 	t.Parallel()
-	to := at(t, config.ReceiverTeams, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	to := withHandler(t, config.ReceiverTeams, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.WriteHeader(http.StatusBadGateway)
 		_, _ = w.Write([]byte("<h1>Sorry</h1>"))
@@ -140,10 +137,10 @@ func TestAPageIsNotRepeated(t *testing.T) {
 	}
 }
 
-// TestEveryFaultOfTheFakeIsOne as the tests that build on it believe.
-func TestEveryFaultOfTheFakeIsOne(t *testing.T) {
+// Other tests rely on these faults.
+func TestFakeInjectsEachFault(t *testing.T) {
 	t.Parallel()
-	to, fake := open(t, config.ReceiverPagerDuty)
+	to, fake := withFake(t, config.ReceiverPagerDuty)
 	tests := []struct {
 		fault receiverfake.Fault
 		fails bool

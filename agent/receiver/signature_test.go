@@ -10,35 +10,35 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// TestTheSignatureIsTheSpecifications has the example that the libraries of Standard Webhooks are tested with.
-func TestTheSignatureIsTheSpecifications(t *testing.T) {
+// The test vector is the one that the Standard Webhooks libraries use.
+func TestSignatureMatchesStandardWebhooks(t *testing.T) {
 	t.Parallel()
 	const id, seconds, body = "msg_p5jXN8AQM9LWM0D4loKWxJek", "1614265330", `{"test": 2432232314}`
 	const want = "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
-	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(signing, "whsec_"))
+	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(signingSecret, "whsec_"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	other := strings.Repeat("another secret ", 3)
 	for name, file := range map[string]string{
-		"as whsec_": signing, "with a line's end": signing + "\r\n", "raw": string(key), "without padding": strings.TrimRight(signing, "="),
+		"as whsec_": signingSecret, "with a line's end": signingSecret + "\r\n", "raw": string(key), "without padding": strings.TrimRight(signingSecret, "="),
 	} {
 		if got, err := receiver.Signatures(file, id, seconds, []byte(body)); err != nil || got != want {
 			t.Errorf("%s: %s, %v", name, got, err)
 		}
 	}
-	got, err := receiver.Signatures(signing+"\n\n"+other+"\n", id, seconds, []byte(body))
+	got, err := receiver.Signatures(signingSecret+"\n\n"+other+"\n", id, seconds, []byte(body))
 	if first, second, two := strings.Cut(got, " "); err != nil || !two || first != want || second == want || !strings.HasPrefix(second, "v1,") {
 		t.Errorf("two secrets sign %q, %v", got, err)
 	}
 }
 
-// TestASecretWithoutItsPrefixIsSignedForBothReadings since libraries decode it, and who checks by hand may take it as it stands.
-func TestASecretWithoutItsPrefixIsSignedForBothReadings(t *testing.T) {
+// Libraries decode such a secret as base64, but a hand-written check may use it as it is.
+func TestUnprefixedSecretSignsRawAndDecoded(t *testing.T) {
 	t.Parallel()
 	const id, seconds, body = "msg_p5jXN8AQM9LWM0D4loKWxJek", "1614265330", `{"test": 2432232314}`
 	const library = "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="
-	text := strings.TrimPrefix(signing, "whsec_")
+	text := strings.TrimPrefix(signingSecret, "whsec_")
 	mac := hmac.New(sha256.New, []byte(text))
 	mac.Write([]byte(id + "." + seconds + "." + body))
 	asItStands := "v1," + base64.StdEncoding.EncodeToString(mac.Sum(nil))
@@ -47,15 +47,15 @@ func TestASecretWithoutItsPrefixIsSignedForBothReadings(t *testing.T) {
 	}
 }
 
-// TestASecretThatSignsNothingIsSaid and never shown.
-func TestASecretThatSignsNothingIsSaid(t *testing.T) {
+// The error must not contain the secret.
+func TestInvalidSigningSecretIsExplained(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ file, says string }{
-		"no base64":          {"whsec_canary!canary!canary!canary!", "not base64"},
-		"too short":          {"canary", "shorter than 24 bytes"},
-		"too short, coded":   {"whsec_Y2FuYXJ5", "shorter than 24 bytes"},
-		"the second is none": {signing + "\ncanary", "shorter than 24 bytes"},
-		"nothing":            {" \n ", "no secret"},
+		"no base64":               {"whsec_canary!canary!canary!canary!", "not base64"},
+		"too short":               {"canary", "shorter than 24 bytes"},
+		"too short, coded":        {"whsec_Y2FuYXJ5", "shorter than 24 bytes"},
+		"the second is too short": {signingSecret + "\ncanary", "shorter than 24 bytes"},
+		"nothing":                 {" \n ", "no secret"},
 	} {
 		got, err := receiver.Signatures(test.file, "id", "1", nil)
 		if err == nil || got != "" || !strings.Contains(err.Error(), test.says) || strings.Contains(err.Error(), "canary") {
@@ -64,8 +64,8 @@ func TestASecretThatSignsNothingIsSaid(t *testing.T) {
 	}
 }
 
-// TestAnIDFitsAHeader and has no dot, by which the parts of what is signed are told apart.
-func TestAnIDFitsAHeader(t *testing.T) {
+// The result must contain no dot, because dots separate the parts of the signed content.
+func TestQuotedIDIsValidHeaderValue(t *testing.T) {
 	t.Parallel()
 	for id, want := range map[string]string{
 		"oracle-financials/gl_prod/17": "oracle-financials/gl_prod/17",

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// slow answers after a while, as who makes a ticket before it answers.
+// slow is a transport that answers after a delay, like a receiver that first creates a ticket.
 type slow time.Duration
 
 func (s slow) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -23,13 +23,13 @@ func (s slow) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 }
 
-// TestASlowYesIsAYes up to half a minute; otherwise it would be told again and again.
-func TestASlowYesIsAYes(t *testing.T) {
+// The agent waits up to 30 seconds. With a shorter timeout it would send the message again and again.
+func TestSlowSuccessCountsAsDelivered(t *testing.T) {
 	t.Parallel()
 	cfg := settings(t, config.ReceiverWebhook, "https://tickets.example.com/hook")
 	synctest.Test(t, func(t *testing.T) {
 		for after, taken := range map[time.Duration]bool{12 * time.Second: true, 29 * time.Second: true, 31 * time.Second: false} {
-			if err := create(t, cfg, &http.Client{Transport: slow(after)}).Send(t.Context(), locked()); (err == nil) != taken {
+			if err := newReceiver(t, cfg, &http.Client{Transport: slow(after)}).Send(t.Context(), locked()); (err == nil) != taken {
 				t.Errorf("a yes after %s: %v", after, err)
 			}
 		}

@@ -23,7 +23,7 @@ const (
 	dedup   = "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
 )
 
-// signed is a webhook as it should be, but for what a test changes afterwards.
+// signed returns a webhook request that was signed with secret, age ago.
 func signed(body string, age time.Duration, secret string) *http.Request {
 	r := httptest.NewRequest(http.MethodPost, "/", strings.NewReader(body))
 	at := strconv.FormatInt(time.Now().Add(-age).Unix(), 10)
@@ -48,8 +48,8 @@ func without(header string) *http.Request {
 	return r
 }
 
-// TestTheFakeRefusesWhatTheRealOneWould or the tests that rely on it show nothing.
-func TestTheFakeRefusesWhatTheRealOneWould(t *testing.T) {
+// Otherwise the tests that use the fake would prove nothing.
+func TestFakeRejectsInvalidMessages(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		kind    string
@@ -64,8 +64,8 @@ func TestTheFakeRefusesWhatTheRealOneWould(t *testing.T) {
 		"one without a time":                 {"webhook", without("webhook-timestamp"), 401},
 		"one without a signature":            {"webhook", without("webhook-signature"), 401},
 		"one of another type":                {"webhook", without("Content-Type"), 415},
-		"a state that nobody knows":          {"webhook", signed(strings.Replace(event, `"ok"`, `"fine"`, 1), 0, key), 400},
-		"a field that nobody knows":          {"webhook", signed(strings.Replace(event, `"key"`, `"extra":1,"key"`, 1), 0, key), 400},
+		"an unknown severity":                {"webhook", signed(strings.Replace(event, `"ok"`, `"fine"`, 1), 0, key), 400},
+		"an unknown field":                   {"webhook", signed(strings.Replace(event, `"key"`, `"extra":1,"key"`, 1), 0, key), 400},
 		"an id that is not the header's":     {"webhook", signed(strings.Replace(event, `m/n/1`, `m/n/2`, 1), 0, key), 400},
 		"Slack without escaping":             {"slack", plain(`{"text":"<!channel>","blocks":[{"type":"header","text":{"type":"plain_text","text":"x"}}]}`), 400},
 		"Slack with a long header":           {"slack", plain(`{"text":"x","blocks":[{"type":"header","text":{"type":"plain_text","text":"` + strings.Repeat("x", 151) + `"}}]}`), 400},
@@ -79,7 +79,7 @@ func TestTheFakeRefusesWhatTheRealOneWould(t *testing.T) {
 		"an alert that ends before it began": {"alertmanager", plain(`[{"labels":{"alertname":"OracleFinancialsTest","severity":"ok","trouble":"0123456789abcdef"},"annotations":{"summary":"x"},"startsAt":"2026-11-23T02:00:00Z","endsAt":"2026-11-23T01:00:00Z"}]`), 400},
 		"an alert with an instance":          {"alertmanager", plain(`[{"labels":{"alertname":"OracleFinancialsTest","severity":"ok","trouble":"0123456789abcdef","instance":"a"},"annotations":{"summary":"x"},"startsAt":"2026-11-23T02:00:00Z","endsAt":"2026-11-23T03:00:00Z"}]`), 400},
 		"no JSON":                            {"alertmanager", plain("x"), 400},
-		"who is not there":                   {"pigeon", plain("{}"), 400},
+		"an unknown type":                    {"pigeon", plain("{}"), 400},
 		"another method":                     {"slack", httptest.NewRequest(http.MethodGet, "/", nil), 405},
 	}
 	for name, test := range tests {

@@ -13,13 +13,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// domain is the server of every signer.
+// domain is the URL of every signer.
 const domain = "https://domain.example.com"
 
-// signed is an estate with the signer fin in a state, whose certificate has so long left.
-func signed(state account.SignerState, left time.Duration, all ...estate.Status) estate.Snapshot {
+// withSigner returns a snapshot with the signer fin in the given state, whose certificate expires after left.
+func withSigner(state account.SignerState, left time.Duration, all ...estate.Status) estate.Snapshot {
 	ends := start.Add(left)
-	snapshot := estateOf(all...)
+	snapshot := snapshotOf(all...)
 	snapshot.Mounts[0].Signers = []estate.Signer{{
 		Mount: "m", Name: "fin", URL: domain, State: state, Message: "Do this.", RenewBefore: 30 * 86400,
 		Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &ends}},
@@ -27,8 +27,8 @@ func signed(state account.SignerState, left time.Duration, all ...estate.Status)
 	return snapshot
 }
 
-// by is an integration whose tokens a signer gives, and what is wrong with them.
-func by(signer string, token, reason account.Reason) func(*estate.Status) {
+// usesSigner gives an integration a signer, with the reasons for its token and for its overall state.
+func usesSigner(signer string, token, reason account.Reason) func(*estate.Status) {
 	return func(s *estate.Status) {
 		s.Token, s.Reason = &estate.Token{Signer: signer, Reason: token}, reason
 		if reason == account.ReasonTokenTrouble {
@@ -37,27 +37,27 @@ func by(signer string, token, reason account.Reason) func(*estate.Status) {
 	}
 }
 
-func TestASignerIsOneTrouble(t *testing.T) {
+func TestFailingSignerIsOneIncident(t *testing.T) {
 	t.Parallel()
 	const year = 365 * day
-	own := one("denied", account.StateRejected, 1, by("fin", account.ReasonTokenDenied, account.ReasonTokenDenied))
+	own := integration("denied", account.StateRejected, 1, usesSigner("fin", account.ReasonTokenDenied, account.ReasonTokenDenied))
 	users := []estate.Status{
-		one("gl", unreachable, 1, by("fin", account.ReasonSigner, account.ReasonSigner)),
-		one("ap", ok, 1, by("fin", account.ReasonSigner, account.ReasonTokenTrouble)),
-		one("ar", account.StateExpired, 1, by("fin", account.ReasonCertificateExpired, account.ReasonCertificateExpired)),
+		integration("gl", unreachable, 1, usesSigner("fin", account.ReasonSigner, account.ReasonSigner)),
+		integration("ap", ok, 1, usesSigner("fin", account.ReasonSigner, account.ReasonTokenTrouble)),
+		integration("ar", account.StateExpired, 1, usesSigner("fin", account.ReasonCertificateExpired, account.ReasonCertificateExpired)),
 	}
 	for name, row := range map[string]struct {
 		snapshot estate.Snapshot
 		want     map[string]string // title to severity
 	}{
-		"well":                           {signed(account.SignerOK, year), map[string]string{}},
-		"being set up":                   {signed(account.SignerUnproven, year), map[string]string{}},
-		"refused":                        {signed(account.SignerRefused, year, users...), map[string]string{"signers/fin: refused": "critical"}},
-		"unreachable":                    {signed(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "critical"}},
-		"its certificate ends":           {signed(account.SignerOK, 9*day), map[string]string{"signers/fin: certificate expiring": "warning"}},
-		"its certificate has ended":      {signed(account.SignerRefused, 0, users...), map[string]string{"signers/fin: certificate expired": "critical"}},
-		"one user's own trouble is told": {signed(account.SignerRefused, year, own), map[string]string{"signers/fin: refused": "critical", "denied: rejected": "critical"}},
-		"a signer that nobody reports":   {estateOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
+		"well":                              {withSigner(account.SignerOK, year), map[string]string{}},
+		"being set up":                      {withSigner(account.SignerUnproven, year), map[string]string{}},
+		"refused":                           {withSigner(account.SignerRefused, year, users...), map[string]string{"signers/fin: refused": "critical"}},
+		"unreachable":                       {withSigner(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "critical"}},
+		"its certificate ends":              {withSigner(account.SignerOK, 9*day), map[string]string{"signers/fin: certificate expiring": "warning"}},
+		"its certificate has ended":         {withSigner(account.SignerRefused, 0, users...), map[string]string{"signers/fin: certificate expired": "critical"}},
+		"a user's own incident is separate": {withSigner(account.SignerRefused, year, own), map[string]string{"signers/fin: refused": "critical", "denied: rejected": "critical"}},
+		"a signer that nobody reports":      {snapshotOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
 	} {
 		got := map[string]string{}
 		for _, i := range notify.Look(row.snapshot, nil, start).Incidents {
@@ -67,14 +67,14 @@ func TestASignerIsOneTrouble(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
-	refused := notify.Look(signed(account.SignerRefused, year, users...), nil, start).Incidents[0]
+	refused := notify.Look(withSigner(account.SignerRefused, year, users...), nil, start).Incidents[0]
 	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.URL != domain {
 		t.Errorf("got %+v", refused)
 	}
 }
 
-// A message says since when the trouble lasts, and not when the agent first saw it.
-func TestSinceWhenASignerIsInTrouble(t *testing.T) {
+// The start is when the problem began, not when the agent first saw it.
+func TestSignerIncidentStartTime(t *testing.T) {
 	t.Parallel()
 	began := start.Add(-5 * time.Hour)
 	for name, row := range map[string]struct {
@@ -87,7 +87,7 @@ func TestSinceWhenASignerIsInTrouble(t *testing.T) {
 		"its certificate ends":      {account.SignerOK, 9 * day, start.Add(-20 * day)}, // a day after the next key was made
 		"its certificate has ended": {account.SignerRefused, -time.Hour, start.Add(-time.Hour)},
 	} {
-		snapshot := signed(row.state, row.left)
+		snapshot := withSigner(row.state, row.left)
 		snapshot.Mounts[0].Signers[0].StateSince = &began
 		if got := notify.Look(snapshot, nil, start).Incidents[0].Since; !got.Equal(row.want) {
 			t.Errorf("%s: since %v, want %v", name, got, row.want)
@@ -95,7 +95,7 @@ func TestSinceWhenASignerIsInTrouble(t *testing.T) {
 	}
 }
 
-func TestASignersTroubleIsToldOnceAndItsEnd(t *testing.T) {
+func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 	t.Parallel()
 	to := config.Receiver{Name: "ops", MinSeverity: account.SeverityWarning, SendResolved: true}
 	var told notify.Ledger
@@ -105,7 +105,7 @@ func TestASignersTroubleIsToldOnceAndItsEnd(t *testing.T) {
 	} {
 		now := start.Add(time.Duration(minute) * time.Minute)
 		var messages []receiver.Message
-		messages, told = notify.Next(told, notify.Look(signed(state, 365*day), nil, now), to, now)
+		messages, told = notify.Next(told, notify.Look(withSigner(state, 365*day), nil, now), to, now)
 		for _, m := range messages {
 			got = append(got, string(m.Kind)+" "+m.Title+": "+m.Text)
 		}

@@ -20,16 +20,16 @@ var start = time.Date(2026, 3, 2, 11, 0, 0, 0, time.UTC)
 
 const day = 24 * time.Hour
 
-// pod is the server of every integration that does not say otherwise.
+// pod is the default server of an integration.
 const pod = "https://pod.example.com"
 
-// short is an id without since when the trouble holds, which is the same in every scene.
+// short removes the incident's start time from a message ID. That time is the same in all tests.
 func short(id string) string {
 	return strings.ReplaceAll(id, fmt.Sprintf("/%d", start.Add(-time.Minute).Unix()), "")
 }
 
-// one is an integration in a state, with the reason and severity that the engine gives it.
-func one(name string, state account.State, seq int64, change ...func(*estate.Status)) estate.Status {
+// integration returns a status in the given state, with the reason and severity that the engine would report.
+func integration(name string, state account.State, seq int64, change ...func(*estate.Status)) estate.Status {
 	reasons := map[account.State]account.Reason{
 		account.StateOK: account.ReasonLoggedIn, account.StateLocked: account.ReasonLocked, account.StateRejected: account.ReasonRefused,
 		account.StateExpired: account.ReasonExpired, account.StateUnreachable: account.ReasonTimeout, account.StateExpiring: account.ReasonExpiring,
@@ -54,34 +54,34 @@ func one(name string, state account.State, seq int64, change ...func(*estate.Sta
 func expires(at time.Time) func(*estate.Status) { return func(s *estate.Status) { s.Expiry = &at } }
 func on(server string) func(*estate.Status)     { return func(s *estate.Status) { s.ServerURL = server } }
 
-// many are n integrations in the same state.
+// many returns n integrations in the same state.
 func many(n int, state account.State, seq int64, change ...func(*estate.Status)) []estate.Status {
 	var all []estate.Status
 	for i := range n {
-		all = append(all, one(fmt.Sprintf("i%03d", i), state, seq, change...))
+		all = append(all, integration(fmt.Sprintf("i%03d", i), state, seq, change...))
 	}
 	return all
 }
 
-// estateOf is one mount that can be read.
-func estateOf(statuses ...estate.Status) estate.Snapshot {
+// snapshotOf returns a snapshot of one readable mount.
+func snapshotOf(statuses ...estate.Status) estate.Snapshot {
 	return estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r", Up: true, Statuses: statuses}}}
 }
 
-// everything is a receiver that is told from warnings on.
-func everything() config.Receiver {
+// defaultReceiver returns settings that send warnings and above, daily reminders and resolutions.
+func defaultReceiver() config.Receiver {
 	return config.Receiver{Name: "a", MinSeverity: account.SeverityWarning, RepeatInterval: day, SendResolved: true}
 }
 
-// step is what is the case at a time, and what a receiver is told then: "kind id".
+// A step is a snapshot at a time, and the messages expected then, each as "kind id".
 type step struct {
 	at   time.Duration // after start
 	now  estate.Snapshot
 	says []string
 }
 
-// play plays steps, and gives every message.
-func play(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.Ledger) {
+// runSteps checks the messages of each step. It returns all messages and the final ledger.
+func runSteps(t *testing.T, to config.Receiver, steps []step) (all []receiver.Message, told notify.Ledger) {
 	t.Helper()
 	down := notify.Outages{}
 	for _, s := range steps {

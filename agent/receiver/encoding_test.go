@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver/receiverfake"
 )
 
-// TestASecretIsTheSameHoweverItWasSaved sends with each; the fake checks the signature, the key and the path.
-func TestASecretIsTheSameHoweverItWasSaved(t *testing.T) {
+// The fake checks the signature, the routing key and the path.
+func TestSecretFilesAcceptCommonEncodings(t *testing.T) {
 	t.Parallel()
 	for name, save := range map[string]func(string) string{
 		"with a byte-order mark": func(text string) string { return "\uFEFF" + text + "\r\n" },
@@ -27,24 +27,24 @@ func TestASecretIsTheSameHoweverItWasSaved(t *testing.T) {
 		},
 	} {
 		for _, kind := range config.ReceiverTypes() {
-			fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signing}, RoutingKey: routing}
+			fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signingSecret}, RoutingKey: routingKey}
 			server := httptest.NewServer(fake)
 			t.Cleanup(server.Close)
 			cfg := settings(t, kind, server.URL)
 			for _, path := range []*string{&cfg.URLFile, &cfg.SecretFile, &cfg.RoutingKeyFile} {
 				if *path != "" {
-					text := map[*string]string{&cfg.URLFile: server.URL, &cfg.SecretFile: signing, &cfg.RoutingKeyFile: routing}[path]
+					text := map[*string]string{&cfg.URLFile: server.URL, &cfg.SecretFile: signingSecret, &cfg.RoutingKeyFile: routingKey}[path]
 					*path = file(t, save(text))
 				}
 			}
-			if err := create(t, cfg, nil).Send(t.Context(), locked()); err != nil {
+			if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err != nil {
 				t.Errorf("%s, %s: %v %s", kind, name, err, fake.Problems())
 			}
 		}
 	}
 	cfg := settings(t, config.ReceiverSlack, "")
 	cfg.URLFile = file(t, "\uFEFF\r\n")
-	if err := create(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), "is empty") {
+	if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), "is empty") {
 		t.Errorf("nothing but a mark: %v", err)
 	}
 }

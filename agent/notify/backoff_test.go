@@ -13,16 +13,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// choosy takes every message but those of one integration.
-type choosy struct {
+// selectiveReceiver accepts every message except those about one integration.
+type selectiveReceiver struct {
 	*fakeReceiver
 	name  string
 	tries int
-	slow  time.Duration // so long it takes for what it does not take
+	slow  time.Duration // how long a failing message takes
 	fault error
 }
 
-func (c *choosy) Send(ctx context.Context, m receiver.Message) error {
+func (c *selectiveReceiver) Send(ctx context.Context, m receiver.Message) error {
 	if m.Name != c.name {
 		return c.fakeReceiver.Send(ctx, m)
 	}
@@ -31,29 +31,29 @@ func (c *choosy) Send(ctx context.Context, m receiver.Message) error {
 	return c.fault
 }
 
-func TestAMessageThatFailsKeepsNoOtherWaiting(t *testing.T) {
+func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		fault error
 		slow  time.Duration
 	}{
-		"an answer that speaks of the moment": {fault: &receiver.Refused{}},
-		"one that asks for an hour":           {fault: &receiver.Refused{RetryAfter: time.Hour}},
-		"no answer in time":                   {fault: errNoAnswer, slow: 30 * time.Second},
-		"a refusal for good":                  {fault: errForGood},
+		"a temporary refusal":    {fault: &receiver.Refused{}},
+		"Retry-After of an hour": {fault: &receiver.Refused{RetryAfter: time.Hour}},
+		"no answer in time":      {fault: errNoAnswer, slow: 30 * time.Second},
+		"a permanent refusal":    {fault: errPermanent},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				r := &choosy{fakeReceiver: &fakeReceiver{began: time.Now()}, name: "a", fault: row.fault, slow: row.slow}
+				r := &selectiveReceiver{fakeReceiver: &fakeReceiver{began: time.Now()}, name: "a", fault: row.fault, slow: row.slow}
 				from, all := &source{}, many(1, limited, 2)
-				from.set(one("a", limited, 2))
+				from.set(integration("a", limited, 2))
 				s := run(t, &fakeDisk{}, from, to("r", r))
-				for n := range 20 { // one trouble after the other, over hours
-					after(time.Duration(n) * 3 * time.Minute)
-					all = append(all, one(fmt.Sprintf("b%02d", n), locked, 2))
-					from.set(append(slices.Clone(all), one("a", limited, 2))...)
-					after(notify.LookEvery + 6*time.Minute) // a receiver may ask for five
+				for n := range 20 { // one incident after another, over hours
+					advance(time.Duration(n) * 3 * time.Minute)
+					all = append(all, integration(fmt.Sprintf("b%02d", n), locked, 2))
+					from.set(append(slices.Clone(all), integration("a", limited, 2))...)
+					advance(notify.LookEvery + 6*time.Minute) // Retry-After can delay other messages by five minutes
 					if got := r.messages(); len(got) != n+2 {
 						t.Fatalf("of %d messages %d are told", n+2, len(got))
 					}
@@ -67,8 +67,8 @@ func TestAMessageThatFailsKeepsNoOtherWaiting(t *testing.T) {
 	}
 }
 
-// A message that failed once is not left alone for as long as one that always fails, and none of them for ever.
-func TestEachMessageHasItsOwnWaits(t *testing.T) {
+// A message that failed once is retried sooner than one that always fails, and every message is retried eventually.
+func TestEachMessageHasItsOwnBackoff(t *testing.T) {
 	t.Parallel()
 	pending := []receiver.Message{msg("a", "a", receiver.Trouble), msg("b", "b", receiver.Trouble), msg("c", "c", receiver.Trouble)}
 	var q notify.Queue
@@ -85,7 +85,7 @@ func TestEachMessageHasItsOwnWaits(t *testing.T) {
 		t.Errorf("what was never tried waits for %s (%q)", wait, m.ID)
 	}
 	tried := map[string]int{}
-	for end := now.Add(10 * time.Hour); now.Before(end); { // it is down
+	for end := now.Add(10 * time.Hour); now.Before(end); { // the receiver is down
 		m, found, wait := q.Next(pending, now)
 		if now = now.Add(wait); !found {
 			continue

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	signing = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
-	routing = "0123456789abcdef0123456789abcdef"
+	signingSecret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
+	routingKey    = "0123456789abcdef0123456789abcdef"
 )
 
-// file is a new file with a text.
+// file writes a temporary file and returns its path.
 func file(t *testing.T, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "secret")
@@ -30,39 +30,39 @@ func file(t *testing.T, text string) string {
 	return path
 }
 
-// settings is a receiver of a type at an address.
+// settings returns the configuration of a receiver of the given type at address.
 func settings(t *testing.T, kind config.ReceiverType, address string) config.Receiver {
 	t.Helper()
 	cfg := config.Receiver{Name: "ops", Type: kind}
 	switch kind {
 	case config.ReceiverWebhook:
-		cfg.URL, cfg.SecretFile = address, file(t, signing+"\n")
+		cfg.URL, cfg.SecretFile = address, file(t, signingSecret+"\n")
 	case config.ReceiverSlack, config.ReceiverTeams:
 		cfg.URLFile = file(t, address+"\n")
 	case config.ReceiverPagerDuty:
-		cfg.URL, cfg.RoutingKeyFile = address, file(t, routing+"\n")
+		cfg.URL, cfg.RoutingKeyFile = address, file(t, routingKey+"\n")
 	case config.ReceiverAlertmanager:
 		cfg.URL = address
 	}
 	return cfg
 }
 
-// open is a receiver of a type, and who is at its other end.
-func open(t *testing.T, kind config.ReceiverType) (receiver.Receiver, *receiverfake.Fake) {
+// withFake returns a receiver of the given type, and the fake that it sends to.
+func withFake(t *testing.T, kind config.ReceiverType) (receiver.Receiver, *receiverfake.Fake) {
 	t.Helper()
-	fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signing}, RoutingKey: routing}
-	return at(t, kind, fake), fake
+	fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signingSecret}, RoutingKey: routingKey}
+	return withHandler(t, kind, fake), fake
 }
 
-// at is a receiver of a type with a handler at its other end.
-func at(t *testing.T, kind config.ReceiverType, handler http.Handler) receiver.Receiver {
+// withHandler returns a receiver of the given type that sends to handler.
+func withHandler(t *testing.T, kind config.ReceiverType, handler http.Handler) receiver.Receiver {
 	t.Helper()
 	server := httptest.NewServer(handler)
 	t.Cleanup(server.Close)
-	return create(t, settings(t, kind, server.URL), nil)
+	return newReceiver(t, settings(t, kind, server.URL), nil)
 }
 
-func create(t *testing.T, cfg config.Receiver, client *http.Client) receiver.Receiver {
+func newReceiver(t *testing.T, cfg config.Receiver, client *http.Client) receiver.Receiver {
 	t.Helper()
 	to, err := receiver.New(cfg, client)
 	if err != nil {
@@ -73,7 +73,7 @@ func create(t *testing.T, cfg config.Receiver, client *http.Client) receiver.Rec
 
 var began = time.Date(2026, 11, 20, 6, 30, 0, 0, time.UTC)
 
-// locked is a message as there are many.
+// locked returns a typical message, about a locked account.
 func locked() receiver.Message {
 	expiry := began.AddDate(0, 0, 40)
 	return receiver.Message{
@@ -84,7 +84,7 @@ func locked() receiver.Message {
 	}
 }
 
-// group is a pod that is down under so many integrations.
+// group returns a message about an unreachable pod with count integrations.
 func group(count int) receiver.Message {
 	m := locked()
 	m.Name, m.Title, m.Reason, m.State, m.MemberCount = "", "abcd.fa.us2.oraclecloud.com: unreachable", "timeout", "unreachable", count
@@ -94,11 +94,11 @@ func group(count int) receiver.Message {
 	return m
 }
 
-// hostile is text that Oracle, or who writes names, could send; each receiver has its own part of it.
+// hostile is text that could come from Oracle or from an entry's author. It contains markup for each type of receiver.
 const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(2026)}} @{body()}\x00\x1b[31m \u202etxt.exe\u2066\u200b \xff\r\n\u2028ü"
 
-// nasty has it everywhere, at a length that nobody would write.
-func nasty(times int) receiver.Message {
+// hostileMessage returns a message in which every text field is hostile, repeated the given number of times.
+func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
 	m.About = receiver.About{Owner: text, Description: text}

@@ -14,7 +14,7 @@ var update = flag.Bool("update", false, "write the messages as they are now; rea
 
 func noEnvironment(string) string { return "" }
 
-// badFiles is every configuration that must be refused.
+// badFiles returns the paths of the configurations that must be rejected.
 func badFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("testdata/bad/*.yaml")
@@ -24,7 +24,7 @@ func badFiles(t *testing.T) []string {
 	return files
 }
 
-func TestABadConfigurationGetsItsExactMessage(t *testing.T) {
+func TestInvalidFilesGetExpectedMessages(t *testing.T) {
 	t.Parallel()
 	for _, file := range badFiles(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {

@@ -30,7 +30,7 @@ func overHTTP(t *testing.T, handler http.HandlerFunc) (*client.Client, *atomic.I
 		handler(w, r)
 	}))
 	t.Cleanup(func() { pod.Close(); time.Sleep(time.Hour) })
-	return newClient(t, serving(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, nil), logins
+	return newClient(t, newPasswordVault(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, nil), logins
 }
 
 func TestStatusIsAwaitedAfterTheCallerGivesUp(t *testing.T) {
@@ -68,7 +68,7 @@ func TestRepeatsOfTheTransportCountAsLogins(t *testing.T) {
 				fmt.Fprint(w, `{"items": []}`)
 			}
 		})
-		fill := func() { everybody(t, 6, func() { wantStatus(t, c, 200) }) }
+		fill := func() { concurrently(t, 6, func() { wantStatus(t, c, 200) }) }
 		fill()
 		drop.Store(1)
 		wantStatus(t, c, 200)
@@ -76,7 +76,7 @@ func TestRepeatsOfTheTransportCountAsLogins(t *testing.T) {
 		drop.Store(100)
 		logins.Store(0)
 		for range 10 {
-			everybody(t, 3, func() {
+			concurrently(t, 3, func() {
 				if _, err := get(t, c, server+"/x"); err == nil || errors.Is(err, client.ErrRefused) {
 					t.Errorf("got %v, want an error that is no refusal", err)
 				}
@@ -109,7 +109,7 @@ func TestSOAPRefusalIsReturnedWholeAndNotRepeated(t *testing.T) {
 	})
 }
 
-// A report that was accepted before the password changed says nothing about the logins that failed since.
+// A slow request that was accepted before the password changed does not clear the logins that failed since.
 func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -122,7 +122,7 @@ func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 			case "/lost":
 				failed.Add(1)
 				panic(http.ErrAbortHandler)
-			default: // the test of the password meets a firewall
+			default: // a firewall blocks the client's test of the password
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})
@@ -149,7 +149,7 @@ func TestDefaultTransportSpeaksHTTP1(t *testing.T) {
 	defer pod.Close()
 	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
 	http.DefaultTransport = pod.Client().Transport
-	v := serving(1)
+	v := newPasswordVault(1)
 	v.serve(1, map[string]any{"server_url": pod.URL})
 	if status, err := get(t, newClient(t, v, nil, nil), pod.URL); status != 201 {
 		t.Errorf("got %d (%v), want 201 for HTTP/1", status, err)

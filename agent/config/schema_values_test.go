@@ -7,18 +7,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// TestTheSchemaAndTheLoaderAgreeOnValues goes along the edges of what a key takes.
-func TestTheSchemaAndTheLoaderAgreeOnValues(t *testing.T) {
+// The values are at the boundaries of what each key accepts.
+func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 	t.Parallel()
 	const receiver = "state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a, %s}]"
 	const quiet = "state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a, quiet_hours: [{%s}]}]"
 	const hook = "state_dir: /s\nreceivers: [{name: a, type: webhook, secret_file: /s, url: %q}]"
 	const jwt = "vault: {auth: {method: jwt, jwt_file: /j, mount: %q}}"
-	schema := compiled(t)
+	schema := compileSchema(t)
 	for _, row := range []struct {
-		file   string // with the value's place
-		taken  []string
-		unlike []string
+		file    string // a format string that takes the value
+		valid   []string
+		invalid []string
 	}{
 		{"interval: %s", []string{"1s", "1000ms", "1.5m", "1h30m", "48h"}, []string{"0", "1", "0s3", "+1s", "1us", "1 s", ".5s", "''", "~", "[1s]"}},
 		{"listen: %q", []string{":0", ":65535", "a-b.example.com:1", "[::1]:80", "none", "None", "0.0.0.0:9720"}, []string{"", "nobody", ":", "a", ":123456", "a:b:1", "::1:80", "a b:1", "unix:/s", "[::1]"}},
@@ -58,12 +58,12 @@ func TestTheSchemaAndTheLoaderAgreeOnValues(t *testing.T) {
 		{"proxies: [{name: %q}]", []string{"gl-prod", "a.b", "_"}, []string{"", "-a", "a/b", "../creds/x", "a b"}},
 		{hook, []string{"http://a", "https://a.example.com:1/b"}, []string{"", "a", "unix:///s", "https://u:p@a", "https://a?b=c", "https://a b"}},
 	} {
-		for taken, values := range map[bool][]string{true: row.taken, false: row.unlike} {
+		for valid, values := range map[bool][]string{true: row.valid, false: row.invalid} {
 			for _, value := range values {
 				text := fmt.Sprintf(row.file, value)
 				_, err := config.Parse("agent.yaml", []byte(text), noEnvironment)
-				if said := bySchema(schema, []byte(text)); (err == nil) != taken || (said == nil) != taken {
-					t.Errorf("%s\nwanted to be taken: %v\nloader: %v\nschema: %v", text, taken, err, said)
+				if got := validateBySchema(schema, []byte(text)); (err == nil) != valid || (got == nil) != valid {
+					t.Errorf("%s\nwanted to be taken: %v\nloader: %v\nschema: %v", text, valid, err, got)
 				}
 			}
 		}

@@ -8,9 +8,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// TestNoFileTakesLong tries what makes readers of YAML slow, each as long as a file may be. None takes more than about a
-// second; the limit is for slow machines.
-func TestNoFileTakesLong(t *testing.T) {
+// Each file has the maximum size and a structure that slows YAML parsers down. None takes more than about a second; the limit allows
+// for slow machines.
+func TestPathologicalFilesParseQuickly(t *testing.T) {
 	t.Parallel()
 	fill := func(head, body string) string {
 		return head + strings.Repeat(body, (config.MaxSize-len(head))/len(body))
@@ -28,7 +28,7 @@ func TestNoFileTakesLong(t *testing.T) {
 		"receivers in a row": fill("receivers: [", "{},"),
 		"quiet hours":        fill("receivers:\n- quiet_hours:\n", "  - {days: [mon]}\n"),
 		"aliases":            fill("a: &a [x]\nb: [", "*a,"),
-		"laughs":             "a: &a [x,x]\nb: &b [*a,*a]\nc: &c [*b,*b]\n" + fill("mounts: [", "*c,"),
+		"billion laughs":     "a: &a [x,x]\nb: &b [*a,*a]\nc: &c [*b,*b]\n" + fill("mounts: [", "*c,"),
 		"documents":          fill("", "---\n"),
 		"quotes":             fill("listen: ", "''"),
 		"spaces":             fill("listen: a", " "),
@@ -47,22 +47,22 @@ func TestNoFileTakesLong(t *testing.T) {
 			} else {
 				t.Log(took)
 			}
-			if lines := strings.Count(said(err), "\n") + 1; lines > 5000 || strings.Contains(name, "key") && lines > 200 {
+			if lines := strings.Count(errorText(err), "\n") + 1; lines > 5000 || strings.Contains(name, "key") && lines > 200 {
 				t.Errorf("says %d lines", lines)
 			}
 		})
 	}
 }
 
-func TestAListHasAnEnd(t *testing.T) {
+func TestListLengthIsLimited(t *testing.T) {
 	t.Parallel()
 	const want = "has more than 1000 entries: remove some"
 	_, err := config.Parse("agent.yaml", []byte("mounts: ["+strings.Repeat("a,", 1001)+"]\n"), noEnvironment)
-	if said(err) != "agent.yaml:1: mounts: "+want {
-		t.Errorf("got %.200s", said(err))
+	if errorText(err) != "agent.yaml:1: mounts: "+want {
+		t.Errorf("got %.200s", errorText(err))
 	}
 	c := config.Defaults()
-	if got := said(c.Set("--mount", "mounts", strings.Repeat("a,", 1000)+"a")); got != "--mount: mounts: "+want {
+	if got := errorText(c.Set("--mount", "mounts", strings.Repeat("a,", 1000)+"a")); got != "--mount: mounts: "+want {
 		t.Errorf("got %.200s", got)
 	}
 }

@@ -23,13 +23,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// realVault is a Vault that also listens with TLS, for certificates.
+// realVault is a dev server with an additional TLS listener, for the cert auth method.
 type realVault struct {
-	*vaultdev.Server
-	tls, authority string // its address, and the file with who signed it
+	*fakeVaultdev.Server
+	tls, caFile string // the TLS listener's address and CA file
 }
 
-// startReal starts a Vault. Its binary is a script that adds a configuration, because a dev server listens without TLS.
+// startReal starts Vault through a script that adds the TLS listener, because a dev server has none.
 func startReal(t *testing.T) realVault {
 	t.Helper()
 	dir := t.TempDir()
@@ -43,7 +43,7 @@ func startReal(t *testing.T) realVault {
 	}
 	t.Cleanup(port.Close)
 	address := port.Address()
-	certificate, key := identity(t, dir, 1, net.IPv4(127, 0, 0, 1))
+	certificate, key := writeCertificate(t, dir, 1, net.IPv4(127, 0, 0, 1))
 	settings, err := json.Marshal(map[string]any{"listener": []any{map[string]any{"tcp": map[string]any{
 		"address": address, "tls_cert_file": certificate, "tls_key_file": key,
 	}}}})
@@ -51,8 +51,8 @@ func startReal(t *testing.T) realVault {
 		t.Fatal(err)
 	}
 	extra, script := filepath.Join(dir, "tls.json"), filepath.Join(dir, "vault.sh")
-	fill(t, extra, string(settings))
-	fill(t, script, fmt.Sprintf("#!/bin/sh\nexec %q \"$@\" -config=%q\n", binary, extra))
+	writeFile(t, extra, string(settings))
+	writeFile(t, script, fmt.Sprintf("#!/bin/sh\nexec %q \"$@\" -config=%q\n", binary, extra))
 	if err := os.Chmod(script, 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -78,24 +78,24 @@ func (r realVault) write(t *testing.T, path string, data map[string]any) *api.Se
 	return answer
 }
 
-// auth mounts an auth method at a path of its own.
-func (r realVault) auth(t *testing.T, mount, kind string) {
+// enableAuth enables an auth method at mount.
+func (r realVault) enableAuth(t *testing.T, mount, kind string) {
 	t.Helper()
 	if err := r.Client().Sys().EnableAuthWithOptionsWithContext(t.Context(), mount, &api.EnableAuthOptions{Type: kind}); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// token makes one with the policy default, or none.
-func (r realVault) token(t *testing.T, data map[string]any) string {
+// createToken creates a token with the given parameters.
+func (r realVault) createToken(t *testing.T, data map[string]any) string {
 	t.Helper()
 	return r.write(t, "auth/token/create", data).Auth.ClientToken
 }
 
-// runs starts a session that runs until the test ends.
-func (r realVault) runs(t *testing.T, cfg config.Vault) (*login.Session, *journal) {
+// startSession starts a session that runs until the test ends, and waits for its login.
+func (r realVault) startSession(t *testing.T, cfg config.Vault) (*login.Session, *logBuffer) {
 	t.Helper()
-	log := &journal{}
+	log := &logBuffer{}
 	session, err := login.New(cfg, log.logger())
 	if err != nil {
 		t.Fatal(err)
@@ -114,10 +114,10 @@ func (r realVault) runs(t *testing.T, cfg config.Vault) (*login.Session, *journa
 	return session, log
 }
 
-// awaitLimit is far more than anything here takes on an idle machine.
+// awaitLimit is far longer than any wait takes on an idle machine.
 const awaitLimit = 30 * time.Second
 
-// await asks until done says yes.
+// await polls until done returns true.
 func await(t *testing.T, what string, done func() bool) {
 	t.Helper()
 	limit := time.NewTimer(awaitLimit)
@@ -133,8 +133,8 @@ func await(t *testing.T, what string, done func() bool) {
 	}
 }
 
-// lives says whether the session's token is one that Vault knows.
-func lives(t *testing.T, session *login.Session) bool {
+// hasValidToken reports whether Vault accepts the session's token.
+func hasValidToken(t *testing.T, session *login.Session) bool {
 	t.Helper()
 	client, err := session.Client()
 	if err != nil {
@@ -144,8 +144,8 @@ func lives(t *testing.T, session *login.Session) bool {
 	return err == nil
 }
 
-// current is the session's token.
-func current(t *testing.T, session *login.Session) string {
+// currentToken returns the session's token.
+func currentToken(t *testing.T, session *login.Session) string {
 	t.Helper()
 	client, err := session.Client()
 	if err != nil {
@@ -154,18 +154,18 @@ func current(t *testing.T, session *login.Session) string {
 	return client.Token()
 }
 
-func TestWithARealVault(t *testing.T) {
+func TestSessionsWithRealVault(t *testing.T) {
 	vault := startReal(t)
 	t.Run("sessions", func(t *testing.T) {
 		tests := map[string]func(*testing.T, realVault){
 			"a wrapped secret id serves for several logins":        realWrapped,
 			"a revoked token is replaced":                          realRevoked,
 			"a path that is denied causes no login":                realDenied,
-			"a token file is followed and never renewed":           realTokenFile,
-			"a token that may not look at itself is taken":         realBlind,
+			"a token file is reloaded and never renewed":           realTokenFile,
+			"a token without lookup-self is accepted":              realNoLookup,
 			"a certificate logs in and renews, and may be changed": realCertificate,
-			"what Vault refuses is said":                           realRefusals,
-			"a role that is locked is named":                       realLockout,
+			"refusals are explained":                               realRefusals,
+			"a locked role is reported":                            realLockout,
 		}
 		for name, test := range tests {
 			t.Run(name, func(t *testing.T) {
@@ -176,10 +176,10 @@ func TestWithARealVault(t *testing.T) {
 	})
 }
 
-// role makes an AppRole at a mount of its own, and gives what logs in there.
+// role creates an AppRole at its own mount, and returns the settings that log in with it.
 func role(t *testing.T, vault realVault, mount string, settings map[string]any, wrap bool) config.Vault {
 	t.Helper()
-	vault.auth(t, mount, "approle")
+	vault.enableAuth(t, mount, "approle")
 	vault.write(t, "auth/"+mount+"/role/agent", settings)
 	read, err := vault.Client().Logical().ReadWithContext(t.Context(), "auth/"+mount+"/role/agent/role-id")
 	if err != nil {
@@ -209,67 +209,67 @@ func role(t *testing.T, vault realVault, mount string, settings map[string]any, 
 }
 
 func realWrapped(t *testing.T, vault realVault) {
-	session, log := vault.runs(t, role(t, vault, "wrapped", map[string]any{"token_ttl": "2s", "token_max_ttl": "6s"}, true))
-	first := current(t, session)
-	await(t, "another token", func() bool { return current(t, session) != first })
-	if !lives(t, session) {
+	session, log := vault.startSession(t, role(t, vault, "wrapped", map[string]any{"token_ttl": "2s", "token_max_ttl": "6s"}, true))
+	first := currentToken(t, session)
+	await(t, "another token", func() bool { return currentToken(t, session) != first })
+	if !hasValidToken(t, session) {
 		t.Error("the second token is dead")
 	}
-	if told := log.says("cannot log in"); told != 0 {
+	if told := log.count("cannot log in"); told != 0 {
 		t.Errorf("a login failed:\n%s", log)
 	}
 }
 
 func realRevoked(t *testing.T, vault realVault) {
-	session, log := vault.runs(t, role(t, vault, "revoked", map[string]any{"token_ttl": "1h"}, false))
-	first := current(t, session)
+	session, log := vault.startSession(t, role(t, vault, "revoked", map[string]any{"token_ttl": "1h"}, false))
+	first := currentToken(t, session)
 	vault.write(t, "auth/token/revoke", map[string]any{"token": first})
-	if agent(t, session) == nil {
+	if readReport(t, session) == nil {
 		t.Fatal("the token was not revoked")
 	}
-	await(t, "another token", func() bool { return lives(t, session) })
-	if told := log.says("has revoked it"); told != 1 {
+	await(t, "another token", func() bool { return hasValidToken(t, session) })
+	if told := log.count("has revoked it"); told != 1 {
 		t.Errorf("the log says it %d times:\n%s", told, log)
 	}
 }
 
 func realDenied(t *testing.T, vault realVault) {
-	session, log := vault.runs(t, role(t, vault, "denied", map[string]any{"token_ttl": "1h"}, false))
-	first := current(t, session)
-	if agent(t, session) == nil {
+	session, log := vault.startSession(t, role(t, vault, "denied", map[string]any{"token_ttl": "1h"}, false))
+	first := currentToken(t, session)
+	if readReport(t, session) == nil {
 		t.Fatal("the path was not denied")
 	}
-	await(t, "the log to say it", func() bool { return log.says("although the token is valid") == 1 })
-	if current(t, session) != first {
+	await(t, "the log to say it", func() bool { return log.count("although the token is valid") == 1 })
+	if currentToken(t, session) != first {
 		t.Error("it was replaced")
 	}
 }
 
 func realTokenFile(t *testing.T, vault realVault) {
-	first, second := vault.token(t, map[string]any{"ttl": "5s", "explicit_max_ttl": "1h"}), vault.token(t, map[string]any{"ttl": "1h"})
+	first, second := vault.createToken(t, map[string]any{"ttl": "5s", "explicit_max_ttl": "1h"}), vault.createToken(t, map[string]any{"ttl": "1h"})
 	path := file(t, first)
-	session, log := vault.runs(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: path}})
-	await(t, "the first to end, for nobody renews it", func() bool { return !lives(t, session) })
-	fill(t, path, second)
+	session, log := vault.startSession(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: path}})
+	await(t, "the first to end, for nobody renews it", func() bool { return !hasValidToken(t, session) })
+	writeFile(t, path, second)
 	session.Rejected()
-	await(t, "the second", func() bool { return lives(t, session) })
-	if current(t, session) != second || log.says("its file has a new token") != 1 {
+	await(t, "the second", func() bool { return hasValidToken(t, session) })
+	if currentToken(t, session) != second || log.count("its file has a new token") != 1 {
 		t.Errorf("the log says:\n%s", log)
 	}
 }
 
-func realBlind(t *testing.T, vault realVault) {
-	token := vault.token(t, map[string]any{"ttl": "1h", "no_default_policy": true, "policies": []string{"nothing"}})
-	session, _ := vault.runs(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, token)}})
-	if current(t, session) != token {
+func realNoLookup(t *testing.T, vault realVault) {
+	token := vault.createToken(t, map[string]any{"ttl": "1h", "no_default_policy": true, "policies": []string{"nothing"}})
+	session, _ := vault.startSession(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, token)}})
+	if currentToken(t, session) != token {
 		t.Error("it is another token")
 	}
 }
 
 func realCertificate(t *testing.T, vault realVault) {
 	dir := t.TempDir()
-	certificate, key := identity(t, dir, 7)
-	vault.auth(t, "certificates", "cert")
+	certificate, key := writeCertificate(t, dir, 7)
+	vault.enableAuth(t, "certificates", "cert")
 	trust := func() {
 		raw, err := os.ReadFile(certificate)
 		if err != nil {
@@ -285,19 +285,19 @@ func realCertificate(t *testing.T, vault realVault) {
 		})
 	}
 	trust()
-	session, log := vault.runs(t, config.Vault{Address: vault.tls, CACert: vault.authority, Auth: config.Auth{
+	session, log := vault.startSession(t, config.Vault{Address: vault.tls, CACert: vault.caFile, Auth: config.Auth{
 		Method: config.MethodCert, Mount: "certificates", ClientCert: certificate, ClientKey: key,
 	}})
-	first := current(t, session)
+	first := currentToken(t, session)
 	end, _ := session.Expiry()
 	await(t, "a renewal", func() bool { now, known := session.Expiry(); return known && now.After(end) })
-	if current(t, session) != first {
+	if currentToken(t, session) != first {
 		t.Errorf("it was replaced, not renewed:\n%s", log)
 	}
-	identity(t, dir, 8)
+	writeCertificate(t, dir, 8)
 	trust()
-	await(t, "a login with the other certificate", func() bool { return current(t, session) != first && lives(t, session) })
-	if told := log.says("cannot log in"); told != 0 {
+	await(t, "a login with the other certificate", func() bool { return currentToken(t, session) != first && hasValidToken(t, session) })
+	if told := log.count("cannot log in"); told != 0 {
 		t.Errorf("a login failed:\n%s", log)
 	}
 }
@@ -305,14 +305,14 @@ func realCertificate(t *testing.T, vault realVault) {
 func realRefusals(t *testing.T, vault realVault) {
 	good := role(t, vault, "refusing", map[string]any{"token_ttl": "1h", "secret_id_num_uses": 1}, false)
 	wrapped := role(t, vault, "refusing-wrapped", map[string]any{}, true)
-	fill(t, wrapped.Auth.SecretIDFile, "hvs.nonsense")
+	writeFile(t, wrapped.Auth.SecretIDFile, "hvs.nonsense")
 	cases := map[string]struct {
 		cfg  config.Vault
 		says string
 	}{
-		"a secret id that was used up":  {good, "Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id"},
-		"a wrapping token that is none": {wrapped, "was already unwrapped"},
-		"a token that is none": {
+		"a secret id that was used up": {good, "Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id"},
+		"an invalid wrapping token":    {wrapped, "was already unwrapped"},
+		"an invalid token": {
 			config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, "hvs.nonsense")}},
 			"Vault rejected the token (403 permission denied; invalid token): the agent waits for another",
 		},
@@ -325,7 +325,7 @@ func realRefusals(t *testing.T, vault realVault) {
 		},
 	}
 	for name, c := range cases {
-		session, err := login.New(c.cfg, (&journal{}).logger())
+		session, err := login.New(c.cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -340,7 +340,7 @@ func realRefusals(t *testing.T, vault realVault) {
 	}
 }
 
-// What the agent counts is what Vault counts: five refused secret ids, and the right one is denied without a word more.
+// realLockout confirms the agent's model of the lockout: after five wrong secret IDs, Vault denies the right one without a reason.
 func realLockout(t *testing.T, vault realVault) {
 	good := role(t, vault, "locking", map[string]any{"token_ttl": "1h"}, false)
 	wrong := good
@@ -350,7 +350,7 @@ func realLockout(t *testing.T, vault realVault) {
 		if n == 5 {
 			cfg, says = good, "(403 permission denied): after five failed logins Vault locks this role"
 		}
-		session, err := login.New(cfg, (&journal{}).logger())
+		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}

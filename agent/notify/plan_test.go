@@ -21,40 +21,40 @@ const (
 	paused      = account.StatePaused
 )
 
-func TestWhatOneReceiverIsTold(t *testing.T) {
+func TestNextPlansMessages(t *testing.T) {
 	t.Parallel()
 	night := []config.QuietHours{{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}}
 	gl := func(state account.State, seq int64, change ...func(*estate.Status)) estate.Snapshot {
-		return estateOf(one("gl", state, seq, change...))
+		return snapshotOf(integration("gl", state, seq, change...))
 	}
 	warning := func(s *estate.Status) { s.Severity = account.SeverityWarning }
-	unread := estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
+	readErr := estate.Snapshot{Mounts: []estate.Mount{{Path: "m"}}}
 	const minute = time.Minute
 	for name, row := range map[string]struct {
 		change func(*config.Receiver)
 		steps  []step
 	}{
-		"a trouble is told once, and its end": {steps: []step{
+		"an incident is sent once, and then its resolution": {steps: []step{
 			{0, gl(ok, 1), nil},
 			{minute, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{2 * minute, gl(locked, 2), nil},
-			{3 * minute, gl(locked, 3), nil}, // something else was written into the history
+			{3 * minute, gl(locked, 3), nil}, // an unrelated event was added to the history
 			{4 * minute, gl(ok, 4), []string{"resolved m/gl/2/resolved"}},
 			{5 * minute, gl(ok, 4), nil},
 			{9 * time.Hour, gl(ok, 4), nil},
 		}},
-		"another state, another reason and another severity are told": {steps: []step{
+		"a new state, reason or severity is sent": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
 			{2 * minute, gl(rejected, 4, func(s *estate.Status) { s.Reason = account.ReasonNoSuchUser }), []string{"trouble m/gl/4"}},
 			{3 * minute, gl(limited, 5), []string{"trouble m/gl/5"}},
 			{4 * minute, gl(ok, 6), []string{"resolved m/gl/5/resolved"}},
 		}},
-		"what gets graver by time alone has an id of its own": {steps: []step{
+		"a severity that rises with time gets its own ID": {steps: []step{
 			{0, gl(expiring, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(expiring, 2, func(s *estate.Status) { s.Severity = account.SeverityCritical }), []string{"trouble m/gl/2/t1"}},
 		}},
-		"it is told again after the repeat interval, with numbers": {steps: []step{
+		"numbered reminders follow the repeat interval": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{day - minute, gl(locked, 2), nil},
 			{day, gl(locked, 2), []string{"reminder m/gl/2/r1"}},
@@ -67,29 +67,29 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{90 * day, gl(locked, 2), nil},
 		}},
-		"who wants no resolved is told none": {change: func(r *config.Receiver) { r.SendResolved = false }, steps: []step{
+		"send_resolved=false sends no resolution": {change: func(r *config.Receiver) { r.SendResolved = false }, steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(ok, 3), nil},
 			{day, gl(locked, 4), []string{"trouble m/gl/4"}},
 		}},
-		"a deleted one is resolved": {steps: []step{
+		"a deleted integration is resolved": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
-			{minute, estateOf(), []string{"resolved m/gl/2/resolved"}},
+			{minute, snapshotOf(), []string{"resolved m/gl/2/resolved"}},
 		}},
-		"one of a mount that is no longer watched is resolved": {steps: []step{
+		"an incident of a removed mount is resolved": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, estate.Snapshot{}, []string{"resolved m/gl/2/resolved"}},
 		}},
-		"a mount that was not read yet ends nothing": {steps: []step{
+		"a mount that was not read yet resolves nothing": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
-			{minute, unread, nil},
+			{minute, readErr, nil},
 			{2 * minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
 		}},
-		"what is paused is over, unless it is critical": {steps: []step{
-			{0, estateOf(one("a", limited, 2), one("b", locked, 2)), []string{"trouble m/a/2", "trouble m/b/2"}},
-			{minute, estateOf(one("a", paused, 3), one("b", locked, 3)), []string{"resolved m/a/2/resolved"}},
+		"a pause resolves an incident unless it is critical": {steps: []step{
+			{0, snapshotOf(integration("a", limited, 2), integration("b", locked, 2)), []string{"trouble m/a/2", "trouble m/b/2"}},
+			{minute, snapshotOf(integration("a", paused, 3), integration("b", locked, 3)), []string{"resolved m/a/2/resolved"}},
 		}},
-		"what is less than the least severity is not told, and what falls below it is over": {
+		"an incident below min_severity is not sent, or is resolved": {
 			change: func(r *config.Receiver) { r.MinSeverity = account.SeverityCritical }, steps: []step{
 				{0, gl(limited, 2), nil},
 				{minute, gl(locked, 3), []string{"trouble m/gl/3"}},
@@ -100,7 +100,7 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 		"a severity of a newer engine counts as unknown": {steps: []step{
 			{0, gl(limited, 2, func(s *estate.Status) { s.Severity = "dire" }), nil},
 		}},
-		"what flaps is told once a quarter of an hour, and what lasts is told": {steps: []step{
+		"fast flapping is sent at most every 15 minutes": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
 			{2 * minute, gl(locked, 4), nil},
@@ -111,7 +111,7 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 			{15*minute + 1, gl(ok, 7), nil},
 			{16 * minute, gl(ok, 7), []string{"resolved m/gl/6/resolved"}},
 		}},
-		"what flaps by the hour stands until it has been away for hours": {steps: []step{
+		"hourly flapping stays open until it has stopped for hours": {steps: []step{
 			{0, gl(limited, 2), []string{"trouble m/gl/2"}},
 			{time.Hour, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
 			{2 * time.Hour, gl(limited, 4), []string{"trouble m/gl/4"}},
@@ -127,29 +127,29 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 			{35*time.Hour - 1, gl(ok, 13), nil},
 			{35 * time.Hour, gl(ok, 13), []string{"resolved m/gl/6/resolved"}},
 		}},
-		"what comes back at once is no news": {steps: []step{
+		"a brief return to the previous state is not sent": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(limited, 3), []string{"trouble m/gl/3"}},
 			{2 * minute, gl(locked, 4), nil},
 			{3 * minute, gl(limited, 5), nil},
 			{60 * minute, gl(limited, 5), nil},
 		}},
-		"at night what is not critical waits, and is told as it is in the morning": {
+		"quiet hours postpone incidents that are not critical": {
 			change: func(r *config.Receiver) { r.QuietHours = night }, steps: []step{
-				{11 * time.Hour, estateOf(one("a", limited, 2), one("b", limited, 2), one("c", locked, 2)), []string{"trouble m/c/2"}},
-				{12 * time.Hour, estateOf(one("a", limited, 2), one("b", ok, 3), one("c", ok, 3)), []string{"resolved m/c/2/resolved"}},
-				{18*time.Hour - minute, estateOf(one("a", limited, 2), one("b", ok, 3), one("c", ok, 3)), nil},
-				{19 * time.Hour, estateOf(one("a", limited, 2), one("b", ok, 3), one("c", ok, 3)), []string{"trouble m/a/2"}},
+				{11 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", limited, 2), integration("c", locked, 2)), []string{"trouble m/c/2"}},
+				{12 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), []string{"resolved m/c/2/resolved"}},
+				{18*time.Hour - minute, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), nil},
+				{19 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), []string{"trouble m/a/2"}},
 			},
 		},
-		"at night nobody hears that a warning is over, or a reminder": {
+		"quiet hours postpone reminders and resolved warnings": {
 			change: func(r *config.Receiver) { r.QuietHours, r.RepeatInterval = night, 11*time.Hour }, steps: []step{
-				{0, estateOf(one("a", limited, 2), one("c", locked, 2)), []string{"trouble m/a/2", "trouble m/c/2"}},
-				{12 * time.Hour, estateOf(one("a", ok, 3), one("c", locked, 2)), nil},
-				{20 * time.Hour, estateOf(one("a", ok, 3), one("c", locked, 2)), []string{"reminder m/c/2/r1", "resolved m/a/2/resolved"}},
+				{0, snapshotOf(integration("a", limited, 2), integration("c", locked, 2)), []string{"trouble m/a/2", "trouble m/c/2"}},
+				{12 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), nil},
+				{20 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), []string{"reminder m/c/2/r1", "resolved m/a/2/resolved"}},
 			},
 		},
-		"a reminder of a warning comes by its date, and not by the clock": {steps: []step{
+		"expiry reminders follow the date, not the repeat interval": {steps: []step{
 			{0, gl(expiring, 2, expires(start.Add(6*day))), []string{"trouble m/gl/2"}},
 			{day, gl(expiring, 2, expires(start.Add(6*day))), nil},
 			{3*day - minute, gl(expiring, 2, expires(start.Add(6*day))), nil},
@@ -160,50 +160,50 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 			{7 * day, gl(expiring, 3, expires(start.Add(6*day)), func(s *estate.Status) { s.Severity = account.SeverityCritical }), []string{"reminder m/gl/3/r1"}},
 			{7*day + minute, gl(ok, 4, expires(start.Add(90*day))), []string{"resolved m/gl/3/resolved"}},
 		}},
-		"an agent that slept over several dates reminds once": {steps: []step{
+		"several missed thresholds cause one reminder": {steps: []step{
 			{0, gl(ok, 2, expires(start.Add(40*day))), nil},
 			{10 * day, gl(ok, 2, expires(start.Add(40*day))), []string{"expiry m/gl/expiry/2026-04-11/30"}},
 			{38 * day, gl(ok, 2, expires(start.Add(40*day))), []string{"expiry m/gl/expiry/2026-04-11/3"}},
 			{38*day + minute, gl(ok, 2, expires(start.Add(40*day))), nil},
 		}},
-		"a new date ends the reminder, and begins anew": {steps: []step{
+		"a new expiry date resolves the reminder and starts again": {steps: []step{
 			{0, gl(ok, 2, expires(start.Add(5*day))), []string{"expiry m/gl/expiry/2026-03-07/7"}},
 			{minute, gl(ok, 2, expires(start.Add(5*day+time.Second))), nil},
 			{2 * minute, gl(ok, 3, expires(start.Add(95*day))), []string{"resolved m/gl/expiry/2026-03-07/7/resolved"}},
 			{90 * day, gl(ok, 3, expires(start.Add(95*day))), []string{"expiry m/gl/expiry/2026-06-05/7"}},
 		}},
-		"beside a graver trouble a date waits": {steps: []step{
+		"a more severe incident postpones the expiry reminder": {steps: []step{
 			{0, gl(locked, 2, expires(start.Add(5*day))), []string{"trouble m/gl/2"}},
 			{minute, gl(ok, 3, expires(start.Add(5*day))), []string{"resolved m/gl/2/resolved", "expiry m/gl/expiry/2026-03-07/7"}},
 		}},
-		"a pause silences dates, and does not begin them anew": {steps: []step{
+		"a pause resolves an expiry reminder, which is not repeated": {steps: []step{
 			{0, gl(ok, 2, expires(start.Add(5*day))), []string{"expiry m/gl/expiry/2026-03-07/7"}},
 			{minute, gl(paused, 3, expires(start.Add(5*day))), []string{"resolved m/gl/expiry/2026-03-07/7/resolved"}},
 			{time.Hour, gl(ok, 4, expires(start.Add(5*day))), nil},
 		}},
-		"a pod that is down is one trouble from the first on": {steps: []step{
-			{0, estateOf(one("a", unreachable, 2), one("b", ok, 1)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
-			{minute, estateOf(one("a", unreachable, 2), one("b", unreachable, 2)), nil},
-			{2 * minute, estateOf(one("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }), one("b", unreachable, 2)), nil},
-			{3 * minute, estateOf(one("a", ok, 4), one("b", unreachable, 2)), nil},
-			{day, estateOf(one("a", ok, 4), one("b", unreachable, 2)), []string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r1", start.Unix())}},
-			{day + minute, estateOf(one("a", ok, 4), one("b", ok, 3)), []string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Unix())}},
+		"a pod's outage is one incident from the start": {steps: []step{
+			{0, snapshotOf(integration("a", unreachable, 2), integration("b", ok, 1)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
+			{minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), nil},
+			{2 * minute, snapshotOf(integration("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }), integration("b", unreachable, 2)), nil},
+			{3 * minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), nil},
+			{day, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), []string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r1", start.Unix())}},
+			{day + minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)), []string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Unix())}},
 		}},
-		"who leaves the pod's trouble with one of its own is told of": {steps: []step{
-			{0, estateOf(one("a", unreachable, 2), one("b", unreachable, 2)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
-			{minute, estateOf(one("a", locked, 3), one("b", unreachable, 2)), []string{"trouble m/a/3"}},
+		"an integration's own incident is sent during the pod's outage": {steps: []step{
+			{0, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
+			{minute, snapshotOf(integration("a", locked, 3), integration("b", unreachable, 2)), []string{"trouble m/a/3"}},
 		}},
-		"of what cannot be asked the trouble before it is not over": {steps: []step{
+		"an outage does not resolve an earlier incident": {steps: []step{
 			{0, gl(limited, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(unreachable, 3), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Add(minute).Unix())}},
 			{2 * minute, gl(limited, 4), []string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Add(minute).Unix())}},
 			{3 * minute, gl(ok, 5), []string{"resolved m/gl/2/resolved"}},
 		}},
-		"a failing login of somebody else is told, although it works": {steps: []step{
+		"failed logins of other clients are sent although the state is ok": {steps: []step{
 			{0, gl(ok, 2, warning, func(s *estate.Status) { s.Reason = account.ReasonForeignFailures }), []string{"trouble m/gl/2"}},
 			{minute, gl(locked, 3), []string{"trouble m/gl/3"}},
 		}},
-		"a clock that was years ahead does not silence": {steps: []step{
+		"a clock that was years ahead suppresses nothing": {steps: []step{
 			{900 * day, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{0, gl(locked, 2), []string{"reminder m/gl/2/r1"}},
 			{minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
@@ -211,27 +211,27 @@ func TestWhatOneReceiverIsTold(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			to := everything()
+			to := defaultReceiver()
 			if row.change != nil {
 				row.change(&to)
 			}
-			play(t, to, row.steps)
+			runSteps(t, to, row.steps)
 		})
 	}
 }
 
-func TestManyOfAServerAreOneMessage(t *testing.T) {
+func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 	t.Parallel()
 	id := func(state string) string {
 		return fmt.Sprintf("together/m/pod.example.com/%s/%d", state, start.Unix())
 	}
 	mixed := append(many(200, locked, 3), many(2, rejected, 4)...)[2:] // i000 and i001 at the end
-	messages, told := play(t, everything(), []step{
-		{0, estateOf(many(200, locked, 3)...), []string{"trouble " + id("locked/account_locked/critical")}},
-		{time.Minute, estateOf(mixed...), []string{"trouble m/i000/4", "trouble m/i001/4"}},
-		{day, estateOf(mixed...), []string{"reminder " + id("locked/account_locked/critical") + "/r1"}},
-		{day + 2*time.Minute, estateOf(many(200, ok, 5)...), []string{"resolved m/i000/4/resolved", "resolved m/i001/4/resolved", "resolved " + id("locked/account_locked/critical") + "/resolved"}},
-		{3 * day, estateOf(many(200, ok, 5)...), nil},
+	messages, told := runSteps(t, defaultReceiver(), []step{
+		{0, snapshotOf(many(200, locked, 3)...), []string{"trouble " + id("locked/account_locked/critical")}},
+		{time.Minute, snapshotOf(mixed...), []string{"trouble m/i000/4", "trouble m/i001/4"}},
+		{day, snapshotOf(mixed...), []string{"reminder " + id("locked/account_locked/critical") + "/r1"}},
+		{day + 2*time.Minute, snapshotOf(many(200, ok, 5)...), []string{"resolved m/i000/4/resolved", "resolved m/i001/4/resolved", "resolved " + id("locked/account_locked/critical") + "/resolved"}},
+		{3 * day, snapshotOf(many(200, ok, 5)...), nil},
 	})
 	if m := messages[0]; m.MemberCount != 200 || len(m.Members) != 50 || m.Title != "pod.example.com: 200 locked" || m.Name != "" {
 		t.Errorf("got %d of %d members, title %q, name %q", len(m.Members), m.MemberCount, m.Title, m.Name)
@@ -244,10 +244,10 @@ func TestManyOfAServerAreOneMessage(t *testing.T) {
 	}
 }
 
-func TestUpToTenAreToldOneByOne(t *testing.T) {
+func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct{ alike, want int }{{10, 10}, {11, 1}} {
-		messages, _ := notify.Next(notify.Ledger{}, notify.Look(estateOf(many(row.alike, locked, 1)...), nil, start), everything(), start)
+		messages, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(many(row.alike, locked, 1)...), nil, start), defaultReceiver(), start)
 		if len(messages) != row.want {
 			t.Errorf("%d alike: %d messages, want %d", row.alike, len(messages), row.want)
 		}
@@ -256,34 +256,34 @@ func TestUpToTenAreToldOneByOne(t *testing.T) {
 	for i := range apart {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}
-	if messages, _ := notify.Next(notify.Ledger{}, notify.Look(estateOf(apart...), nil, start), everything(), start); len(messages) != 12 {
+	if messages, _ := notify.Next(notify.Ledger{}, notify.Look(snapshotOf(apart...), nil, start), defaultReceiver(), start); len(messages) != 12 {
 		t.Errorf("six of one kind and six of another: %d messages", len(messages))
 	}
 }
 
-func TestManyThatExpireTogetherAreOneReminder(t *testing.T) {
+func TestExpiriesOnSameDateAreGrouped(t *testing.T) {
 	t.Parallel()
 	soon, later := expires(start.Add(7*day)), expires(start.Add(97*day))
 	id := func(days int, at time.Duration) string {
 		return fmt.Sprintf("expiry/m/pod.example.com/2026-03-09/%d/%d", days, start.Add(at).Unix())
 	}
-	rotated := append(many(50, ok, 2, later)[:49], one("i049", ok, 1, soon))
-	play(t, everything(), []step{
-		{0, estateOf(many(50, ok, 1, soon)...), []string{"expiry " + id(7, 0)}},
-		{time.Hour, estateOf(many(50, ok, 1, soon)...), nil},
-		{4 * day, estateOf(many(50, ok, 1, soon)...), []string{"expiry " + id(3, 4*day)}},
-		{5 * day, estateOf(rotated...), nil},
-		{6 * day, estateOf(rotated...), []string{"expiry m/i049/expiry/2026-03-09/1"}},
-		{6*day + time.Hour, estateOf(many(50, ok, 2, later)...), []string{"resolved m/i049/expiry/2026-03-09/1/resolved", "resolved " + id(3, 4*day) + "/resolved"}},
+	rotated := append(many(50, ok, 2, later)[:49], integration("i049", ok, 1, soon))
+	runSteps(t, defaultReceiver(), []step{
+		{0, snapshotOf(many(50, ok, 1, soon)...), []string{"expiry " + id(7, 0)}},
+		{time.Hour, snapshotOf(many(50, ok, 1, soon)...), nil},
+		{4 * day, snapshotOf(many(50, ok, 1, soon)...), []string{"expiry " + id(3, 4*day)}},
+		{5 * day, snapshotOf(rotated...), nil},
+		{6 * day, snapshotOf(rotated...), []string{"expiry m/i049/expiry/2026-03-09/1"}},
+		{6*day + time.Hour, snapshotOf(many(50, ok, 2, later)...), []string{"resolved m/i049/expiry/2026-03-09/1/resolved", "resolved " + id(3, 4*day) + "/resolved"}},
 	})
 }
 
-func TestNextChangesNothingItWasGiven(t *testing.T) {
+func TestNextDoesNotModifyLedger(t *testing.T) {
 	t.Parallel()
-	_, told := play(t, everything(), []step{{0, estateOf(one("gl", locked, 2)), []string{"trouble m/gl/2"}}})
-	seen := notify.Look(estateOf(), nil, start.Add(time.Hour))
-	for range 2 { // the second answer would be another one if the first had changed the ledger
-		messages, _ := notify.Next(told, seen, everything(), start.Add(time.Hour))
+	_, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2)), []string{"trouble m/gl/2"}}})
+	seen := notify.Look(snapshotOf(), nil, start.Add(time.Hour))
+	for range 2 { // the second result would differ if the first call had changed the ledger
+		messages, _ := notify.Next(told, seen, defaultReceiver(), start.Add(time.Hour))
 		if len(messages) != 1 || short(messages[0].ID) != "m/gl/2/resolved" {
 			t.Errorf("got %v", messages)
 		}

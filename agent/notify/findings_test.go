@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 )
 
-func TestWhatIsWrongIsSeen(t *testing.T) {
+func TestLookFindsIncidents(t *testing.T) {
 	t.Parallel()
 	left := 2
 	mount := func(change func(*estate.Mount)) estate.Snapshot {
@@ -26,26 +26,26 @@ func TestWhatIsWrongIsSeen(t *testing.T) {
 	}
 	for name, row := range map[string]struct {
 		snapshot estate.Snapshot
-		down     time.Duration // since when the mount is
+		down     time.Duration // how long the mount has been down
 		title    string        // empty: nothing is wrong
 		severity account.Severity
 		text     string
 	}{
-		"all is well":                {snapshot: estateOf(one("gl", ok, 1))},
-		"locked":                     {estateOf(one("gl", locked, 1)), 0, "gl: locked", account.SeverityCritical, "What to do about gl."},
-		"never checked":              {estateOf(one("gl", account.StateUnchecked, 1)), 0, "gl: unchecked", account.SeverityUnknown, "What to do about gl."},
-		"paused":                     {snapshot: estateOf(one("gl", paused, 1))},
-		"one that cannot be reached": {estateOf(one("gl", unreachable, 1)), 0, "gl: unreachable", account.SeverityWarning, "What to do about gl."},
-		"two that cannot be reached": {estateOf(many(2, unreachable, 1)...), 0, "pod.example.com: 2 unreachable", account.SeverityWarning, "What to do about i000."},
+		"all is well":                {snapshot: snapshotOf(integration("gl", ok, 1))},
+		"locked":                     {snapshotOf(integration("gl", locked, 1)), 0, "gl: locked", account.SeverityCritical, "What to do about gl."},
+		"never checked":              {snapshotOf(integration("gl", account.StateUnchecked, 1)), 0, "gl: unchecked", account.SeverityUnknown, "What to do about gl."},
+		"paused":                     {snapshot: snapshotOf(integration("gl", paused, 1))},
+		"one that cannot be reached": {snapshotOf(integration("gl", unreachable, 1)), 0, "gl: unreachable", account.SeverityWarning, "What to do about gl."},
+		"two that cannot be reached": {snapshotOf(many(2, unreachable, 1)...), 0, "pod.example.com: 2 unreachable", account.SeverityWarning, "What to do about i000."},
 		"somebody else's logins": {
-			estateOf(one("gl", ok, 1, func(s *estate.Status) {
+			snapshotOf(integration("gl", ok, 1, func(s *estate.Status) {
 				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailures, &left
 			})), 0, "gl: foreign failed logins", account.SeverityWarning,
 			"What to do about gl. Failed logins left before Oracle locks the account: 2.",
 		},
 		"a directory that is well":           {snapshot: directory(account.DirectoryOK, account.PhaseIdle)},
 		"a directory that was never asked":   {snapshot: directory(account.DirectoryUnchecked, account.PhaseIdle)},
-		"a directory that holds back":        {directory(account.DirectoryHeld, account.PhaseIdle), 0, "directories/idm: held", account.SeverityWarning, "Do this."},
+		"a directory on hold":                {directory(account.DirectoryHeld, account.PhaseIdle), 0, "directories/idm: held", account.SeverityWarning, "Do this."},
 		"a directory that cannot be reached": {directory(account.DirectoryUnreachable, account.PhaseIdle), 0, "directories/idm: unreachable", account.SeverityWarning, "Do this."},
 		"a directory whose password is lost": {directory(account.DirectoryOK, account.PhaseUnresolved), 0, "directories/idm: unresolved", account.SeverityCritical, "Do this."},
 		"a directory whose rotation failed": {snapshot: mount(func(m *estate.Mount) {
@@ -77,14 +77,14 @@ func TestWhatIsWrongIsSeen(t *testing.T) {
 	}
 }
 
-func TestAServersTroubleIsOnePerMountAndHost(t *testing.T) {
+func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 	t.Parallel()
-	snapshot := estateOf(
-		one("a", unreachable, 1), one("b", unreachable, 1, on("https://POD.example.com/")), one("c", unreachable, 1, on("https://pod.example.com:8443")),
-		one("d", unreachable, 1, on("::no address")), one("e", locked, 1),
+	snapshot := snapshotOf(
+		integration("a", unreachable, 1), integration("b", unreachable, 1, on("https://POD.example.com/")), integration("c", unreachable, 1, on("https://pod.example.com:8443")),
+		integration("d", unreachable, 1, on("::no address")), integration("e", locked, 1),
 	)
 	snapshot.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: account.DirectoryUnreachable}}
-	snapshot.Mounts = append(snapshot.Mounts, estate.Mount{Path: "n", Up: true, Revision: "r", Statuses: []estate.Status{one("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })}})
+	snapshot.Mounts = append(snapshot.Mounts, estate.Mount{Path: "n", Up: true, Revision: "r", Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })}})
 	got := map[string]int{}
 	for _, i := range notify.Look(snapshot, nil, start).Incidents {
 		got[i.Key] = len(i.Members)
@@ -95,14 +95,14 @@ func TestAServersTroubleIsOnePerMountAndHost(t *testing.T) {
 	}
 }
 
-func TestADateIsNearFromThirtyDaysOn(t *testing.T) {
+func TestExpiryThresholds(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{
 		31 * day: 0, 30*day + 1: 0, 30 * day: 30, 14*day + 1: 30, 14 * day: 14, 7*day + 1: 14, 7 * day: 7, 3 * day: 3, 3*day - 1: 3, day + 1: 3,
 		day: 1, 1: 1, 0: 0, -day: 0,
 	} {
 		got := 0
-		for _, e := range notify.Look(estateOf(one("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
+		for _, e := range notify.Look(snapshotOf(integration("gl", ok, 1, expires(start.Add(left)))), nil, start).Expiries {
 			got = e.Threshold
 		}
 		if got != want {
@@ -111,9 +111,9 @@ func TestADateIsNearFromThirtyDaysOn(t *testing.T) {
 	}
 }
 
-func TestAnOutageLastsFromItsFirstSight(t *testing.T) {
+func TestOutageStartsWhenFirstSeen(t *testing.T) {
 	t.Parallel()
-	up, away := estateOf(), estateOf()
+	up, away := snapshotOf(), snapshotOf()
 	away.Mounts[0].Up = false
 	o := notify.Outages{}.After(away, start).After(away, start.Add(time.Hour))
 	if !o["m"].Equal(start) {
