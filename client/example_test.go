@@ -83,7 +83,7 @@ func Example() {
 
 // engine stands in for Vault with the secrets engine. It serves a credential and rotates it in Oracle.
 type engine struct {
-	pod      *passwordPodsim.Server
+	pod      *oraclesim.Server
 	mu       sync.Mutex
 	password string
 	version  int
@@ -110,7 +110,7 @@ func (e *engine) ReadWithContext(context.Context, string) (*api.Secret, error) {
 }
 
 // trusting returns a transport that trusts the simulator's certificate. A real pod needs no Base.
-func trusting(pod *passwordPodsim.Server) http.RoundTripper {
+func trusting(pod *oraclesim.Server) http.RoundTripper {
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(pod.CACertPEM())
 	return &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}

@@ -25,7 +25,7 @@ import (
 
 // realVault is a dev server with an additional TLS listener, for the cert auth method.
 type realVault struct {
-	*fakeVaultdev.Server
+	*vaultdev.Server
 	tls, caFile string // the TLS listener's address and CA file
 }
 
