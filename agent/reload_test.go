@@ -104,6 +104,7 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		before := s.mount(t, "stays")
 		s.log.take(t)
 		s.vault.change(func() { s.vault.mounts["comes"] = comes; comes.fault = errSealed; stays.fault = errSealed })
+		s.vault.change(func() { stays.slow = time.Second }) // the first poll after the reload must not race with the snapshot below
 		s.config.Mounts, s.config.Interval, s.expiry = []string{"comes", "stays"}, 10*time.Minute, time.Now().Add(time.Hour)
 		s.config.Vault.Auth = otherLogin(t)
 		if err := s.Reload(); err != nil {
@@ -117,7 +118,7 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		if at, known := s.TokenExpiry(); !known || at != s.expiry {
 			t.Errorf("the token's expiry is the old session's: %s, %t", at, known)
 		}
-		synctest.Wait()
+		s.advance(time.Second)
 		if s.vault.sessions != 1 || s.vault.sessionsStarted != 2 {
 			t.Errorf("%d sessions run of %d, want the second of two", s.vault.sessions, s.vault.sessionsStarted)
 		}
@@ -127,7 +128,7 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		if got := s.mount(t, "stays"); got.Up || len(got.Statuses) != 2 {
 			t.Errorf("the first tick under the new one: %+v", got)
 		}
-		s.vault.change(func() { comes.fault, stays.fault = nil, nil })
+		s.vault.change(func() { comes.fault, stays.fault, stays.slow = nil, nil, 0 })
 		s.advance(11 * time.Minute)
 		if len(goes.sweeps) != 1 || len(comes.sweeps) != 1 || stays.requests[1] != "p-2 " {
 			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q", len(goes.sweeps), len(comes.sweeps), stays.requests)
@@ -209,6 +210,7 @@ func TestReloadWithAnotherVaultForgetsMounts(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				s := run(t, map[string]*mount{"m": newMount("a")})
+				s.vault.change(func() { s.vault.mounts["m"].hangs = true }) // the first poll after the reload must not refill the mount
 				row.move(&s.config.Vault)
 				if err := s.Reload(); err != nil {
 					t.Fatal(err)
