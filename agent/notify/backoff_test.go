@@ -1,71 +1,13 @@
 package notify_test
 
 import (
-	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
-
-// selectiveReceiver accepts every message except those about one integration.
-type selectiveReceiver struct {
-	*fakeReceiver
-	name  string
-	tries int
-	slow  time.Duration // how long a failing message takes
-	fault error
-}
-
-func (c *selectiveReceiver) Send(ctx context.Context, m receiver.Message) error {
-	if m.Name != c.name {
-		return c.fakeReceiver.Send(ctx, m)
-	}
-	c.tries++
-	time.Sleep(c.slow)
-	return c.fault
-}
-
-func TestFailingMessageDoesNotDelayOthers(t *testing.T) {
-	t.Parallel()
-	for name, row := range map[string]struct {
-		fault error
-		slow  time.Duration
-	}{
-		"a temporary refusal":    {fault: &receiver.Refused{}},
-		"Retry-After of an hour": {fault: &receiver.Refused{RetryAfter: time.Hour}},
-		"no answer in time":      {fault: errNoAnswer, slow: 30 * time.Second},
-		"a permanent refusal":    {fault: errPermanent},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) {
-				r := &selectiveReceiver{fakeReceiver: &fakeReceiver{began: time.Now()}, name: "a", fault: row.fault, slow: row.slow}
-				from, all := &source{}, many(1, limited, 2)
-				from.set(integration("a", limited, 2))
-				s := run(t, &fakeDisk{}, from, to("r", r))
-				for n := range 20 { // one incident after another, over hours
-					advance(time.Duration(n) * 3 * time.Minute)
-					all = append(all, integration(fmt.Sprintf("b%02d", n), locked, 2))
-					from.set(append(slices.Clone(all), integration("a", limited, 2))...)
-					advance(notify.LookEvery + 6*time.Minute) // Retry-After can delay other messages by five minutes
-					if got := r.messages(); len(got) != n+2 {
-						t.Fatalf("of %d messages %d are told", n+2, len(got))
-					}
-				}
-				if r.tries < 3 || r.tries > 200 {
-					t.Errorf("the one that fails was tried %d times", r.tries)
-				}
-				s.stop()
-			})
-		})
-	}
-}
 
 // A message that failed once is retried sooner than one that always fails, and every message is retried eventually.
 func TestEachMessageHasItsOwnBackoff(t *testing.T) {

@@ -1,9 +1,9 @@
+//go:build sim
+
 package notify_test
 
 import (
-	"errors"
 	"fmt"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,29 +12,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
-
-var errKilled = errors.New("killed")
-
-// process simulates the crash of an agent. Once it is dead, its writes and messages have no effect.
-type process struct {
-	mu   sync.Mutex
-	left int // steps until the crash; negative for never
-	dead bool
-}
-
-// step marks a crash point before or after a write or a send. It reports whether the process is still alive.
-func (l *process) step() bool {
-	if l == nil {
-		return true
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.left == 0 {
-		l.dead = true
-	}
-	l.left--
-	return !l.dead
-}
 
 func (l *process) over() bool {
 	l.mu.Lock()

@@ -21,6 +21,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
+var errKilled = errors.New("killed")
+
+// process simulates the crash of an agent. Once it is dead, its writes and messages have no effect.
+type process struct {
+	mu   sync.Mutex
+	left int // steps until the crash; negative for never
+	dead bool
+}
+
+// step marks a crash point before or after a write or a send. It reports whether the process is still alive.
+func (l *process) step() bool {
+	if l == nil {
+		return true
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.left == 0 {
+		l.dead = true
+	}
+	l.left--
+	return !l.dead
+}
+
 // fakeDisk keeps the state file in memory.
 type fakeDisk struct {
 	mu          sync.Mutex

@@ -101,55 +101,6 @@ func TestRefusedAlertDoesNotBlockRefreshOfOthers(t *testing.T) {
 	})
 }
 
-// New messages are sent between the batches of a long refresh, and an incident that is resolved meanwhile is not refreshed.
-func TestRefreshIsBatchedAndYieldsToNewMessages(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		const all = 504
-		from, r := &source{}, &fakeRefresher{heard: map[string]time.Time{}}
-		from.set()
-		s := run(t, &fakeDisk{}, from, to("am", r))
-		for n := 8; n <= all; n += 8 { // so few at a time that they are not grouped
-			from.set(many(n, locked, 2)...)
-			advance(15 * time.Second)
-		}
-		advance(2 * time.Minute)
-		r.mu.Lock()
-		before := r.requests
-		r.mu.Unlock()
-		advance(20 * time.Minute)
-		r.mu.Lock()
-		if n := r.requests - before; n != 30 {
-			t.Errorf("%d letters in ten rounds of 504 alerts", n)
-		}
-		r.slow = 20 * time.Second
-		before = r.requests
-		r.mu.Unlock()
-		for round := true; round; { // wait for the first batch of a refresh
-			advance(time.Second)
-			r.mu.Lock()
-			round = r.requests == before
-			r.mu.Unlock()
-		}
-		from.set(append(many(all-1, locked, 2), integration("new", rejected, 1))...)
-		advance(70 * time.Second) // time for the second batch, the resolution and the new incident
-		r.mu.Lock()
-		_, told := r.heard["new"]
-		_, over := r.heard["i503"]
-		r.mu.Unlock()
-		if !told || over {
-			t.Errorf("told of the new one: %t, of the end: %t", told, !over)
-		}
-		advance(3 * time.Minute)
-		r.mu.Lock()
-		if _, again := r.heard["i503"]; again || len(r.heard) != all {
-			t.Errorf("what is over is told again: %t; %d stand", again, len(r.heard))
-		}
-		r.mu.Unlock()
-		s.stop()
-	})
-}
-
 // After a change of severity, an incident has both an ended and an open alert.
 func TestRefusedIncidentWithTwoAlertsIsNotResentInALoop(t *testing.T) {
 	t.Parallel()

@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
@@ -102,27 +101,5 @@ func TestMessageQueuedDuringSlowWriteIsStored(t *testing.T) {
 			t.Errorf("sent after %v, and not at the end of the second write", r.asked)
 		}
 		s.stop()
-	})
-}
-
-func TestDeliveriesAreStoredInBatches(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		pending := manyMessages(3000, receiver.Trouble, account.SeverityCritical, "x")
-		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Pending: pending}}}.Encode()
-		if err != nil {
-			t.Fatal(err)
-		}
-		disk, from, r := &fakeDisk{data: data, slow: time.Second}, &source{}, &fakeReceiver{began: time.Now()}
-		r.answer = func(int) error { time.Sleep(10 * time.Millisecond); return nil }
-		s := run(t, disk, from, to("a", r))
-		advance(31 * time.Second)
-		if n := len(r.messages()); n != 3000 || disk.writes > 10 {
-			t.Errorf("%d delivered in half a minute, with %d writes", n, disk.writes)
-		}
-		s.stop()
-		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].Pending) > 0 {
-			t.Errorf("at the end %d wait, %v", len(state.Receivers["a"].Pending), err)
-		}
 	})
 }

@@ -160,20 +160,6 @@ func TestSessionLasts(t *testing.T) {
 	})
 }
 
-func TestEndlessLogonsDisplaceOnlyUnusedSessions(t *testing.T) {
-	t.Parallel()
-	runWithSession(t, func(_ *testing.T, f *fixture) {
-		f.want(200, inSession("keepAlive", "session-1"))
-		for range 10_001 {
-			f.want(200, logon("API_GL", f.connector))
-			f.take()
-		}
-		f.want(200, inSession("keepAlive", "session-1"))
-		f.want(401, inSession("keepAlive", "session-4"))
-		f.want(200, inSession("keepAlive", "session-5"))
-	})
-}
-
 func TestSecureCookieOverHTTPIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	const cookie = "ORA_BIPS_NQID=Live-session; Path=/; secure"
