@@ -68,7 +68,7 @@ func choose(all []row, q query, now time.Time) selection {
 	chosen.page = min(max(q.Page, 1), chosen.pages)
 	first := (chosen.page - 1) * size
 	last := min(first+size, len(kept))
-	sortBetween(kept, first, last, q.order(now)) // no two rows are equal, because mount and name are unique
+	slices.SortFunc(kept, q.order(now)) // no two rows are equal, because mount and name are unique
 	chosen.rows = kept[first:last]
 	return chosen
 }
