@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// Datagrams bound an audit entry, whether they go to syslog or, as here, to a socket. What Vault then answers is its own, so
-// a real one is asked; a kv mount holds a report of each size.
-func TestARealVaultWhoseAuditDeviceTakesNoLargeEntry(t *testing.T) {
+// The size of a datagram limits an audit entry, whether it goes to syslog or, as here, to a socket. The test needs Vault's real
+// response to an entry that is too large. Two KV mounts hold a small and a large report.
+func TestReportTooLargeForAuditDeviceIsExplained(t *testing.T) {
 	server, err := vaultdev.StartDev(t.Context(), vaultdev.Options{Dir: t.TempDir()})
 	if err != nil {
 		t.Fatal(err)
@@ -49,12 +49,12 @@ func TestARealVaultWhoseAuditDeviceTakesNoLargeEntry(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	asking := engine.New(&session{client: client})
-	if small, err := asking.Report(t.Context(), "small", "", ""); err != nil || len(small.Statuses) != 10 {
+	e := engine.New(&fakeSession{client: client})
+	if small, err := e.Report(t.Context(), "small", "", ""); err != nil || len(small.Statuses) != 10 {
 		t.Errorf("a report that can be audited: %d integrations, %v", len(small.Statuses), err)
 	}
 	var fault *engine.Fault
-	if _, err := asking.Report(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record") {
+	if _, err := e.Report(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record") {
 		t.Errorf("a report that cannot: %v", err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-func TestAFaultSaysWhatToDoNext(t *testing.T) {
+func TestFaultKindAndAdvice(t *testing.T) {
 	noRoute := `{"errors":["no handler for route \"oracle-financials/report\". route entry not found."]}`
 	noPlugin := `{"errors":["no handler for route \"oracle-financials/report\". route entry found, but backend is nil."]}`
 	list := func(e *engine.Engine) error {
@@ -35,68 +35,68 @@ func TestAFaultSaysWhatToDoNext(t *testing.T) {
 		return err
 	}
 	cases := map[string]struct {
-		answer http.HandlerFunc
-		ask    func(*engine.Engine) error
-		kind   engine.Kind
-		says   string
+		answer   http.HandlerFunc
+		ask      func(*engine.Engine) error
+		kind     engine.Kind
+		wantText string
 	}{
-		"Vault is sealed": {says(503, `{"errors":["Vault is sealed"]}`), report, engine.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
-		"a standby alone": {says(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby, "check the cluster"},
-		"a report that is denied": {
-			says(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
+		"Vault is sealed":                {respond(503, `{"errors":["Vault is sealed"]}`), report, engine.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
+		"standby without an active node": {respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby, "check the cluster"},
+		"denied report": {
+			respond(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
 			"Vault denied the agent's token the capability read on oracle-financials/report: give the token the policy deploy/policies/agent.hcl with the path of this mount; if the engine was moved, correct mounts",
 		},
-		"a token that has ended":      {says(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report, engine.Denied, "the agent's Vault token is no longer valid"},
-		"a check that is denied":      {says(403, `{"errors":["permission denied"]}`), check, engine.Denied, "update on oracle-financials/check/gl-prod: give the token the policy deploy/policies/agent.hcl"},
-		"a rotation that is":          {says(403, `{"errors":["permission denied"]}`), rotate, engine.Denied, "deploy/policies/operator.hcl, which allows rotate/"},
-		"a mount that was moved":      {says(404, noRoute), report, engine.NotFound, "no engine is mounted at oracle-financials: if it was moved, correct mounts (vault secrets list shows where it is)"},
-		"a write to a moved mount":    {says(404, noRoute), check, engine.NotFound, "no engine is mounted at oracle-financials"},
-		"a plugin that did not start": {says(404, noPlugin), report, engine.Unreachable, "the plugin's file"},
-		"a write without a plugin":    {says(404, noPlugin), check, engine.Unreachable, "checksum"},
-		"a file that may not be run":  {says(403, `{"errors":["fork/exec /p: permission denied"]}`), status, engine.Unreachable, "is executable"},
-		"a write to an ended plugin":  {says(500, `{"errors":["internal error"]}`), check, engine.Broken, "the plugin's file and its checksum"},
-		"a gateway's 403":             {says(403, `{"message":"canary"}`), report, engine.Unreachable, "is not Vault"},
-		"a gateway's 404 for a list":  {says(404, `{"message":"canary"}`), list, engine.Unreachable, "is not Vault"},
-		"another engine's mount":      {says(404, `{"errors":[]}`), report, engine.NotFound, "oracle-financials answered, but not like this engine: check the mount, and check that the engine's version supports report"},
-		"another engine's warning":    {says(404, `{"data":null,"warnings":["Invalid path for a versioned K/V secrets engine."]}`), report, engine.NotFound, "check the mount"},
-		"a path that takes no write":  {says(405, `{"errors":["1 error occurred:\n\t* unsupported operation\n\n"]}`), sweep, engine.NotFound, "the engine's version supports sweep"},
-		"a name that is not known": {
-			says(404, `{"errors":["no integration is named \"gl-prod\": list integrations/ shows the names"]}`), status, engine.NotFound,
+		"expired token":               {respond(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report, engine.Denied, "the agent's Vault token is no longer valid"},
+		"denied check":                {respond(403, `{"errors":["permission denied"]}`), check, engine.Denied, "update on oracle-financials/check/gl-prod: give the token the policy deploy/policies/agent.hcl"},
+		"denied rotation":             {respond(403, `{"errors":["permission denied"]}`), rotate, engine.Denied, "deploy/policies/operator.hcl, which allows rotate/"},
+		"a mount that was moved":      {respond(404, noRoute), report, engine.NotFound, "no engine is mounted at oracle-financials: if it was moved, correct mounts (vault secrets list shows where it is)"},
+		"a write to a moved mount":    {respond(404, noRoute), check, engine.NotFound, "no engine is mounted at oracle-financials"},
+		"a plugin that did not start": {respond(404, noPlugin), report, engine.Unreachable, "the plugin's file"},
+		"a write without a plugin":    {respond(404, noPlugin), check, engine.Unreachable, "checksum"},
+		"plugin not executable":       {respond(403, `{"errors":["fork/exec /p: permission denied"]}`), status, engine.Unreachable, "is executable"},
+		"write to a stopped plugin":   {respond(500, `{"errors":["internal error"]}`), check, engine.Broken, "the plugin's file and its checksum"},
+		"a gateway's 403":             {respond(403, `{"message":"canary"}`), report, engine.Unreachable, "is not Vault"},
+		"a gateway's 404 for a list":  {respond(404, `{"message":"canary"}`), list, engine.Unreachable, "is not Vault"},
+		"another engine's mount":      {respond(404, `{"errors":[]}`), report, engine.NotFound, "oracle-financials answered, but not like this engine: check the mount, and check that the engine's version supports report"},
+		"another engine's warning":    {respond(404, `{"data":null,"warnings":["Invalid path for a versioned K/V secrets engine."]}`), report, engine.NotFound, "check the mount"},
+		"read-only path":              {respond(405, `{"errors":["1 error occurred:\n\t* unsupported operation\n\n"]}`), sweep, engine.NotFound, "the engine's version supports sweep"},
+		"unknown integration": {
+			respond(404, `{"errors":["no integration is named \"gl-prod\": list integrations/ shows the names"]}`), status, engine.NotFound,
 			`no integration is named "gl-prod": list integrations/ shows the names (mount oracle-financials)`,
 		},
-		"a name of another engine":         {says(404, `{"errors":[]}`), status, engine.NotFound, "the engine's version supports status"},
-		"a mistake, in the engine's way":   {says(400, `{"errors":["the rotation is unresolved: use reconcile/gl-prod"]}`), rotate, engine.Refused, "the rotation is unresolved: use reconcile/gl-prod"},
-		"a mistake without a word":         {says(400, `{"errors":[]}`), rotate, engine.Broken, "answered 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log"},
-		"an answer that is not audited":    {says(500, `{"errors":["internal error"]}`), sweep, engine.Broken, "writes to syslog, which rejects large entries: check Vault's log"},
-		"an error inside":                  {says(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken, "answered 500 for oracle-financials/report (storage is gone): check Vault's log"},
-		"the engine ran out of time":       {says(503, `{"errors":["the engine could not finish in time: read it"]}`), check, engine.Unreachable, "the engine could not finish in time"},
-		"a quota":                          {says(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable, "increase the quota, or the agent's interval"},
-		"a proxy's page":                   {says(502, "<html>canary</html>"), report, engine.Unreachable, "answered 502: check that Vault is running"},
-		"a proxy's login":                  {says(200, "<html>canary</html>"), report, engine.Broken, "the server that answered is not Vault: check vault.address (or VAULT_ADDR)"},
-		"a proxy's login, for a write":     {says(200, "<html>canary</html>"), sweep, engine.Broken, "the server that answered is not Vault"},
-		"nothing at all":                   {says(200, ""), report, engine.Broken, "the server that answered is not Vault"},
-		"nothing, for a write":             {says(204, ""), check, engine.Broken, "read what oracle-financials/check/gl-prod answered: it has no data; check the mount"},
-		"data of something else":           {says(200, `{"data":{"keys":["a"]}}`), report, engine.Broken, "the report of oracle-financials: it has no revision"},
-		"a status of something else":       {says(200, `{"data":{"keys":["a"]}}`), status, engine.Broken, "the status of oracle-financials/gl-prod: it has no state"},
-		"a status of another type":         {says(200, `{"data":{"state":{}}}`), check, engine.Broken, "check that the agent and the engine have the same version"},
-		"a sweep of another type":          {says(200, `{"data":{"due":"many"}}`), sweep, engine.Broken, "check that the agent and the engine have the same version"},
-		"no data":                          {says(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
-		"an answer that repeats the token": {says(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
+		"status from another engine":       {respond(404, `{"errors":[]}`), status, engine.NotFound, "the engine's version supports status"},
+		"400 with a message":               {respond(400, `{"errors":["the rotation is unresolved: use reconcile/gl-prod"]}`), rotate, engine.Refused, "the rotation is unresolved: use reconcile/gl-prod"},
+		"400 without a message":            {respond(400, `{"errors":[]}`), rotate, engine.Broken, "answered 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log"},
+		"audit failure":                    {respond(500, `{"errors":["internal error"]}`), sweep, engine.Broken, "writes to syslog, which rejects large entries: check Vault's log"},
+		"storage error":                    {respond(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken, "answered 500 for oracle-financials/report (storage is gone): check Vault's log"},
+		"the engine ran out of time":       {respond(503, `{"errors":["the engine could not finish in time: read it"]}`), check, engine.Unreachable, "the engine could not finish in time"},
+		"a quota":                          {respond(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable, "increase the quota, or the agent's interval"},
+		"proxy's error page":               {respond(502, "<html>canary</html>"), report, engine.Unreachable, "answered 502: check that Vault is running"},
+		"proxy's login page":               {respond(200, "<html>canary</html>"), report, engine.Broken, "the server that answered is not Vault: check vault.address (or VAULT_ADDR)"},
+		"proxy's login page for a write":   {respond(200, "<html>canary</html>"), sweep, engine.Broken, "the server that answered is not Vault"},
+		"empty body":                       {respond(200, ""), report, engine.Broken, "the server that answered is not Vault"},
+		"empty body for a write":           {respond(204, ""), check, engine.Broken, "read what oracle-financials/check/gl-prod answered: it has no data; check the mount"},
+		"report with other fields":         {respond(200, `{"data":{"keys":["a"]}}`), report, engine.Broken, "the report of oracle-financials: it has no revision"},
+		"status with other fields":         {respond(200, `{"data":{"keys":["a"]}}`), status, engine.Broken, "the status of oracle-financials/gl-prod: it has no state"},
+		"status with a wrong type":         {respond(200, `{"data":{"state":{}}}`), check, engine.Broken, "check that the agent and the engine have the same version"},
+		"sweep with a wrong type":          {respond(200, `{"data":{"due":"many"}}`), sweep, engine.Broken, "check that the agent and the engine have the same version"},
+		"no data":                          {respond(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
+		"an answer that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
 	}
 	reached := map[engine.Kind]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			asking, vault, asked := serve(t, c.answer)
-			err := c.ask(asking)
+			e, vault, requests := serve(t, c.answer)
+			err := c.ask(e)
 			var fault *engine.Fault
-			if !errors.As(err, &fault) || fault.Kind != c.kind || !strings.Contains(fault.Text, c.says) {
-				t.Fatalf("it is %v (%+v), want %s and %q", err, fault, c.kind, c.says)
+			if !errors.As(err, &fault) || fault.Kind != c.kind || !strings.Contains(fault.Text, c.wantText) {
+				t.Fatalf("got %v (%+v), want %s and %q", err, fault, c.kind, c.wantText)
 			}
 			if strings.ContainsAny(fault.Text, "\n\t") || strings.Contains(fault.Text, "canary") || strings.Contains(fault.Text, "errors occurred") {
-				t.Errorf("it is no sentence: %q", fault.Text)
+				t.Errorf("the text is not one clean sentence: %q", fault.Text)
 			}
-			if len(*asked) != 1 {
-				t.Errorf("it was asked %d times", len(*asked))
+			if len(*requests) != 1 {
+				t.Errorf("got %d requests", len(*requests))
 			}
 			if told := vault.rejected == 1; told != (c.kind == engine.Denied) || vault.rejected > 1 {
 				t.Errorf("the session was told of a 403 %d times", vault.rejected)
@@ -111,34 +111,34 @@ func TestAFaultSaysWhatToDoNext(t *testing.T) {
 	}
 }
 
-func TestASessionWithoutALoginSaysWhy(t *testing.T) {
+func TestLoginFailureBecomesFault(t *testing.T) {
 	cases := map[string]struct {
-		failure error
-		kind    engine.Kind
-		says    string
+		failure  error
+		kind     engine.Kind
+		wantText string
 	}{
-		"Vault is away":         {&login.Failure{Reason: login.Unreachable, Text: "away"}, engine.Unreachable, "away"},
-		"Vault is sealed":       {&login.Failure{Reason: login.Sealed, Text: "sealed"}, engine.Sealed, "sealed"},
-		"a standby":             {&login.Failure{Reason: login.Standby, Text: "standby"}, engine.Standby, "standby"},
-		"a login that was none": {&login.Failure{Reason: login.Refused, Text: "refused"}, engine.Denied, "refused"},
-		"no file":               {&login.Failure{Reason: login.Unready, Text: "unready"}, engine.Denied, "unready"},
-		"something else":        {errors.New("else"), engine.Denied, "the agent is not logged in to Vault: else"},
+		"Vault is unreachable": {&login.Failure{Reason: login.Unreachable, Text: "away"}, engine.Unreachable, "away"},
+		"Vault is sealed":      {&login.Failure{Reason: login.Sealed, Text: "sealed"}, engine.Sealed, "sealed"},
+		"a standby":            {&login.Failure{Reason: login.Standby, Text: "standby"}, engine.Standby, "standby"},
+		"refused login":        {&login.Failure{Reason: login.Refused, Text: "refused"}, engine.Denied, "refused"},
+		"no file":              {&login.Failure{Reason: login.Unready, Text: "unready"}, engine.Denied, "unready"},
+		"other error":          {errors.New("else"), engine.Denied, "the agent is not logged in to Vault: else"},
 	}
 	seen := map[login.Reason]bool{}
 	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
-			vault := &session{failure: c.failure}
-			asking := engine.New(vault)
-			_, reportErr := asking.Report(t.Context(), "m", "", "")
-			_, _, checkErr := asking.Check(t.Context(), "m", "x")
+			vault := &fakeSession{failure: c.failure}
+			e := engine.New(vault)
+			_, reportErr := e.Report(t.Context(), "m", "", "")
+			_, _, checkErr := e.Check(t.Context(), "m", "x")
 			for _, err := range []error{reportErr, checkErr} {
 				var fault *engine.Fault
-				if !errors.As(err, &fault) || fault.Kind != c.kind || fault.Text != c.says || !errors.Is(err, c.failure) {
-					t.Errorf("it is %v, want %s and %q", err, c.kind, c.says)
+				if !errors.As(err, &fault) || fault.Kind != c.kind || fault.Text != c.wantText || !errors.Is(err, c.failure) {
+					t.Errorf("got %v, want %s and %q", err, c.kind, c.wantText)
 				}
 			}
 			if vault.rejected != 0 {
-				t.Error("the session was told of a 403 that was none")
+				t.Error("a 403 was reported to the session, but Vault sent none")
 			}
 			if failure := (*login.Failure)(nil); errors.As(c.failure, &failure) {
 				seen[failure.Reason] = true

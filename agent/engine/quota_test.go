@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestOnlyRequestsThatAQuotaRefusedAreRepeated(t *testing.T) {
+func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 	const quota = `{"errors":["request path \"m/x\": rate limit quota exceeded"]}`
 	read := func(e *engine.Engine) error { return e.Read(t.Context(), "m", "x", nil, &struct{}{}) }
 	list := func(e *engine.Engine) error { _, err := e.ListSecrets(t.Context(), "m/x"); return err }
@@ -40,13 +40,13 @@ func TestOnlyRequestsThatAQuotaRefusedAreRepeated(t *testing.T) {
 				if first.IsZero() {
 					first = time.Now()
 					w.Header().Set("Retry-After", test.retryAfter)
-					says(test.status, test.body)(w, r)
+					respond(test.status, test.body)(w, r)
 					return
 				}
 				if test.retryAfter != "" && time.Since(first) < time.Second {
 					t.Error("the request came before Retry-After")
 				}
-				says(200, `{"data":{}}`)(w, r)
+				respond(200, `{"data":{}}`)(w, r)
 			})
 			err := test.send(e.WaitForQuota(time.Minute, nil))
 			if test.repeated && (err != nil || len(*requests) != 2 || (*requests)[1].body["a"] != (*requests)[0].body["a"]) ||
@@ -57,14 +57,14 @@ func TestOnlyRequestsThatAQuotaRefusedAreRepeated(t *testing.T) {
 	}
 }
 
-func TestFaultHasTheEnginesCode(t *testing.T) {
+func TestFaultHasEngineErrorCode(t *testing.T) {
 	for body, want := range map[string]usererror.Details{
 		`{"errors":["busy"],"data":{"code":"unreachable","throttled":true}}`: {Code: usererror.Unreachable, Throttled: true},
 		`{"errors":["HTTP 429 is its name"],"data":{"code":"invalid"}}`:      {Code: usererror.Invalid},
 		`{"errors":["nothing was rotated: no answer (HTTP 429)"]}`:           {Throttled: true},
 		`{"errors":["HTTP 401 for gl-429"]}`:                                 {},
 	} {
-		e, _, _ := serve(t, says(400, body))
+		e, _, _ := serve(t, respond(400, body))
 		_, err := e.Write(t.Context(), "m", "x", nil, nil)
 		if got := engine.FaultOf(err); got.Status != 400 || got.Code != want.Code || got.Throttled != want.Throttled {
 			t.Errorf("%s: got %+v, want %+v", body, got, want)

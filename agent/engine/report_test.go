@@ -13,22 +13,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// limits are the page sizes that were asked for.
-func limits(asked []request) []string {
+// limits returns the page size of each request.
+func limits(requests []request) []string {
 	var all []string
-	for _, came := range asked {
-		_, after, _ := strings.Cut(came.query, "limit=")
+	for _, received := range requests {
+		_, after, _ := strings.Cut(received.query, "limit=")
 		limit, _, _ := strings.Cut(after, "&")
 		all = append(all, limit)
 	}
 	return all
 }
 
-// unaudited is what Vault answers where none of its audit devices could take the answer.
-var unaudited = says(500, `{"errors":["internal error"]}`)
+// unaudited sends Vault's response for the case that no audit device could record the real one.
+var unaudited = respond(500, `{"errors":["internal error"]}`)
 
-// bears answers a report of so many integrations, as long as no page holds more than an audit device takes.
-func bears(t *testing.T, integrations, most int) http.HandlerFunc {
+// pagedReport serves a report of the given number of integrations. A page with more than most rows fails, as if it were too large
+// for the audit device.
+func pagedReport(t *testing.T, integrations, most int) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		limit, err := strconv.Atoi(r.URL.Query().Get("limit"))
 		if err != nil {
@@ -48,38 +49,38 @@ func bears(t *testing.T, integrations, most int) http.HandlerFunc {
 	}
 }
 
-func TestAReportThatIsTooLargeToBeAuditedIsReadInSmallerPages(t *testing.T) {
-	asking, _, asked := serve(t, bears(t, 100, 70))
+func TestUnauditableReportIsReadInSmallerPages(t *testing.T) {
+	e, _, requests := serve(t, pagedReport(t, 100, 70))
 	for n, want := range [][]string{{"500", "100", "20", "20", "20", "20", "20", "20"}, {"20", "20", "20", "20", "20", "20"}} {
-		*asked = nil
-		read := once.Read(t.Context(), asking, []string{"m"})
+		*requests = nil
+		read := once.Read(t.Context(), e, []string{"m"})
 		if !read[0].Up || len(read[0].Statuses) != 100 {
 			t.Fatalf("reading %d: %d of 100 integrations, %s", n+1, len(read[0].Statuses), read[0].Fault)
 		}
-		if got := limits(*asked); !slices.Equal(got, want) {
+		if got := limits(*requests); !slices.Equal(got, want) {
 			t.Errorf("reading %d asked for pages of %v, want %v", n+1, got, want)
 		}
 	}
-	// Another mount has pages of its own.
-	*asked = nil
-	if _, err := asking.Report(t.Context(), "other", "", ""); err != nil || limits(*asked)[0] != "500" {
-		t.Errorf("another mount is asked for pages of %v, %v", limits(*asked), err)
+	// The page size is kept for each mount separately.
+	*requests = nil
+	if _, err := e.Report(t.Context(), "other", "", ""); err != nil || limits(*requests)[0] != "500" {
+		t.Errorf("another mount is asked for pages of %v, %v", limits(*requests), err)
 	}
 }
 
-func TestAnErrorOfAnotherCauseIsNotAskedForInEverSmallerPages(t *testing.T) {
+func TestPageSizeIsKeptAfterUnrelatedError(t *testing.T) {
 	for words, want := range map[string][]string{
-		"internal error": {"500", "100", "20", "4"}, // it may be the size
+		"internal error": {"500", "100", "20", "4"}, // the page size may be the cause
 		"1 error occurred:\n\t* storage is gone\n\n": {"500"},
 	} {
-		asking, _, asked := serve(t, says(500, fmt.Sprintf(`{"errors":[%q]}`, words)))
-		for range 2 { // what did not help is no size that is kept
-			*asked = nil
+		e, _, requests := serve(t, respond(500, fmt.Sprintf(`{"errors":[%q]}`, words)))
+		for range 2 { // a smaller size that did not help is not remembered
+			*requests = nil
 			var fault *engine.Fault
-			if _, err := asking.Report(t.Context(), "m", "", ""); !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "check Vault's log") {
+			if _, err := e.Report(t.Context(), "m", "", ""); !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "check Vault's log") {
 				t.Errorf("%q: %v", words, err)
 			}
-			if got := limits(*asked); !slices.Equal(got, want) {
+			if got := limits(*requests); !slices.Equal(got, want) {
 				t.Errorf("%q: asked for pages of %v, want %v", words, got, want)
 			}
 		}

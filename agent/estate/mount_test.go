@@ -27,7 +27,7 @@ func namesOf(all []estate.Status) []string {
 	return names
 }
 
-func TestAMountLearnsFromReports(t *testing.T) {
+func TestMountWithAppliesReportPages(t *testing.T) {
 	t.Parallel()
 	known := estate.Mount{Path: "m", Revision: "p-1", Statuses: statuses("a", "b", "c")}
 	for name, row := range map[string]struct {
@@ -43,29 +43,29 @@ func TestAMountLearnsFromReports(t *testing.T) {
 			"p-1",
 		},
 		"nothing changed": {known, []estate.Report{{Revision: "p-1"}}, []string{"a", "b", "c"}, "p-1"},
-		"one came and one went": {
+		"one added and one deleted": {
 			known,
 			[]estate.Report{{Revision: "p-3", Statuses: statuses("bb"), Deleted: []string{"a"}}},
 			[]string{"b", "bb", "c"},
 			"p-3",
 		},
-		"one went that was not known": {known, []estate.Report{{Revision: "p-2", Deleted: []string{"x"}}}, []string{"a", "b", "c"}, "p-2"},
-		"one went and came back": {
+		"unknown one deleted": {known, []estate.Report{{Revision: "p-2", Deleted: []string{"x"}}}, []string{"a", "b", "c"}, "p-2"},
+		"one deleted and created again": {
 			known,
 			[]estate.Report{{Revision: "p-2", Deleted: []string{"b"}}, {Revision: "p-3", Statuses: statuses("b")}},
 			[]string{"a", "b", "c"},
 			"p-2",
 		},
-		"one was seen on a page and went before the next": {
+		"one deleted between two pages": {
 			known,
 			[]estate.Report{{Revision: "p-2", Statuses: statuses("a")}, {Revision: "p-3", Statuses: statuses("c"), Deleted: []string{"a"}}},
 			[]string{"b", "c"},
 			"p-2",
 		},
-		"a new beginning forgets what it does not name": {
+		"full report drops what it does not list": {
 			known, []estate.Report{{Full: true, Revision: "q-1", Statuses: statuses("c", "d")}}, []string{"c", "d"}, "q-1",
 		},
-		"a new beginning of nothing": {known, []estate.Report{{Full: true, Revision: "q-1"}}, []string{}, "q-1"},
+		"empty full report": {known, []estate.Report{{Full: true, Revision: "q-1"}}, []string{}, "q-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -81,7 +81,7 @@ func TestAMountLearnsFromReports(t *testing.T) {
 	}
 }
 
-func TestAReportReplacesWhatItSaysOfTheWholeMount(t *testing.T) {
+func TestLastPageSetsMountWideFields(t *testing.T) {
 	t.Parallel()
 	first := estate.Report{Revision: "p-1", Full: true, Statuses: statuses("a"), Version: "v1", Counts: map[account.State]int{account.StateOK: 1}}
 	last := estate.Report{
@@ -99,7 +99,7 @@ func TestAReportReplacesWhatItSaysOfTheWholeMount(t *testing.T) {
 	}
 }
 
-func TestAMountThatCannotBeReadKeepsWhatWasKnown(t *testing.T) {
+func TestDownMountKeepsLastData(t *testing.T) {
 	t.Parallel()
 	before := estate.Mount{Path: "m"}.With(estate.Report{Full: true, Revision: "p-1", Statuses: statuses("a"), Sweep: estate.Sweep{Lag: 3}})
 	got := before.Down("Vault is sealed: unseal it.")
@@ -110,7 +110,7 @@ func TestAMountThatCannotBeReadKeepsWhatWasKnown(t *testing.T) {
 	}
 }
 
-func TestAnEstateIsReadWhenEveryMountIs(t *testing.T) {
+func TestSnapshotIsReadOnceEveryMountWasRead(t *testing.T) {
 	t.Parallel()
 	read, never := estate.Mount{Path: "a", Revision: "p-1"}, estate.Mount{Path: "b"}
 	for name, row := range map[string]struct {
@@ -121,7 +121,7 @@ func TestAnEstateIsReadWhenEveryMountIs(t *testing.T) {
 		"one read":                  {[]estate.Mount{read}, true},
 		"one never read":            {[]estate.Mount{never}, false},
 		"one of two":                {[]estate.Mount{read, never}, false},
-		"one that is down by now":   {[]estate.Mount{read.Down("gone")}, true},
+		"one read, then down":       {[]estate.Mount{read.Down("gone")}, true},
 		"one that was always down":  {[]estate.Mount{never.Down("gone")}, false},
 		"two, and one of them down": {[]estate.Mount{read, read.Down("gone")}, true},
 	} {
@@ -131,7 +131,7 @@ func TestAnEstateIsReadWhenEveryMountIs(t *testing.T) {
 	}
 }
 
-func TestAllIsInTheOrderOfTheMounts(t *testing.T) {
+func TestAllKeepsMountOrder(t *testing.T) {
 	t.Parallel()
 	known := estate.Snapshot{Mounts: []estate.Mount{{Path: "z", Statuses: statuses("b", "c")}, {Path: "a", Statuses: statuses("a")}}}
 	if diff := cmp.Diff([]string{"b", "c", "a"}, namesOf(known.All())); diff != "" {
@@ -139,7 +139,7 @@ func TestAllIsInTheOrderOfTheMounts(t *testing.T) {
 	}
 }
 
-func TestTheWorstSpeaksForAll(t *testing.T) {
+func TestWorst(t *testing.T) {
 	t.Parallel()
 	of := func(severities ...account.Severity) []estate.Status {
 		var all []estate.Status
@@ -152,13 +152,13 @@ func TestTheWorstSpeaksForAll(t *testing.T) {
 		of   []estate.Status
 		want account.Severity
 	}{
-		"none":                      {nil, account.SeverityOK},
-		"all well":                  {of(account.SeverityOK, account.SeverityOK), account.SeverityOK},
-		"unknown is worse than ok":  {of(account.SeverityOK, account.SeverityUnknown), account.SeverityUnknown},
-		"warning before unknown":    {of(account.SeverityUnknown, account.SeverityWarning), account.SeverityWarning},
-		"critical before all":       {of(account.SeverityWarning, account.SeverityCritical, account.SeverityOK), account.SeverityCritical},
-		"one of a newer engine":     {of(account.SeverityOK, "dire"), account.SeverityUnknown},
-		"an answer that names none": {of(""), account.SeverityUnknown},
+		"none":                       {nil, account.SeverityOK},
+		"all ok":                     {of(account.SeverityOK, account.SeverityOK), account.SeverityOK},
+		"unknown is worse than ok":   {of(account.SeverityOK, account.SeverityUnknown), account.SeverityUnknown},
+		"warning before unknown":     {of(account.SeverityUnknown, account.SeverityWarning), account.SeverityWarning},
+		"critical before all":        {of(account.SeverityWarning, account.SeverityCritical, account.SeverityOK), account.SeverityCritical},
+		"severity of a newer engine": {of(account.SeverityOK, "dire"), account.SeverityUnknown},
+		"no severity":                {of(""), account.SeverityUnknown},
 	} {
 		if got := estate.Worst(row.of); got != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
@@ -166,7 +166,7 @@ func TestTheWorstSpeaksForAll(t *testing.T) {
 	}
 }
 
-func TestWhatNeedsAHandFirstComesFirst(t *testing.T) {
+func TestByUrgency(t *testing.T) {
 	t.Parallel()
 	soon, late := at("2026-12-01T00:00:00Z"), at("2027-12-01T00:00:00Z")
 	want := []estate.Status{
@@ -179,8 +179,8 @@ func TestWhatNeedsAHandFirstComesFirst(t *testing.T) {
 		{Mount: "b", Name: "b", Severity: account.SeverityUnknown},
 		{Mount: "a", Name: "fine", Severity: account.SeverityOK, Expiry: soon},
 	}
-	for turn := range want { // each begins with another one, forwards and backwards
-		given := slices.Concat(want[turn:], want[:turn])
+	for offset := range want { // every rotation of the list, forwards and backwards
+		given := slices.Concat(want[offset:], want[:offset])
 		for range 2 {
 			slices.Reverse(given)
 			kept := slices.Clone(given)

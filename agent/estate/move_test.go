@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestTheNextStepOffAPassword(t *testing.T) {
+func TestNextStep(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
 	ago := func(d time.Duration) *time.Time { then := now.Add(-d); return &then }
@@ -34,7 +34,7 @@ func TestTheNextStepOffAPassword(t *testing.T) {
 		"never read, counted for long":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}}, estate.StepRemove},
 		"never read, counted for a day": {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}}, estate.StepWait},
 		"never read, restarted today":   {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: &now, ReadsSince: ago(account.UsageWindow)}}, estate.StepRemove},
-		"nobody counts":                 {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
+		"no usage data":                 {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
 		"read by a monthly job":         {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
 		"disabled":                      {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
 		"no password":                   {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
@@ -52,7 +52,7 @@ func TestTheNextStepOffAPassword(t *testing.T) {
 	}
 }
 
-func TestOnlyWhoReadsOfLateStillReads(t *testing.T) {
+func TestRecentReadersOmitsOldReads(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
 	late, old := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}, estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
@@ -61,7 +61,7 @@ func TestOnlyWhoReadsOfLateStillReads(t *testing.T) {
 	}
 }
 
-func TestTheStandingOfASigner(t *testing.T) {
+func TestSignerStanding(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
 	signer := func(state account.SignerState, left time.Duration) estate.Signer {
@@ -75,14 +75,14 @@ func TestTheStandingOfASigner(t *testing.T) {
 		want     account.SignerState
 		severity account.Severity
 	}{
-		"not trusted yet":                     {estate.Signer{State: account.SignerUnproven, Certificates: []estate.Certificate{{Phase: account.KeyNext, NotAfter: &now}}}, account.SignerUnproven, account.SeverityUnknown},
-		"well":                                {signer(account.SignerOK, 300*account.Day), account.SignerOK, account.SeverityOK},
-		"the next one was made today":         {signer(account.SignerOK, 29*account.Day+1), account.SignerOK, account.SeverityOK},
-		"the next one is not trusted by now":  {signer(account.SignerOK, 29*account.Day), estate.SignerCertificateExpiring, account.SeverityWarning},
-		"that it is refused says more":        {signer(account.SignerRefused, 9*account.Day), account.SignerRefused, account.SeverityCritical},
-		"that it cannot be asked says more":   {signer(account.SignerUnreachable, 9*account.Day), account.SignerUnreachable, account.SeverityWarning},
-		"ended, which says why it is refused": {signer(account.SignerRefused, 0), estate.SignerCertificateExpired, account.SeverityCritical},
-		"of a newer engine":                   {estate.Signer{State: "asleep"}, "asleep", account.SeverityUnknown},
+		"not trusted yet":                    {estate.Signer{State: account.SignerUnproven, Certificates: []estate.Certificate{{Phase: account.KeyNext, NotAfter: &now}}}, account.SignerUnproven, account.SeverityUnknown},
+		"healthy":                            {signer(account.SignerOK, 300*account.Day), account.SignerOK, account.SeverityOK},
+		"next certificate created today":     {signer(account.SignerOK, 29*account.Day+1), account.SignerOK, account.SeverityOK},
+		"next certificate still not trusted": {signer(account.SignerOK, 29*account.Day), estate.SignerCertificateExpiring, account.SeverityWarning},
+		"refused outranks expiring":          {signer(account.SignerRefused, 9*account.Day), account.SignerRefused, account.SeverityCritical},
+		"unreachable outranks expiring":      {signer(account.SignerUnreachable, 9*account.Day), account.SignerUnreachable, account.SeverityWarning},
+		"expired outranks refused":           {signer(account.SignerRefused, 0), estate.SignerCertificateExpired, account.SeverityCritical},
+		"of a newer engine":                  {estate.Signer{State: "asleep"}, "asleep", account.SeverityUnknown},
 	} {
 		if got := row.signer.Standing(now); got != row.want || estate.SignerSeverity(got) != row.severity {
 			t.Errorf("%s: got %s, %s", name, got, estate.SignerSeverity(got))

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// page is a report as the engine answers it.
+// page is a report in the engine's format.
 const page = `{
   "generated_time": "2026-11-23T08:00:00Z", "revision": "4FQZ7K2M-17", "full": true, "version": "v1.2.3",
   "counts": {"ok": 1, "locked": 1},
@@ -45,21 +45,21 @@ func at(text string) *time.Time {
 
 func number(n int) *int { return &n }
 
-// A failed rotation is told where nothing graver is, and until a rotation succeeds or a person settles it.
-func TestTheStandingOfADirectory(t *testing.T) {
+// A failed rotation is shown unless the directory has a worse problem, until a rotation succeeds or an operator resolves it.
+func TestDirectoryStanding(t *testing.T) {
 	t.Parallel()
 	const refused = "policy_refused: adjust it"
 	for name, row := range map[string]struct {
 		directory estate.Directory
 		want      account.DirectoryState
 	}{
-		"it works":                             {estate.Directory{State: account.DirectoryOK}, account.DirectoryOK},
-		"it works, and a rotation failed":      {estate.Directory{State: account.DirectoryOK, RotationError: refused}, estate.DirectoryRotationFailed},
-		"never asked, and a rotation failed":   {estate.Directory{State: account.DirectoryUnchecked, RotationError: refused}, estate.DirectoryRotationFailed},
-		"a person ended the rotation":          {estate.Directory{State: account.DirectoryOK, RotationError: "stopped_by_person: a person ended it"}, account.DirectoryOK},
-		"rejected, and a rotation failed":      {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
-		"held by a rotation that is not ended": {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseSent, RotationError: "answer_lost: soon"}, account.DirectoryHeld},
-		"a rotation that a person must settle": {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"}, estate.DirectoryUnresolved},
+		"it works":                         {estate.Directory{State: account.DirectoryOK}, account.DirectoryOK},
+		"it works, and a rotation failed":  {estate.Directory{State: account.DirectoryOK, RotationError: refused}, estate.DirectoryRotationFailed},
+		"unchecked, and a rotation failed": {estate.Directory{State: account.DirectoryUnchecked, RotationError: refused}, estate.DirectoryRotationFailed},
+		"a person ended the rotation":      {estate.Directory{State: account.DirectoryOK, RotationError: "stopped_by_person: a person ended it"}, account.DirectoryOK},
+		"rejected, and a rotation failed":  {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
+		"held by an open rotation":         {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseSent, RotationError: "answer_lost: soon"}, account.DirectoryHeld},
+		"unresolved rotation":              {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"}, estate.DirectoryUnresolved},
 	} {
 		if got := row.directory.Standing(); got != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
@@ -67,20 +67,20 @@ func TestTheStandingOfADirectory(t *testing.T) {
 	}
 }
 
-func TestAReportIsReadAsItWasSaid(t *testing.T) {
+func TestReadReport(t *testing.T) {
 	t.Parallel()
 	got, err := estate.ReadReport("team/oracle-financials", []byte(page))
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := got.Statuses[0].Raw
+	raw := got.Statuses[0].Raw
 	for _, text := range []string{`"of_a_newer_engine": {"x": [1, 2]}`, `"days_until_expiry": 38`} {
-		if !strings.Contains(string(said), text) {
-			t.Errorf("what was said lacks %s: %s", text, said)
+		if !strings.Contains(string(raw), text) {
+			t.Errorf("Raw lacks %s: %s", text, raw)
 		}
 	}
 	if !strings.Contains(string(got.Directories[0].Raw), `"allowed_usernames"`) {
-		t.Errorf("what was said of the directory lacks a field that the agent does not know: %s", got.Directories[0].Raw)
+		t.Errorf("the directory's Raw lacks a field that the agent does not know: %s", got.Directories[0].Raw)
 	}
 	want := estate.Status{
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
@@ -88,7 +88,7 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 		Seq: 9, Version: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
 		Selected: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
 		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, Refused: 1, AttemptsLeft: number(4), Failures: 2, Phase: "idle",
-		Warnings: []string{"mind the gap"}, Raw: said, Access: account.AccessBoth,
+		Warnings: []string{"mind the gap"}, Raw: raw, Access: account.AccessBoth,
 		Token: &estate.Token{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",
 			LastSuccess: at("2026-11-23T07:59:00Z"), CertificateEnd: at("2027-11-01T00:00:00Z"),
@@ -109,7 +109,7 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 		Raw: got.Statuses[1].Raw,
 	}
 	if diff := cmp.Diff(want, got.Statuses[1]); diff != "" {
-		t.Errorf("what was not said must stay unsaid (-want +got):\n%s", diff)
+		t.Errorf("absent fields must stay zero (-want +got):\n%s", diff)
 	}
 	directory := estate.Directory{
 		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", Phase: "idle",
@@ -142,29 +142,29 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoReportIsRefused(t *testing.T) {
+func TestReadReportRejectsInvalidData(t *testing.T) {
 	t.Parallel()
-	for name, row := range map[string]struct{ data, says string }{
-		"no JSON":                                {`<html>`, "read the report of m"},
-		"the answer of another engine":           {`{"keys": ["a"]}`, "has no revision"},
-		"nothing":                                {`null`, "has no revision"},
-		"an integration that is no object":       {`{"revision": "r", "integrations": ["x"]}`, "read the status of m"},
-		"an integration without a name":          {`{"revision": "r", "integrations": [{"state": "ok"}]}`, "has no name"},
-		"an integration with a time that is not": {`{"revision": "r", "integrations": [{"name": "a", "last_check_time": "today"}]}`, "read the status of m"},
-		"a directory that is no object":          {`{"revision": "r", "directories": [7]}`, "a directory"},
-		"a signer that is no object":             {`{"revision": "r", "signers": [7]}`, "a signer"},
-		"counts that are no numbers":             {`{"revision": "r", "counts": {"ok": "many"}}`, "read the report of m"},
+	for name, row := range map[string]struct{ data, wantErr string }{
+		"no JSON":                             {`<html>`, "read the report of m"},
+		"the answer of another engine":        {`{"keys": ["a"]}`, "has no revision"},
+		"null":                                {`null`, "has no revision"},
+		"an integration that is no object":    {`{"revision": "r", "integrations": ["x"]}`, "read the status of m"},
+		"an integration without a name":       {`{"revision": "r", "integrations": [{"state": "ok"}]}`, "has no name"},
+		"an integration with an invalid time": {`{"revision": "r", "integrations": [{"name": "a", "last_check_time": "today"}]}`, "read the status of m"},
+		"a directory that is no object":       {`{"revision": "r", "directories": [7]}`, "a directory"},
+		"a signer that is no object":          {`{"revision": "r", "signers": [7]}`, "a signer"},
+		"counts that are no numbers":          {`{"revision": "r", "counts": {"ok": "many"}}`, "read the report of m"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got, err := estate.ReadReport("m", []byte(row.data)); err == nil || !strings.Contains(err.Error(), row.says) {
-				t.Errorf("got %+v and %v, want an error that says %q", got, err, row.says)
+			if got, err := estate.ReadReport("m", []byte(row.data)); err == nil || !strings.Contains(err.Error(), row.wantErr) {
+				t.Errorf("got %+v and %v, want an error that says %q", got, err, row.wantErr)
 			}
 		})
 	}
 }
 
-func TestAStatusTakesTheNameItWasAskedForWhereTheAnswerHasNone(t *testing.T) {
+func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct{ data, want string }{
 		"the answer has none": {`{"state": "ok"}`, "asked"},
@@ -183,7 +183,7 @@ func TestAStatusTakesTheNameItWasAskedForWhereTheAnswerHasNone(t *testing.T) {
 	}
 }
 
-func TestProgressIsReadAsItWasSaid(t *testing.T) {
+func TestReadProgress(t *testing.T) {
 	t.Parallel()
 	got, err := estate.ReadProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"}, {"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
@@ -202,7 +202,7 @@ func TestProgressIsReadAsItWasSaid(t *testing.T) {
 	}
 }
 
-func TestAModuleWithoutRowsIsAccessible(t *testing.T) {
+func TestModuleWithoutRowsIsAccessible(t *testing.T) {
 	t.Parallel()
 	for result, want := range map[string]bool{"accessible": true, "empty": true, "forbidden": false, "not_found": false, "error": false, "": false} {
 		if got := (estate.Module{Result: result}).Accessible(); got != want {

@@ -88,7 +88,7 @@ func write(t *testing.T, x Export) (d document, files map[string]*bytes.Buffer) 
 	return d, files
 }
 
-// event returns an event of "gl" on one day, before which its password dated from another.
+// event returns an event of "gl" on the day on. Before the event, the password was one from the day set.
 func event(kind account.AuditKind, on, set int, fields ...string) Event {
 	e := Event{Time: day(on), Kind: kind, EntryType: "integration", Name: "gl", Fields: fields}
 	e.Before = &account.PasswordFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
@@ -174,7 +174,7 @@ func TestCompliance(t *testing.T) {
 	}
 }
 
-func TestInventoryHasTheUsersOfThePeriod(t *testing.T) {
+func TestInventoryListsUsersOfPeriod(t *testing.T) {
 	f := fakeEngine{events: []Event{event("delete", 100, 0), event("create", 150, 0), event("delete", 160, 150)}} // the last was interrupted
 	for period, want := range map[Period]string{
 		{}: "3 [not_compliant compliant]", {To: day(150)}: "1 [not_compliant]", {From: day(170)}: "0 [compliant]", {day(101), day(150)}: "0 []",
@@ -190,7 +190,7 @@ func TestInventoryHasTheUsersOfThePeriod(t *testing.T) {
 	}
 }
 
-func TestUnexplainedVersionIsAGap(t *testing.T) {
+func TestUnexplainedVersionIsReportedAsGap(t *testing.T) {
 	created, rotated := event("create", 150, 0), event("rotation", 170, 150)
 	created.Version = "1"
 	for _, c := range []struct {
@@ -210,7 +210,7 @@ func TestUnexplainedVersionIsAGap(t *testing.T) {
 	}
 }
 
-func TestFormulasStayText(t *testing.T) {
+func TestCSVEscapesFormulas(t *testing.T) {
 	for text, want := range map[string]string{
 		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(A1)": "'@SUM(A1)", " =1": " '=1", "\t=1": "\t'=1", "＝1": "'＝1",
 		"a;=1": "a;'=1", "a\n=1": "a\n'=1", `a",b`: `a",b`, "jürgen-m@example.com": "jürgen-m@example.com",
@@ -225,7 +225,7 @@ func TestFormulasStayText(t *testing.T) {
 	}
 }
 
-func TestInterruptedExportKeepsTheEarlierOne(t *testing.T) {
+func TestInterruptedExportKeepsPreviousFiles(t *testing.T) {
 	dir, f := t.TempDir(), fakeEngine{events: []Event{event("create", 150, 0)}}
 	if _, err := exportOf(t, f, Period{}, 150, "").WriteFolder(t.Context(), dir); err != nil {
 		t.Fatal(err)

@@ -22,7 +22,7 @@ func TestSummaryCountsEachVerdict(t *testing.T) {
 	}
 }
 
-func TestInventoryCountsTheEventsOfThePeriod(t *testing.T) {
+func TestInventoryCountsEventsOfPeriod(t *testing.T) {
 	failed := event("rotation", 140, 70)
 	failed.Result = account.ResultFailed
 	events := []Event{event("rotation", 70, 0), failed, failed, event("rotation", 150, 70), event("roles", 160, 150)}

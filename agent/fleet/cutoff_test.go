@@ -21,7 +21,7 @@ func TestParseCutoff(t *testing.T) {
 	}
 }
 
-func TestOnlyNewPasswordsOfTheEngineCountAsRotations(t *testing.T) {
+func TestOnlyNewEnginePasswordsCountAsRotations(t *testing.T) {
 	t.Parallel()
 	cutoff := time.Unix(100, 0)
 	event := func(kind account.EventKind, second, version int64) estate.Event {

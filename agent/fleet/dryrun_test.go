@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 )
 
-func TestDryRunWarnsOfAnOlderEngine(t *testing.T) {
+func TestDryRunWarnsOfOlderEngine(t *testing.T) {
 	for refusal, older := range map[string]bool{
 		"unknown field; this path accepts ca_cert, cas, modules":          true,
 		"unknown field; this path accepts ca_cert, cas, dry_run, modules": false,

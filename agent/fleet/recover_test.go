@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestSignerIsTrustedOnlyAfterATokenSinceTheCutoff(t *testing.T) {
+func TestSignerNeedsTokenSinceCutoff(t *testing.T) {
 	t.Parallel()
 	cutoff := time.Now()
 	for offset, want := range map[time.Duration]Outcome{-time.Hour: Unfinished, time.Second: Unchanged} {

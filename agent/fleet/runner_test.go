@@ -27,7 +27,7 @@ func oneSecondTasks(n int, pods ...string) []Task {
 	return tasks
 }
 
-func TestRunnerKeepsToItsLimits(t *testing.T) {
+func TestRunnerObeysConcurrencyLimits(t *testing.T) {
 	t.Parallel()
 	for pods, want := range map[string]time.Duration{"a": 2, "a https://A:443": 4, "a b": 2, "a b c d": 4} {
 		synctest.Test(t, func(t *testing.T) {
@@ -40,7 +40,7 @@ func TestRunnerKeepsToItsLimits(t *testing.T) {
 	}
 }
 
-func TestInterruptedRunReportsWhatRemains(t *testing.T) {
+func TestInterruptedRunReportsUnfinishedTasks(t *testing.T) {
 	t.Parallel()
 	for done, code := range []int{ExitNone, ExitSome, ExitSome, ExitAll} {
 		synctest.Test(t, func(t *testing.T) {
@@ -54,7 +54,7 @@ func TestInterruptedRunReportsWhatRemains(t *testing.T) {
 	}
 }
 
-func TestRunnerRepeatsOnlyAfterARateLimit(t *testing.T) {
+func TestRunnerRetriesOnlyAfterRateLimit(t *testing.T) {
 	t.Parallel()
 	var throttled engine.Fault
 	throttled.Throttled = true
@@ -83,7 +83,7 @@ func TestRunnerRepeatsOnlyAfterARateLimit(t *testing.T) {
 	}
 }
 
-func TestRerunBeginsWithWhatRemains(t *testing.T) {
+func TestRerunStartsWithUnfinishedTasks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		statuses := []estate.Status{{Name: "a"}, {Name: "b"}, {Name: "c"}}

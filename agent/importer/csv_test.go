@@ -56,7 +56,7 @@ func equal(t *testing.T, got []string, want ...string) {
 	}
 }
 
-func TestEveryWayOfSavingGivesTheSameUsers(t *testing.T) {
+func TestCSVDialectsAndEncodingsGiveSameUsers(t *testing.T) {
 	const header, body = "username,password,owner\n", "GL,\"a\"\"b€1\",Jürgen\nAP,0012e3,\n"
 	const clean = header + body
 	replace := func(from, to string) string { return strings.ReplaceAll(clean, from, to) }
@@ -85,7 +85,7 @@ func TestEveryWayOfSavingGivesTheSameUsers(t *testing.T) {
 	}
 }
 
-func TestBadRowHasItsPositionAndLeavesTheOthers(t *testing.T) {
+func TestBadRowFailsAloneWithPosition(t *testing.T) {
 	for row, column := range map[string]string{
 		"B,,": "B", ",b,": "A", "B, b,": "B", "B,b ,": "B", "B,b\u200b,": "B", `B,"b,`: "B", `B,"b"c,`: "B", `B,b,"c"d"e"`: "C",
 		"B,b,c,": "D", "B,b,c,d": "D", "a,a,": "A", "B," + canary + ",it is " + canary: "C", "B;b;c": "B", canary + ",B,": "A",
@@ -147,7 +147,7 @@ func TestDates(t *testing.T) {
 	}
 }
 
-func TestPasswordInPlaceOfTheUserIsHidden(t *testing.T) {
+func TestPasswordInUserColumnIsRedacted(t *testing.T) {
 	u := read(t, "user,password\n"+canary+",Other-12345\n", options()).Users[0]
 	if text := u.label() + u.redact("integrations/"+u.name()+" has no user "+canary); u.Err != nil || showsCanary(text) {
 		t.Error(text, u.Err)

@@ -97,13 +97,13 @@ func TestSecretOfAnotherSiteIsNotSent(t *testing.T) {
 	}
 }
 
-func TestPathsKeepTheirLetters(t *testing.T) {
+func TestNameFromPathDropsNoLetters(t *testing.T) {
 	names := claims(readKV(t, fakeKV{"Straße": `{"user": "A", "pwd": "1"}`, "ap東京": `{"user": "B", "pwd": "1"}`}))
 	if names[0] != "Strasse" || !isError(names[1]) {
 		t.Errorf("got %q", names)
 	}
 }
 
-func TestOddKeysFailAlone(t *testing.T) {
+func TestInvalidKVKeysFailIndividually(t *testing.T) {
 	equal(t, logins(readKV(t, fakeKV{"/": "", "../": "", ".": ""})), "kv/. failed", "kv/../ failed", "kv// failed")
 }

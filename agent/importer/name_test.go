@@ -49,7 +49,7 @@ func TestLatinLettersAreTransliterated(t *testing.T) {
 	equal(t, claims(read(t, "user,password\nSØREN,1", options())), "soren")
 }
 
-func TestOtherLettersAreNotDropped(t *testing.T) {
+func TestNonLatinLettersAreNotDropped(t *testing.T) {
 	for _, title := range []string{"AP 東京", "AR Москва prod", "東京", "AP/AR", "GL Z\ufffdrich"} {
 		text := "name,user,password\n" + title + ",A,1"
 		equal(t, followAdvice(t, text, claims(read(t, text, options()))[0]), "a")
@@ -74,7 +74,7 @@ func TestNameWithDroppedLettersIsNotImportedAgain(t *testing.T) {
 	equal(t, claims(source, estate.Status{Name: "AP-st", Username: "A", ServerURL: pod})[1:], "AP-AEst")
 }
 
-func TestAdviceForEqualNamesWorks(t *testing.T) {
+func TestAdvisedNameFlagResolvesCollision(t *testing.T) {
 	for rows, want := range map[string][]string{
 		"a.example.com,,A,1\na.example.com,,B,2":    {"a", "b"},
 		"GL,,A,1\ngl,,B,2":                          {"a", "b"},

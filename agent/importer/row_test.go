@@ -26,7 +26,7 @@ func logins(source Source, fields ...string) (rows []string) {
 	return rows
 }
 
-func TestExportsNeedNoMap(t *testing.T) {
+func TestPasswordManagerExportsNeedNoMapFlag(t *testing.T) {
 	files, _ := filepath.Glob("testdata/*.csv")
 	if len(files) == 0 {
 		t.Fatal("no sample files")
@@ -153,7 +153,7 @@ func TestPodIsChosenAmongSeveralAddresses(t *testing.T) {
 	}
 }
 
-func TestMissingAddressAdvisesMapFirst(t *testing.T) {
+func TestMissingAddressAdvisesMapFlagFirst(t *testing.T) {
 	_, err := ReadCSV(strings.NewReader("user,password,Wo\nA,1,x"), Options{})
 	if err == nil || !regexp.MustCompile(`^[^-]*--map server_url=.*--set server_url=`).MatchString(err.Error()) {
 		t.Errorf("got %v", err)
@@ -199,7 +199,7 @@ func TestLinesOfBrokenCellAreNotSent(t *testing.T) {
 	}
 }
 
-func TestNeitherOfTwoPasswordsIsTried(t *testing.T) {
+func TestConflictingPasswordsAreNotTried(t *testing.T) {
 	const header, good = "name,url,user,password,password set,standby user,standby password\n", "gl,a.example.com,GL,new,,,\n"
 	for _, row := range []string{
 		"x,,GL,old,03/11/2026,,", "x!y,,gl,old,,,", "x,,GL,old ,,,", "x,http://a.example.com,GL,old,,,", "x,see above,GL,old,,,",
@@ -216,14 +216,14 @@ func TestNeitherOfTwoPasswordsIsTried(t *testing.T) {
 	equal(t, logins(read(t, "user,password,site\nGL,old,bank.example.com\nGL,new,", options()), "password"), "row 2 skipped", "new")
 }
 
-func TestNoteOfAnExportMayHoldTheAddress(t *testing.T) {
+func TestExportNoteMayHoldAddress(t *testing.T) {
 	const header = "Title,Username,Password,URL,Notes\n"
 	equal(t, logins(read(t, header+"Bank,B,2,,https://bank.invalid/login\n", options()), "username"), "row 2 skipped")
 	equal(t, logins(read(t, header+"GL,A,1,"+pod+",https://wiki.example.com\n", options()), "username"), "A")
 	equal(t, logins(read(t, header+"GL,A,1,,\nAP,B,2,,see https://wiki.example.com\n", options()), "username"), "A", "B")
 }
 
-func TestLoginInANoteIsReportedAndNotStored(t *testing.T) {
+func TestLoginInNoteIsReportedAndNotStored(t *testing.T) {
 	const login = "Standby\nusername: U98\npassword: Pw98xSecret9"
 	for _, c := range []struct {
 		label, note, description string

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOrdinaryPasswordsFitAnyUserName(t *testing.T) {
+func TestOrdinaryPasswordsAreNotTakenForSwappedColumns(t *testing.T) {
 	for _, password := range []string{"0012345678", "summer-2024!", "welcome123", "=sum(a1)+2", "@größe 123"} {
 		equal(t, values(read(t, "user,password\nSvcGL2024,"+password, options()), "name", "password"), "svcgl2024 "+password)
 	}
@@ -17,7 +17,7 @@ func TestSwappedColumnsAreNotSent(t *testing.T) {
 	}
 }
 
-func TestNameIsShownUnlessItMayBeAPassword(t *testing.T) {
+func TestPasswordLikeNameIsNotShown(t *testing.T) {
 	for row, want := range map[string][2]string{ // in a dry run, and after a failure
 		"INT_GL," + canary:               {"int_gl", "int_gl"},
 		"INT_GL, " + canary:              {"int_gl", "int_gl"},
@@ -41,7 +41,7 @@ func TestRedactionKeepsMessagesReadable(t *testing.T) {
 		"integrations/int_gl_prod PASSWORD", "integrations/NAME password")
 }
 
-func TestNamesAndNotesAsPeopleWriteThem(t *testing.T) {
+func TestFreeTextNamesAndNotes(t *testing.T) {
 	const text = "name,user,password,Open points\nGL Zürich - Bank (2),A,12345678,\"daily, weekly, monthly\nask Tom, Ann, or Jo\"\nx!y,B,2,\n"
 	source := read(t, text, options())
 	equal(t, values(source, "name"), "GL-Zurich-Bank-2", "error row 3 column A")

@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 )
 
-// source is an agent that knows what a test tells it.
-type source struct {
+// fakeSource is a metrics.Source with fixed data.
+type fakeSource struct {
 	mounts        []estate.Mount
 	badReload     bool
 	expiry        time.Time
@@ -25,41 +25,41 @@ type source struct {
 	unstored      bool
 }
 
-func (s *source) Snapshot() estate.Snapshot             { return estate.Snapshot{Mounts: s.mounts} }
-func (s *source) ReloadedOK() bool                      { return !s.badReload }
-func (s *source) TokenExpiry() (time.Time, bool)        { return s.expiry, !s.expiry.IsZero() }
-func (s *source) Notifications() []metrics.Notification { return s.notifications }
+func (s *fakeSource) Snapshot() estate.Snapshot             { return estate.Snapshot{Mounts: s.mounts} }
+func (s *fakeSource) ReloadedOK() bool                      { return !s.badReload }
+func (s *fakeSource) TokenExpiry() (time.Time, bool)        { return s.expiry, !s.expiry.IsZero() }
+func (s *fakeSource) Notifications() []metrics.Notification { return s.notifications }
 
-func (s *source) Waiting() []metrics.Waiting { return s.waiting }
-func (s *source) Stored() bool               { return !s.unstored }
+func (s *fakeSource) Waiting() []metrics.Waiting { return s.waiting }
+func (s *fakeSource) Stored() bool               { return !s.unstored }
 
 var build = metrics.Version{Version: "v1.2.3", Commit: "abcdef"}
 
-func moment(seconds int64) *time.Time {
+func unixTime(seconds int64) *time.Time {
 	t := time.Unix(seconds, 0)
 	return &t
 }
 
-// full is an integration of which everything is known.
-func full(name string) estate.Status {
+// fullStatus returns an integration with a value for every metric.
+func fullStatus(name string) estate.Status {
 	return estate.Status{
-		Mount: "m", Name: name, State: account.StateExpiring, Expiry: moment(1), LastCheck: moment(2), LastSuccess: moment(3),
-		NextCheck: moment(4), LastRotation: moment(5), NextRotation: moment(6), Held: true, Reason: account.ReasonExpiring,
+		Mount: "m", Name: name, State: account.StateExpiring, Expiry: unixTime(1), LastCheck: unixTime(2), LastSuccess: unixTime(3),
+		NextCheck: unixTime(4), LastRotation: unixTime(5), NextRotation: unixTime(6), Held: true, Reason: account.ReasonExpiring,
 		Modules: map[string]estate.Module{"GL": {Result: "accessible"}, "AP": {Result: "empty"}, "AR": {Result: "forbidden"}},
-		Access:  account.AccessBoth, Usage: estate.Usage{LastRead: moment(7)}, Severity: account.SeverityWarning,
+		Access:  account.AccessBoth, Usage: estate.Usage{LastRead: unixTime(7)}, Severity: account.SeverityWarning,
 	}
 }
 
-// signer is one with a certificate that ends at a time.
+// signer returns a signer whose certificate expires at the Unix time ends.
 func signer(name string, state account.SignerState, ends int64) estate.Signer {
-	return estate.Signer{Name: name, State: state, RenewBefore: 100, Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: moment(ends)}}}
+	return estate.Signer{Name: name, State: state, RenewBefore: 100, Certificates: []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: unixTime(ends)}}}
 }
 
 func up(path string, statuses ...estate.Status) estate.Mount {
 	return estate.Mount{Path: path, Revision: "r-1", Up: true, Statuses: statuses}
 }
 
-// register is a registry that checks what a collector does, with one of a source in it.
+// register returns a pedantic registry with a collector for s.
 func register(t testing.TB, s metrics.Source) *prometheus.Registry {
 	t.Helper()
 	registry := prometheus.NewPedanticRegistry()
@@ -69,8 +69,8 @@ func register(t testing.TB, s metrics.Source) *prometheus.Registry {
 	return registry
 }
 
-// shown is every series with its value, one per line, as Prometheus reads them.
-func shown(t *testing.T, s metrics.Source) map[string]string {
+// scrape returns the value of every series, keyed by its name without the prefix and its labels.
+func scrape(t *testing.T, s metrics.Source) map[string]string {
 	t.Helper()
 	families, err := register(t, s).Gather()
 	if err != nil {
@@ -90,8 +90,8 @@ func shown(t *testing.T, s metrics.Source) map[string]string {
 	return series
 }
 
-// expect compares the series of one name, or of one name and some labels.
-func expect(t *testing.T, series map[string]string, of string, want map[string]string) {
+// expect checks that series contains want, and no other series whose key starts with prefix.
+func expect(t *testing.T, series map[string]string, prefix string, want map[string]string) {
 	t.Helper()
 	for name, value := range want {
 		if got, found := series[name]; got != value {
@@ -99,20 +99,20 @@ func expect(t *testing.T, series map[string]string, of string, want map[string]s
 		}
 	}
 	for name, value := range series {
-		if _, wanted := want[name]; strings.HasPrefix(name, of) && !wanted {
+		if _, wanted := want[name]; strings.HasPrefix(name, prefix) && !wanted {
 			t.Errorf("%s %s should not be there", name, value)
 		}
 	}
 }
 
-func TestEverythingKnownHasItsSeries(t *testing.T) {
+func TestScrapeHasEverySeries(t *testing.T) {
 	t.Parallel()
-	mount := up("team/m", full("gl.prod"))
+	mount := up("team/m", fullStatus("gl.prod"))
 	mount.Sweep.Lag = 90
 	mount.Directories = []estate.Directory{{Name: "prod", State: account.DirectoryRejected}, {Name: "test", State: account.DirectoryOK, Phase: account.PhaseUnresolved}, {Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"}}
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
-	mount.Access, mount.PasswordEnd = map[account.Access]int{account.AccessBoth: 1}, moment(8)
-	series := shown(t, &source{
+	mount.Access, mount.PasswordEnd = map[account.Access]int{account.AccessBoth: 1}, unixTime(8)
+	series := scrape(t, &fakeSource{
 		mounts: []estate.Mount{mount}, expiry: time.Unix(99, 0),
 		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered", Count: 7}, {Receiver: "ops", Result: "failed"}},
 		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 3, Since: time.Unix(77, 0)}, {Receiver: "idle"}},
@@ -166,18 +166,18 @@ func TestEverythingKnownHasItsSeries(t *testing.T) {
 	expect(t, series, "", want)
 }
 
-// What was read before the password was removed is no reader of it.
-func TestAPasswordThatIsGoneIsNotRead(t *testing.T) {
+// A read from before the password was removed does not count.
+func TestRemovedPasswordHasNoLastReadSeries(t *testing.T) {
 	t.Parallel()
-	status := full("a")
+	status := fullStatus("a")
 	status.Access = account.AccessToken
-	expect(t, shown(t, &source{mounts: []estate.Mount{up("m", status)}}), "credential_password_last_read", nil)
+	expect(t, scrape(t, &fakeSource{mounts: []estate.Mount{up("m", status)}}), "credential_password_last_read", nil)
 }
 
-func TestEachStateIsTheOneThatIsSet(t *testing.T) {
+func TestOnlyCurrentStateSeriesIsOne(t *testing.T) {
 	t.Parallel()
 	for _, state := range append(account.States(), "of_a_newer_engine") {
-		series := shown(t, &source{mounts: []estate.Mount{up("m", estate.Status{Name: "a", State: state})}})
+		series := scrape(t, &fakeSource{mounts: []estate.Mount{up("m", estate.Status{Name: "a", State: state})}})
 		want := map[string]string{}
 		for _, other := range account.States() {
 			want[fmt.Sprintf("credential_state{mount=m,name=a,state=%s}", other)] = map[bool]string{true: "1", false: "0"}[state == other]
@@ -186,17 +186,17 @@ func TestEachStateIsTheOneThatIsSet(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotKnownHasNoSeries(t *testing.T) {
+func TestUnknownValuesHaveNoSeries(t *testing.T) {
 	t.Parallel()
 	zero := &time.Time{}
 	for name, status := range map[string]estate.Status{
-		"never checked":           {Name: "a", State: account.StateUnchecked},
-		"times of the year one":   {Name: "a", Expiry: zero, LastCheck: zero, LastSuccess: zero, NextCheck: zero, LastRotation: zero, NextRotation: zero},
-		"a module map of nothing": {Name: "a", Modules: map[string]estate.Module{}},
+		"never checked":    {Name: "a", State: account.StateUnchecked},
+		"zero times":       {Name: "a", Expiry: zero, LastCheck: zero, LastSuccess: zero, NextCheck: zero, LastRotation: zero, NextRotation: zero},
+		"empty module map": {Name: "a", Modules: map[string]estate.Module{}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			series := shown(t, &source{mounts: []estate.Mount{up("m", status)}})
+			series := scrape(t, &fakeSource{mounts: []estate.Mount{up("m", status)}})
 			for series := range series {
 				if strings.Contains(series, "timestamp") || strings.Contains(series, "module") || strings.Contains(series, "notifications") {
 					t.Errorf("%s should not be there", series)
@@ -206,22 +206,22 @@ func TestWhatIsNotKnownHasNoSeries(t *testing.T) {
 	}
 }
 
-func TestAMountThatWasNeverReadIsDownAndHasNoLag(t *testing.T) {
+func TestUnreadMountIsDownWithoutLag(t *testing.T) {
 	t.Parallel()
-	series := shown(t, &source{mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}, badReload: true, unstored: true, waiting: []metrics.Waiting{{Receiver: "a"}}})
+	series := scrape(t, &fakeSource{mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}, badReload: true, unstored: true, waiting: []metrics.Waiting{{Receiver: "a"}}})
 	expect(t, series, "notifications_stored", map[string]string{"notifications_stored{}": "0"})
 	expect(t, series, "source_up", map[string]string{"source_up{mount=m}": "0"})
 	expect(t, series, "sweep_lag", nil)
 	expect(t, series, "config", map[string]string{"config_last_reload_successful{}": "0"})
 }
 
-func TestADownMountKeepsWhatWasKnown(t *testing.T) {
+func TestDownMountKeepsLastSeries(t *testing.T) {
 	t.Parallel()
-	s := &source{mounts: []estate.Mount{up("m", full("a"))}}
-	before := shown(t, s)
+	s := &fakeSource{mounts: []estate.Mount{up("m", fullStatus("a"))}}
+	before := scrape(t, s)
 	s.mounts[0] = s.mounts[0].Down("gone")
 	s.mounts[0].ReadAt = time.Now()
-	after := shown(t, s)
+	after := scrape(t, s)
 	expect(t, after, "source_up", map[string]string{"source_up{mount=m}": "0"})
 	for name, value := range before {
 		if strings.HasPrefix(name, "credential_") && after[name] != value {
@@ -230,14 +230,14 @@ func TestADownMountKeepsWhatWasKnown(t *testing.T) {
 	}
 }
 
-func TestADeletedIntegrationIsGoneAtTheNextScrape(t *testing.T) {
+func TestDeletedIntegrationLeavesNextScrape(t *testing.T) {
 	t.Parallel()
-	s := &source{mounts: []estate.Mount{up("m", full("a"), full("b")), up("n", full("a"))}}
+	s := &fakeSource{mounts: []estate.Mount{up("m", fullStatus("a"), fullStatus("b")), up("n", fullStatus("a"))}}
 	registry := register(t, s)
 	for _, step := range []struct {
 		mounts []estate.Mount
 		want   int
-	}{{s.mounts, 3}, {[]estate.Mount{up("m", full("b")), up("n", full("a"))}, 2}, {[]estate.Mount{up("m", full("b"))}, 1}, {nil, 0}} {
+	}{{s.mounts, 3}, {[]estate.Mount{up("m", fullStatus("b")), up("n", fullStatus("a"))}, 2}, {[]estate.Mount{up("m", fullStatus("b"))}, 1}, {nil, 0}} {
 		s.mounts = step.mounts
 		for _, name := range []string{"held", "password_expiry_timestamp_seconds", "rotation_due_timestamp_seconds"} {
 			if got, err := testutil.GatherAndCount(registry, "oracle_financials_credential_"+name); err != nil || got != step.want {
@@ -247,23 +247,23 @@ func TestADeletedIntegrationIsGoneAtTheNextScrape(t *testing.T) {
 	}
 }
 
-func TestOddTextsDoNotBreakAScrape(t *testing.T) {
+func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 	t.Parallel()
 	odd := []string{
 		"a\xff", "a\xfe", "a\uFFFD", "quote\"brace{}", "new\nline", "back\\slash", "日本語", "", strings.Repeat("x", 5000),
-		"a\xff", // twice: the engine names nothing twice, and a scrape must not hang on that
+		"a\xff", // a duplicate: the engine sends none, but a scrape must not depend on that
 	}
 	var statuses []estate.Status
 	for _, text := range odd {
-		status := full(text)
+		status := fullStatus(text)
 		status.Modules = map[string]estate.Module{text: {}, "a\xff": {}, "a\xfe": {}}
 		statuses = append(statuses, status)
 	}
-	s := &source{
+	s := &fakeSource{
 		mounts:        []estate.Mount{up("odd\xff", statuses...), up("odd\xff", statuses...), up("odd\xfe", statuses...)},
 		notifications: []metrics.Notification{{Receiver: "r\xff", Result: "x", Count: 2}, {Receiver: "r\xff", Result: "x", Count: 3}},
 	}
-	series := shown(t, s)
+	series := scrape(t, s)
 	if got := series[`notifications_total{receiver=r\xff,result=x}`]; got != "5" {
 		t.Errorf("two counts of one receiver: got %q", got)
 	}
@@ -276,10 +276,10 @@ func TestOddTextsDoNotBreakAScrape(t *testing.T) {
 	expect(t, series, "credential_held", held)
 }
 
-func TestNamesAndHelpAreAsPrometheusWantsThem(t *testing.T) {
+func TestMetricsPassPrometheusLint(t *testing.T) {
 	t.Parallel()
-	s := &source{
-		mounts: []estate.Mount{{Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{full("a")}, Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)}, Access: map[account.Access]int{}, PasswordEnd: moment(9)}}, expiry: time.Unix(9, 0),
+	s := &fakeSource{
+		mounts: []estate.Mount{{Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{fullStatus("a")}, Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)}, Access: map[account.Access]int{}, PasswordEnd: unixTime(9)}}, expiry: time.Unix(9, 0),
 		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered"}},
 		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
 	}
@@ -293,10 +293,10 @@ func TestNamesAndHelpAreAsPrometheusWantsThem(t *testing.T) {
 func BenchmarkScrapeOfTenThousand(b *testing.B) {
 	var statuses []estate.Status
 	for i := range 10_000 {
-		statuses = append(statuses, full(fmt.Sprintf("integration-%05d", i)))
+		statuses = append(statuses, fullStatus(fmt.Sprintf("integration-%05d", i)))
 	}
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(metrics.New(&source{mounts: []estate.Mount{up("oracle-financials", statuses...)}}, build))
+	registry.MustRegister(metrics.New(&fakeSource{mounts: []estate.Mount{up("oracle-financials", statuses...)}}, build))
 	b.ReportAllocs()
 	for b.Loop() {
 		if _, err := registry.Gather(); err != nil {

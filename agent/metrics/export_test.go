@@ -1,6 +1,6 @@
 package metrics
 
-// What the tests of this package reach inside.
+// These are exported for the tests in package metrics_test.
 var (
 	SweepLag = sweepLag
 	Held     = held

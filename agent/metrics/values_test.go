@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 )
 
-func TestTheLagOfAMountThatIsDownGrowsWithTheAgeOfItsReport(t *testing.T) {
+func TestSweepLagOfDownMountGrowsWithReportAge(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
 	for name, row := range map[string]struct {
@@ -19,12 +19,12 @@ func TestTheLagOfAMountThatIsDownGrowsWithTheAgeOfItsReport(t *testing.T) {
 		lag   time.Duration
 		known bool
 	}{
-		"never read":                 {estate.Mount{Sweep: estate.Sweep{Lag: 5}}, 0, false},
-		"up, nothing overdue":        {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
-		"up, something overdue":      {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
-		"down for two hours":         {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
-		"down, and something waited": {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour), Sweep: estate.Sweep{Lag: 90}}, 2*time.Hour + 90*time.Second, true},
-		"the clock was set back":     {estate.Mount{Revision: "r", ReadAt: now.Add(time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
+		"never read":              {estate.Mount{Sweep: estate.Sweep{Lag: 5}}, 0, false},
+		"up, nothing overdue":     {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
+		"up, something overdue":   {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
+		"down for two hours":      {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
+		"down, something overdue": {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour), Sweep: estate.Sweep{Lag: 90}}, 2*time.Hour + 90*time.Second, true},
+		"the clock was set back":  {estate.Mount{Revision: "r", ReadAt: now.Add(time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
 	} {
 		if lag, known := metrics.SweepLag(row.mount, now); lag != row.lag || known != row.known {
 			t.Errorf("%s: got %s, %t", name, lag, known)
@@ -32,7 +32,7 @@ func TestTheLagOfAMountThatIsDownGrowsWithTheAgeOfItsReport(t *testing.T) {
 	}
 }
 
-func TestAHoldRunsOutByItself(t *testing.T) {
+func TestHoldEndsAtHeldUntil(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
 	before, after := now.Add(-time.Second), now.Add(time.Second)
@@ -52,7 +52,7 @@ func TestAHoldRunsOutByItself(t *testing.T) {
 	}
 }
 
-func TestAShownTextIsValidAndTellsBytesApart(t *testing.T) {
+func TestValidLabelEscapesInvalidUTF8(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"": "", "gl-prod": "gl-prod", "日本\uFFFD": "日本\uFFFD", "a\xffb": `a\xffb`, "\uFFFD\xff": "\uFFFD" + `\xff`, "\xe6\x97": `\xe6\x97`, "\xed\xa0\x80": `\xed\xa0\x80`,

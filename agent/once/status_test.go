@@ -36,17 +36,17 @@ func checkAll(ctx context.Context, e once.Engine, names []once.Name, progress fu
 	return fleet.Check(ctx, e, selected, fleet.Runner{Limits: fleet.Limits{Total: 8, PerPod: 8}, Progress: progress}.Run)
 }
 
-func TestCheckAsksAFewAtATimeAndKeepsTheOrder(t *testing.T) {
+func TestCheckLimitsConcurrencyAndKeepsOrder(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var mu sync.Mutex
 		running, most := 0, 0
-		asked := &fake{check: func(ctx context.Context, mount, name string) (estate.Status, []string, error) {
+		e := &fakeEngine{check: func(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 			mu.Lock()
 			running++
 			most = max(most, running)
 			mu.Unlock()
-			err := takes(ctx, time.Second)
+			err := delay(ctx, time.Second)
 			mu.Lock()
 			running--
 			mu.Unlock()
@@ -55,18 +55,18 @@ func TestCheckAsksAFewAtATimeAndKeepsTheOrder(t *testing.T) {
 			}
 			return estate.Status{Mount: mount, Name: name}, []string{"about " + name}, err
 		}}
-		var told []string
-		begun := time.Now()
-		answers := checkAll(t.Context(), asked, names(20), func(name string) {
+		var reported []string
+		start := time.Now()
+		answers := checkAll(t.Context(), e, names(20), func(name string) {
 			mu.Lock()
 			defer mu.Unlock()
-			told = append(told, name)
+			reported = append(reported, name)
 		})
-		if most != 8 || time.Since(begun) != 3*time.Second {
-			t.Errorf("%d at once, in %s", most, time.Since(begun))
+		if most != 8 || time.Since(start) != 3*time.Second {
+			t.Errorf("%d at once, in %s", most, time.Since(start))
 		}
-		if len(told) != 20 {
-			t.Errorf("told of %d", len(told))
+		if len(reported) != 20 {
+			t.Errorf("%d progress reports", len(reported))
 		}
 		for i, a := range answers {
 			switch {
@@ -81,17 +81,17 @@ func TestCheckAsksAFewAtATimeAndKeepsTheOrder(t *testing.T) {
 	})
 }
 
-func TestCheckWhoseTimeIsOver(t *testing.T) {
+func TestCheckReportsTimeout(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		asked := &fake{check: func(ctx context.Context, _, _ string) (estate.Status, []string, error) {
-			return estate.Status{}, nil, takes(ctx, 10*time.Second)
+		e := &fakeEngine{check: func(ctx context.Context, _, _ string) (estate.Status, []string, error) {
+			return estate.Status{}, nil, delay(ctx, 10*time.Second)
 		}}
 		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 		defer cancel()
-		told := 0
+		reported := 0
 		var mu sync.Mutex
-		answers := checkAll(ctx, asked, names(20), func(string) { mu.Lock(); told++; mu.Unlock() })
+		answers := checkAll(ctx, e, names(20), func(string) { mu.Lock(); reported++; mu.Unlock() })
 		var faults []string
 		for _, a := range answers {
 			faults = append(faults, a.Fault)
@@ -102,21 +102,21 @@ func TestCheckWhoseTimeIsOver(t *testing.T) {
 		if diff := cmp.Diff(want, faults); diff != "" {
 			t.Error(diff)
 		}
-		if told != 16 || len(asked.asked) != 16 {
-			t.Errorf("%d asked, %d told", len(asked.asked), told)
+		if reported != 16 || len(e.calls) != 16 {
+			t.Errorf("%d requests, %d progress reports", len(e.calls), reported)
 		}
 	})
 }
 
-func TestCheckThatIsInterrupted(t *testing.T) {
+func TestCheckReportsInterruption(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		asked := &fake{check: func(ctx context.Context, _, _ string) (estate.Status, []string, error) {
-			return estate.Status{}, nil, takes(ctx, 10*time.Second)
+		e := &fakeEngine{check: func(ctx context.Context, _, _ string) (estate.Status, []string, error) {
+			return estate.Status{}, nil, delay(ctx, 10*time.Second)
 		}}
 		ctx, interrupt := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, interrupt)
-		answers := checkAll(ctx, asked, names(9), func(string) {})
+		answers := checkAll(ctx, e, names(9), func(string) {})
 		if answers[0].Fault != "did not answer before the command was interrupted" ||
 			answers[8].Fault != "was not checked, because the command was interrupted" {
 			t.Errorf("%+v", answers)
@@ -126,22 +126,22 @@ func TestCheckThatIsInterrupted(t *testing.T) {
 
 func TestStatuses(t *testing.T) {
 	t.Parallel()
-	asked := &fake{status: func(mount, name string, _ int) (estate.Status, error) {
+	e := &fakeEngine{status: func(mount, name string, _ int) (estate.Status, error) {
 		if name == "u01" {
 			return estate.Status{}, fault(engine.Denied)
 		}
 		return estate.Status{Mount: mount, Name: name}, nil
 	}}
-	answers := once.Statuses(t.Context(), asked, names(3))
+	answers := once.Statuses(t.Context(), e, names(3))
 	if len(answers) != 3 || answers[0].Status.Name != "u00" || answers[1].Fault != "denied it is" || answers[2].Status.Name != "u02" {
 		t.Errorf("%+v", answers)
 	}
-	if none := once.Statuses(t.Context(), asked, nil); len(none) != 0 {
+	if none := once.Statuses(t.Context(), e, nil); len(none) != 0 {
 		t.Errorf("of no name: %+v", none)
 	}
 }
 
-func TestReadGoesThroughEveryPageOfEveryMount(t *testing.T) {
+func TestReadFetchesEveryPageOfEveryMount(t *testing.T) {
 	t.Parallel()
 	counts := map[account.State]int{account.StateOK: 2, account.StateLocked: 1}
 	page := func(names ...string) estate.Report {
@@ -151,7 +151,7 @@ func TestReadGoesThroughEveryPageOfEveryMount(t *testing.T) {
 		}
 		return r
 	}
-	asked := &fake{report: func(_ context.Context, mount, after string) (estate.Report, error) {
+	e := &fakeEngine{report: func(_ context.Context, mount, after string) (estate.Report, error) {
 		switch {
 		case mount == "og":
 			return estate.Report{}, fault(engine.Sealed)
@@ -169,7 +169,7 @@ func TestReadGoesThroughEveryPageOfEveryMount(t *testing.T) {
 		}
 		return page("c"), nil
 	}}
-	mounts := once.Read(t.Context(), asked, []string{"of", "og", "oh", "oi", "oj"})
+	mounts := once.Read(t.Context(), e, []string{"of", "og", "oh", "oi", "oj"})
 	var got []string
 	for _, m := range mounts {
 		got = append(got, fmt.Sprint(m.Path, " ", m.Up, " ", len(m.Statuses), " ", m.Fault))
@@ -178,14 +178,14 @@ func TestReadGoesThroughEveryPageOfEveryMount(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
-	asks := []string{"report of  ", "report of  b", "report og  ", "report oh  ", "report oh  a", "report oi  ", "report oj  ", "report oj  b"}
-	if diff := cmp.Diff(asks, asked.asked); diff != "" {
+	wantCalls := []string{"report of  ", "report of  b", "report og  ", "report oh  ", "report oh  a", "report oi  ", "report oj  ", "report oj  b"}
+	if diff := cmp.Diff(wantCalls, e.calls); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// Counts are of the moment of the page: a full page is followed, whatever they say.
-func TestReadFollowsAFullPage(t *testing.T) {
+// The counts may be out of date by the next page, so Read requests another page after a full one whatever they are.
+func TestReadContinuesAfterFullPage(t *testing.T) {
 	t.Parallel()
 	full := estate.Report{Revision: "r", Full: true, Counts: map[account.State]int{account.StateOK: engine.PageSize}}
 	for i := range engine.PageSize {
@@ -193,54 +193,54 @@ func TestReadFollowsAFullPage(t *testing.T) {
 	}
 	last := full
 	last.Statuses = []estate.Status{{Mount: "of", Name: "z"}}
-	asked := &fake{report: func(_ context.Context, _, after string) (estate.Report, error) {
+	e := &fakeEngine{report: func(_ context.Context, _, after string) (estate.Report, error) {
 		if after == "" {
 			return full, nil
 		}
 		return last, nil
 	}}
-	if read := once.Read(t.Context(), asked, []string{"of"}); len(read[0].Statuses) != engine.PageSize+1 {
+	if read := once.Read(t.Context(), e, []string{"of"}); len(read[0].Statuses) != engine.PageSize+1 {
 		t.Errorf("read %d", len(read[0].Statuses))
 	}
 }
 
-func TestNames(t *testing.T) {
+func TestResolve(t *testing.T) {
 	t.Parallel()
 	one, two := []string{"of"}, []string{"of", "team/og"}
-	there := map[string]bool{"of/gl": true, "team/og/ap": true, "of/both": true, "team/og/both": true}
+	exists := map[string]bool{"of/gl": true, "team/og/ap": true, "of/both": true, "team/og/both": true}
 	for name, test := range map[string]struct {
-		mounts []string
-		texts  []string
-		want   string // the names, or the error
-		asks   int
+		mounts    []string
+		texts     []string
+		want      string // the names, or the error
+		wantCalls int
 	}{
-		"with one mount nobody is asked":   {one, []string{"gl", "xx"}, "of/gl of/xx", 0},
-		"each is given once":               {one, []string{"gl", "of/gl", "gl"}, "of/gl", 0},
-		"a name of one of the mounts":      {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
-		"a name with its mount":            {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 0},
-		"a name of several mounts":         {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
-		"a name of no mount":               {two, []string{"gl", "xx"}, "there is no integration xx in of or team/og: the command status lists all integrations", 4},
-		"a mount that is not configured":   {two, []string{"oh/gl"}, "the mount before gl is not configured: use one of of, team/og", 0},
-		"a mount that cannot be asked":     {[]string{"of", "down"}, []string{"gl"}, "cannot look for gl in down (sealed it is): put the mount before the name, as in of/gl", 2},
-		"no name at all":                   {one, []string{""}, badName, 0},
-		"a mount without a name":           {one, []string{"of/"}, badName, 0},
-		"a name that climbs":               {one, []string{"of/.."}, badName, 0},
-		"a name that is something else":    {one, []string{"password=x"}, badName, 0},
-		"a name with a line end behind it": {one, []string{"gl\n"}, badName, 0},
-		"none":                             {one, nil, "", 0},
+		"one mount needs no request":     {one, []string{"gl", "xx"}, "of/gl of/xx", 0},
+		"duplicates are removed":         {one, []string{"gl", "of/gl", "gl"}, "of/gl", 0},
+		"a name of one of the mounts":    {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
+		"a name with its mount":          {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 0},
+		"a name of several mounts":       {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
+		"a name of no mount":             {two, []string{"gl", "xx"}, "there is no integration xx in of or team/og: the command status lists all integrations", 4},
+		"a mount that is not configured": {two, []string{"oh/gl"}, "the mount before gl is not configured: use one of of, team/og", 0},
+		"an unavailable mount":           {[]string{"of", "down"}, []string{"gl"}, "cannot look for gl in down (sealed it is): put the mount before the name, as in of/gl", 2},
+		"an empty name":                  {one, []string{""}, badName, 0},
+		"a mount without a name":         {one, []string{"of/"}, badName, 0},
+		"path traversal":                 {one, []string{"of/.."}, badName, 0},
+		"an assignment":                  {one, []string{"password=x"}, badName, 0},
+		"a trailing newline":             {one, []string{"gl\n"}, badName, 0},
+		"none":                           {one, nil, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			asked := &fake{status: func(mount, name string, _ int) (estate.Status, error) {
+			e := &fakeEngine{status: func(mount, name string, _ int) (estate.Status, error) {
 				switch {
 				case mount == "down":
 					return estate.Status{}, fault(engine.Sealed)
-				case !there[mount+"/"+name]:
+				case !exists[mount+"/"+name]:
 					return estate.Status{}, fault(engine.NotFound)
 				}
 				return estate.Status{}, nil
 			}}
-			found, err := once.Resolve(t.Context(), asked, test.mounts, test.texts)
+			found, err := once.Resolve(t.Context(), e, test.mounts, test.texts)
 			var words []string
 			for _, n := range found {
 				words = append(words, n.Mount+"/"+n.Name)
@@ -249,8 +249,8 @@ func TestNames(t *testing.T) {
 			if err != nil {
 				got = err.Error()
 			}
-			if got != test.want || len(asked.asked) != test.asks {
-				t.Errorf("%s\nwant %s\nasked %d times, want %d", got, test.want, len(asked.asked), test.asks)
+			if got != test.want || len(e.calls) != test.wantCalls {
+				t.Errorf("%s\nwant %s\nasked %d times, want %d", got, test.want, len(e.calls), test.wantCalls)
 			}
 		})
 	}
@@ -258,10 +258,10 @@ func TestNames(t *testing.T) {
 
 const badName = "NAME is not a valid integration name: use letters, digits, _, - and . and put the mount and a slash before it if several mounts are configured"
 
-func TestCaseIsIgnoredOnlyWithoutAnExactName(t *testing.T) {
+func TestCaseIsIgnoredOnlyWithoutExactMatch(t *testing.T) {
 	t.Parallel()
 	stored := []estate.Status{{Mount: "of", Name: "GL"}, {Mount: "of", Name: "ap"}, {Mount: "of", Name: "gl"}}
-	e := &fake{
+	e := &fakeEngine{
 		status: func(_, name string, _ int) (estate.Status, error) {
 			if !slices.ContainsFunc(stored, func(s estate.Status) bool { return s.Name == name }) {
 				return estate.Status{}, fault(engine.NotFound)

@@ -20,7 +20,7 @@ func TestStatusDocument(t *testing.T) {
 	e := output.Estate{Now: now().In(time.FixedZone("east", 3600)), Statuses: []estate.Status{
 		status(t, "of", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2026-12-16T12:00:00Z","name":"gl","new":{"big":12345678901234567890,"list":[]}`),
 	}}
-	text := written(t, e, output.JSON, output.Style{Colour: true, Width: 10})
+	text := render(t, e, output.JSON, output.Style{Colour: true, Width: 10})
 	want := map[string]any{
 		"schema": "oracle-financials.status/v1", "generated_time": "2026-11-23T12:00:00Z",
 		"integrations": []any{map[string]any{
@@ -28,7 +28,7 @@ func TestStatusDocument(t *testing.T) {
 			"password_expiry_time": "2026-12-16T12:00:00Z", "new": map[string]any{"big": 12345678901234567890.0, "list": []any{}},
 		}},
 	}
-	if diff := cmp.Diff(want, document(t, text)); diff != "" {
+	if diff := cmp.Diff(want, decodeJSON(t, text)); diff != "" {
 		t.Error(diff)
 	}
 	if !strings.Contains(text, "12345678901234567890") {
@@ -36,15 +36,15 @@ func TestStatusDocument(t *testing.T) {
 	}
 	e.Faults = []output.Fault{{Mount: "og", Message: "away"}, {Mount: "of", Name: "xx", Message: "no such"}}
 	faults := []any{map[string]any{"mount": "og", "message": "away"}, map[string]any{"mount": "of", "name": "xx", "message": "no such"}}
-	if diff := cmp.Diff(faults, document(t, written(t, e, output.JSON, output.Style{}))["faults"]); diff != "" {
+	if diff := cmp.Diff(faults, decodeJSON(t, render(t, e, output.JSON, output.Style{}))["faults"]); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff([]any{}, document(t, written(t, output.Estate{}, output.JSON, output.Style{}))["integrations"]); diff != "" {
+	if diff := cmp.Diff([]any{}, decodeJSON(t, render(t, output.Estate{}, output.JSON, output.Style{}))["integrations"]); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestStatusThatIsNoJSONIsAFault(t *testing.T) {
+func TestStatusThatIsNoJSONObjectFails(t *testing.T) {
 	t.Parallel()
 	e := output.Estate{Statuses: []estate.Status{{Mount: "of", Name: "gl", Raw: []byte("[]")}}}
 	if err := e.Write(io.Discard, output.JSON, output.Style{}); err == nil || !strings.Contains(err.Error(), "of/gl") {
@@ -52,10 +52,10 @@ func TestStatusThatIsNoJSONIsAFault(t *testing.T) {
 	}
 }
 
-func swept(t *testing.T) output.Sweep {
+func sampleSweep(t *testing.T) output.Sweep {
 	t.Helper()
 	return output.Sweep{
-		Estate: scene(t),
+		Estate: sampleEstate(t),
 		Progresses: []estate.Progress{
 			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweepResult{
 				{Name: "ap", Action: "check", State: account.StateExpired, Reason: "past_age", DueSince: at(-2 * time.Hour)},
@@ -68,12 +68,12 @@ func swept(t *testing.T) output.Sweep {
 	}
 }
 
-func TestSweepInText(t *testing.T) {
+func TestSweepAsText(t *testing.T) {
 	t.Parallel()
 	write := func(s output.Sweep) string {
-		return writtenBy(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.Text)
+		return renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.Text)
 	}
-	done := swept(t)
+	done := sampleSweep(t)
 	table, rest, _ := strings.Cut(write(done), "\n\nap: ")
 	want := `of: 9 due, 4 checked, 1 rotated, 2 failed, 1 skipped, 2 still running
 
@@ -112,12 +112,12 @@ ar              skip    paused   paused     -`
 	}
 }
 
-func TestSweepForPrograms(t *testing.T) {
+func TestSweepAsJSON(t *testing.T) {
 	t.Parallel()
-	s := swept(t)
+	s := sampleSweep(t)
 	s.Estate.Faults = []output.Fault{{Mount: "oh", Message: "away"}}
 	s.Progresses[0].Results = s.Progresses[0].Results[1:3]
-	text := writtenBy(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
+	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
 	want := map[string]any{
 		"schema": "oracle-financials.sweep/v1", "generated_time": "2026-11-23T12:00:00Z", "dry_run": false, "severity": "critical",
 		"faults": []any{map[string]any{"mount": "oh", "message": "away"}},
@@ -131,35 +131,33 @@ func TestSweepForPrograms(t *testing.T) {
 			map[string]any{"mount": "og", "due": 0.0, "checked": 0.0, "rotated": 0.0, "failed": 0.0, "skipped": 0.0, "remaining": 0.0, "results": []any{}},
 		},
 	}
-	want["integrations"] = document(t, writtenBy(t, func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }, output.JSON))["integrations"]
-	if diff := cmp.Diff(want, document(t, text)); diff != "" {
+	want["integrations"] = decodeJSON(t, renderWith(t, func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }, output.JSON))["integrations"]
+	if diff := cmp.Diff(want, decodeJSON(t, text)); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestSweepForMonitoring(t *testing.T) {
+func TestSweepAsNagios(t *testing.T) {
 	t.Parallel()
-	s := swept(t)
-	text := writtenBy(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.Nagios)
+	s := sampleSweep(t)
+	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.Nagios)
 	if !strings.HasPrefix(text, "ORACLE-FINANCIALS CRITICAL - 2 of 4 with problems: ap expired, ar expiring | ") ||
 		!strings.HasSuffix(text, "\nof: 9 due, 4 checked, 1 rotated, 2 failed, 1 skipped, 2 still running\nog: 0 due\n") {
 		t.Error(text)
 	}
 }
 
-// Where nothing could be asked, nothing is said to be well.
-func TestSweepThatAskedNobodyIsUnknown(t *testing.T) {
+func TestSweepWithoutReadableMountIsUnknown(t *testing.T) {
 	t.Parallel()
-	s := swept(t)
+	s := sampleSweep(t)
 	s.Estate.Statuses, s.Estate.Faults = nil, []output.Fault{{Mount: "of", Message: "away"}}
-	text := writtenBy(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
-	if got := document(t, text)["severity"]; got != "unknown" {
+	text := renderWith(t, func(w io.Writer, f output.Format) error { return s.Write(w, f, output.Style{}) }, output.JSON)
+	if got := decodeJSON(t, text)["severity"]; got != "unknown" {
 		t.Errorf("the severity is %v", got)
 	}
 }
 
-// What the command policy prints and what is shipped is one text.
-func TestPolicyIsTheOneThatIsShipped(t *testing.T) {
+func TestPolicyMatchesShippedFile(t *testing.T) {
 	t.Parallel()
 	shipped, err := os.ReadFile(filepath.Join("..", "..", "deploy", "policies", "agent.hcl"))
 	if err != nil {
@@ -170,7 +168,7 @@ func TestPolicyIsTheOneThatIsShipped(t *testing.T) {
 	}
 }
 
-func TestTheProxysPolicyIsTheOneThatIsShipped(t *testing.T) {
+func TestProxyPolicyMatchesShippedFile(t *testing.T) {
 	t.Parallel()
 	shipped, err := os.ReadFile(filepath.Join("..", "..", "deploy", "policies", "proxy.hcl"))
 	if err != nil {

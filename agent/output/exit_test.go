@@ -8,20 +8,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-func TestExitCodeSpeaksOfTheWorst(t *testing.T) {
+func TestExitCodeFollowsWorstSeverity(t *testing.T) {
 	t.Parallel()
 	const critical, warning, unknown, ok = account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK
 	for name, test := range map[string]struct {
 		severities      []account.Severity
 		want, withFault int
 	}{
-		"nothing at all":                          {nil, 0, 3},
-		"all is well":                             {[]account.Severity{ok, ok}, 0, 3},
-		"one is not known":                        {[]account.Severity{ok, unknown}, 3, 3},
-		"a warning is worse than not known":       {[]account.Severity{unknown, warning, ok}, 1, 3},
-		"critical is worse than everything":       {[]account.Severity{ok, warning, critical, unknown}, 2, 2},
-		"a severity that nobody knows is no ok":   {[]account.Severity{ok, "dire"}, 3, 3},
-		"nor is it worse than what one does know": {[]account.Severity{"dire", warning}, 1, 3},
+		"no integrations":                      {nil, 0, 3},
+		"all ok":                               {[]account.Severity{ok, ok}, 0, 3},
+		"one unknown":                          {[]account.Severity{ok, unknown}, 3, 3},
+		"warning is worse than unknown":        {[]account.Severity{unknown, warning, ok}, 1, 3},
+		"critical is worse than everything":    {[]account.Severity{ok, warning, critical, unknown}, 2, 2},
+		"a new severity is unknown":            {[]account.Severity{ok, "dire"}, 3, 3},
+		"warning is worse than a new severity": {[]account.Severity{"dire", warning}, 1, 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -43,7 +43,7 @@ func TestExitCodeSpeaksOfTheWorst(t *testing.T) {
 	}
 }
 
-func TestFormats(t *testing.T) {
+func TestParseFormat(t *testing.T) {
 	t.Parallel()
 	for _, format := range output.Formats() {
 		if got, err := output.ParseFormat(string(format)); err != nil || got != format {
@@ -58,7 +58,7 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-func TestVersionSaysWhatIsKnown(t *testing.T) {
+func TestVersionOmitsUnknownFields(t *testing.T) {
 	t.Parallel()
 	full := output.Version{Name: "agent", Version: "v1.2.3", Commit: "abc", BuildTime: "2026-11-23T12:00:00Z", Go: "go1.26"}
 	bare := output.Version{Name: "agent", Version: "v0.1.0-dev", Go: "go1.26"}
@@ -72,7 +72,7 @@ func TestVersionSaysWhatIsKnown(t *testing.T) {
 		{bare, output.Nagios, "agent v0.1.0-dev (go1.26)\n"},
 		{bare, output.JSON, "{\n  \"name\": \"agent\",\n  \"version\": \"v0.1.0-dev\",\n  \"go_version\": \"go1.26\"\n}\n"},
 	} {
-		if got := writtenBy(t, test.version.Write, test.format); got != test.want {
+		if got := renderWith(t, test.version.Write, test.format); got != test.want {
 			t.Errorf("%s: %q, want %q", test.format, got, test.want)
 		}
 	}

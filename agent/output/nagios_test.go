@@ -25,14 +25,14 @@ func TestHeadline(t *testing.T) {
 		want string
 	}{
 		"nothing":               {output.Estate{}, "OK - no integrations"},
-		"all is well":           {output.Estate{Statuses: ok}, "OK - 2 of 2 ok"},
+		"all ok":                {output.Estate{Statuses: ok}, "OK - 2 of 2 ok"},
 		"critical comes first":  {output.Estate{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}}, "CRITICAL - 2 of 5 with problems: gl locked, ap expiring"},
 		"a warning":             {output.Estate{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
-		"not known":             {output.Estate{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
-		"a mount is away":       {output.Estate{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
-		"two mounts are away":   {output.Estate{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
-		"one name is not there": {output.Estate{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}}, "UNKNOWN - cannot be read: xx: no such"},
-		"critical beside a mount that is away": {
+		"unknown":               {output.Estate{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
+		"an unreadable mount":   {output.Estate{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
+		"two unreadable mounts": {output.Estate{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
+		"an unknown name":       {output.Estate{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}}, "UNKNOWN - cannot be read: xx: no such"},
+		"critical and an unreadable mount": {
 			output.Estate{Statuses: with(locked), Faults: away, Mounts: []string{"of", "og"}},
 			"CRITICAL - 1 of 3 with problems: of/gl locked; cannot be read: og: Vault is sealed: unseal it.",
 		},
@@ -67,11 +67,11 @@ func TestPerformanceData(t *testing.T) {
 			output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateExpired, `"days_until_expiry":-3`)}},
 			"critical=1;;;0;1 warning=0;;;0;1 unknown=0;;;0;1 ok=0;;;0;1 'gl days'=-3;;0:",
 		},
-		"what is not known has no value": {
+		"an unknown expiry has no value": {
 			output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityWarning, account.StateUnreachable, "")}},
 			"critical=0;;;0;1 warning=1;;;0;1 unknown=0;;;0;1 ok=0;;;0;1",
 		},
-		"a label is one whatever is in it, and in the order of names": {
+		"labels are escaped and ordered": {
 			output.Estate{Mounts: []string{"a", "b"}, Statuses: []estate.Status{
 				status(t, "it's=1|2", "gl", account.SeverityOK, account.StateOK, `"days_until_expiry":1`),
 				status(t, "b", "ap", account.SeverityUnknown, account.StateUnchecked, `"days_until_expiry":0`),
@@ -88,8 +88,8 @@ func TestPerformanceData(t *testing.T) {
 	}
 }
 
-// Nagios reads 8 KB; a large estate is measured as a whole.
-func TestPerformanceDataOfALargeEstate(t *testing.T) {
+// Nagios reads only 8 KB, so more than 100 integrations get no values of their own.
+func TestLargeEstateHasOnlyTotalsInPerformanceData(t *testing.T) {
 	t.Parallel()
 	_, hundred := firstLine(t, output.Estate{Statuses: several(t, 100, account.SeverityOK, account.StateOK)})
 	_, more := firstLine(t, output.Estate{Statuses: several(t, 101, account.SeverityOK, account.StateOK)})
@@ -101,19 +101,19 @@ func TestPerformanceDataOfALargeEstate(t *testing.T) {
 	}
 }
 
-// Whatever the names and messages are, all that is written is read, and no line is cut.
-func TestAllOfItFitsIntoWhatNagiosReads(t *testing.T) {
+// Whatever the names and messages are, the output is short enough for Nagios to read all of it, and no line is cut.
+func TestNagiosOutputFitsIn8KB(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		n       int
 		name    string
 		message string
-		each    bool // is measured
+		each    bool // each integration has its own performance data
 	}{
 		"a hundred with ordinary names": {100, "erp-integration-%03d", "Oracle refused the login of ERP_INTEGRATION: see why in Fusion's Security Console, and then write the password.", true},
 		"a hundred with long names":     {100, "erp-integration-of-the-general-ledger-%03d", "Oracle refused the login.", false},
 		"in another alphabet":           {90, "интеграция-%03d", strings.Repeat("Учётная запись заблокирована. ", 40), true},
-		"one with very much to say":     {1, "gl-%03d", strings.Repeat("x", 9000), true},
+		"a very long message":           {1, "gl-%03d", strings.Repeat("x", 9000), true},
 	} {
 		e := output.Estate{Faults: []output.Fault{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
 		for i := range row.n {
@@ -121,7 +121,7 @@ func TestAllOfItFitsIntoWhatNagiosReads(t *testing.T) {
 			s.Message = row.message
 			e.Statuses = append(e.Statuses, s)
 		}
-		text := written(t, e, output.Nagios, output.Style{})
+		text := render(t, e, output.Nagios, output.Style{})
 		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
 		if len(text) >= 8192 || !utf8.ValidString(text) || !strings.HasSuffix(text, "\n") || !perfdata.MatchString(text) {
 			t.Errorf("%s: %d bytes that end with %q", name, len(text), lines[len(lines)-1])
@@ -133,18 +133,18 @@ func TestAllOfItFitsIntoWhatNagiosReads(t *testing.T) {
 		if _, err := fmt.Sscanf(lines[len(lines)-1], "and %d more: run oracle-financials-agent status to see all", &more); err == nil {
 			lines = lines[:len(lines)-1]
 		}
-		if told := len(lines) - 1; told < 2 || told+more != row.n+1 {
-			t.Errorf("%s: %d are told and %d counted", name, told, more)
+		if listed := len(lines) - 1; listed < 2 || listed+more != row.n+1 {
+			t.Errorf("%s: %d are told and %d counted", name, listed, more)
 		}
 	}
 }
 
-func TestLongText(t *testing.T) {
+func TestNagiosLongText(t *testing.T) {
 	t.Parallel()
-	e := scene(t)
+	e := sampleEstate(t)
 	e.Statuses[0].Message, e.Statuses[2].Message = "never shown", "Do | this\nand that."
 	e.Faults = []output.Fault{{Mount: "og", Message: "away | far"}}
-	_, long, _ := strings.Cut(written(t, e, output.Nagios, output.Style{}), "\n")
+	_, long, _ := strings.Cut(render(t, e, output.Nagios, output.Style{}), "\n")
 	want := "ap is expired (critical, why): Do / this and that.\n" +
 		"ar is expiring (warning, why): What to do about ar.\n" +
 		"fa is unchecked (unknown, why): What to do about fa.\n" +
@@ -162,7 +162,7 @@ func TestNagiosFault(t *testing.T) {
 	}
 }
 
-// perfdata is a first line as the guidelines have it.
+// perfdata matches a first line that follows the Nagios plugin guidelines.
 var perfdata = regexp.MustCompile(`^ORACLE-FINANCIALS (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+ \| [a-z]+=\d+;;;0;\d+( [a-z]+=\d+;;;0;\d+){3}( '([^'=|\n]|'')+'=-?\d+;(-?\d+:)?;0:)*\n`)
 
 func FuzzNagios(f *testing.F) {
@@ -171,7 +171,7 @@ func FuzzNagios(f *testing.F) {
 	f.Fuzz(func(t *testing.T, name, message, mount, fault string, left int, warning int64) {
 		s := estate.Status{Mount: mount, Name: name, Severity: account.SeverityWarning, Message: message, ExpiryDays: &left}
 		e := output.Estate{Statuses: []estate.Status{s}, Mounts: []string{"a", "b"}, Faults: []output.Fault{{Mount: mount, Name: name, Message: fault}}}
-		text := written(t, e, output.Nagios, output.Style{})
+		text := render(t, e, output.Nagios, output.Style{})
 		if !perfdata.MatchString(text) || strings.Count(text, "|") != 1 || strings.Count(text, "\n") != 3 {
 			t.Errorf("%q", text)
 		}

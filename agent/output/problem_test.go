@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
+func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	t.Parallel()
 	var e output.Estate
 	add := func(name, url, reason string) {
@@ -24,7 +24,7 @@ func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
 	add("other-pod", "https://prod.example", "login_refused")
 	add("other-reason", "https://test.example", "no_such_user")
 	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1000} {
-		text := written(t, e, format, output.Style{})
+		text := render(t, e, format, output.Style{})
 		if n := strings.Count(text, "What to do"); n != 3 || len(text) > limit {
 			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)
 		}
@@ -38,7 +38,7 @@ func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
 		Integrations []struct{ Owner string }
 		Problems     []struct{ Names []string } `json:"shared_problems"`
 	}
-	if err := json.Unmarshal([]byte(written(t, e, output.JSON, output.Style{})), &got); err != nil {
+	if err := json.Unmarshal([]byte(render(t, e, output.JSON, output.Style{})), &got); err != nil {
 		t.Fatal(err)
 	}
 	if len(got.Integrations) != 62 || got.Integrations[0].Owner != "Treasury" || len(got.Problems) != 1 || len(got.Problems[0].Names) != 60 {
@@ -51,20 +51,20 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	description := strings.Repeat("ledger ", 20) + "feed"
 	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK,
 		`"username":"GL","auto_rotate":false,"owner":"Zoë","description":"`+description+`","roles_change":{"added":["Auditor"]}`)}}
-	if text := written(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
+	if text := render(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
 		t.Errorf("unexpected columns:\n%s", text)
 	}
-	narrow := output.Line(written(t, e, output.Text, output.Style{Width: 30}))
+	narrow := output.Line(render(t, e, output.Text, output.Style{Width: 30}))
 	for _, want := range []string{"auto_rotate=true", "Zoë", description, "added Auditor"} {
 		if !strings.Contains(narrow, want) {
 			t.Errorf("%q lacks %q", narrow, want)
 		}
 	}
-	if text := written(t, e, output.Nagios, output.Style{}); !strings.Contains(text, "auto_rotate") || e.ExitCode() != output.ExitOK {
+	if text := render(t, e, output.Nagios, output.Style{}); !strings.Contains(text, "auto_rotate") || e.ExitCode() != output.ExitOK {
 		t.Errorf("exit code %d with %q", e.ExitCode(), text)
 	}
 	e.Statuses[0].Access = account.AccessToken
-	if text := written(t, e, output.Text, output.Style{}); strings.Contains(text, "auto_rotate") {
+	if text := render(t, e, output.Text, output.Style{}); strings.Contains(text, "auto_rotate") {
 		t.Errorf("advises rotation without a password:\n%s", text)
 	}
 }
@@ -74,7 +74,7 @@ func TestFailedCheckIsNoted(t *testing.T) {
 	for fields, want := range map[string]bool{`"consecutive_failures":1`: true, `"consecutive_failures":0`: false} {
 		e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, fields)}}
 		for _, format := range []output.Format{output.Text, output.Nagios} {
-			if text := written(t, e, format, output.Style{}); strings.Contains(text, "had no result") != want {
+			if text := render(t, e, format, output.Style{}); strings.Contains(text, "had no result") != want {
 				t.Errorf("with %s, the output is:\n%s", fields, text)
 			}
 		}

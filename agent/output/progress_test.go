@@ -32,7 +32,7 @@ func TestProgress(t *testing.T) {
 	}
 }
 
-func TestNoProgressShowsNothing(t *testing.T) {
+func TestNilProgressDoesNothing(t *testing.T) {
 	t.Parallel()
 	var none *output.Progress
 	none.Add("x")
@@ -40,7 +40,7 @@ func TestNoProgressShowsNothing(t *testing.T) {
 	none.End()
 }
 
-func TestPhasesAreTold(t *testing.T) {
+func TestDescribePhase(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for _, phase := range []account.Phase{account.PhasePrepared, account.PhaseSent, account.PhaseUnverified, account.PhaseUnresolved} {

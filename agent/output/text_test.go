@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// writtenBy is what something writes in a format.
-func writtenBy(t *testing.T, write func(io.Writer, output.Format) error, f output.Format) string {
+// renderWith returns what write writes in the format f.
+func renderWith(t *testing.T, write func(io.Writer, output.Format) error, f output.Format) string {
 	t.Helper()
 	var text strings.Builder
 	if err := write(&text, f); err != nil {
@@ -23,7 +23,7 @@ func writtenBy(t *testing.T, write func(io.Writer, output.Format) error, f outpu
 	return text.String()
 }
 
-func scene(t *testing.T) output.Estate {
+func sampleEstate(t *testing.T) output.Estate {
 	t.Helper()
 	full := func(s estate.Status, expiry, login, next time.Duration) estate.Status {
 		s.Expiry, s.LastSuccess, s.NextCheck, s.Username = at(expiry), at(login), at(next), "INT_"+strings.ToUpper(s.Name)
@@ -57,12 +57,12 @@ fa: unchecked, unknown (why)
 
 4 integrations: 1 critical, 1 warning, 1 unknown, 1 ok.
 `, "\n")
-	if diff := cmp.Diff(want, written(t, scene(t), output.Text, output.Style{})); diff != "" {
+	if diff := cmp.Diff(want, render(t, sampleEstate(t), output.Text, output.Style{})); diff != "" {
 		t.Error(diff)
 	}
 }
 
-func TestTableFitsItsPlace(t *testing.T) {
+func TestNarrowTableDropsColumns(t *testing.T) {
 	t.Parallel()
 	for width, heading := range map[int]string{
 		0:  "NAME  STATE      SEVERITY  EXPIRES             LAST LOGIN  NEXT CHECK  USER",
@@ -75,15 +75,15 @@ func TestTableFitsItsPlace(t *testing.T) {
 		30: "NAME  STATE      SEVERITY",
 		5:  "NAME  STATE      SEVERITY",
 	} {
-		text := written(t, scene(t), output.Text, output.Style{Width: width})
+		text := render(t, sampleEstate(t), output.Text, output.Style{Width: width})
 		if got, _, _ := strings.Cut(text, "\n"); got != heading {
 			t.Errorf("%d columns: %q, want %q", width, got, heading)
 		}
 	}
 }
 
-// An engine without tokens says nothing of access, and then there is no column for it.
-func TestTheTableShowsHowApplicationsGetIn(t *testing.T) {
+// An engine without tokens reports no access, so the tables of the other tests lack this column.
+func TestTableShowsAccessColumn(t *testing.T) {
 	t.Parallel()
 	e := output.Estate{Statuses: []estate.Status{
 		status(t, "m", "ap", account.SeverityOK, account.StateOK, `"access":"password","username":"INT_AP"`),
@@ -98,20 +98,20 @@ gl    ok     ok        token     INT_GL
 
 3 integrations: 3 ok.
 `, "\n")
-	if diff := cmp.Diff(want, written(t, e, output.Text, output.Style{})); diff != "" {
+	if diff := cmp.Diff(want, render(t, e, output.Text, output.Style{})); diff != "" {
 		t.Error(diff)
 	}
 }
 
-// A column is as wide as what stands in it on a screen, not in memory.
-func TestTableAlignsWhatIsWide(t *testing.T) {
+// The width of a column is measured in terminal cells, not in bytes or runes.
+func TestTableAlignsWideCharacters(t *testing.T) {
 	t.Parallel()
 	long := strings.Repeat("x", 90)
 	e := output.Estate{Statuses: []estate.Status{
 		status(t, "東京/金庫", "gl", account.SeverityOK, account.StateOK, ""),
 		status(t, "e\u0301te", long, account.SeverityOK, account.StateOK, ""),
 	}}
-	lines := strings.Split(written(t, e, output.Text, output.Style{}), "\n")
+	lines := strings.Split(render(t, e, output.Text, output.Style{}), "\n")
 	wide, narrow := lines[1], lines[2]
 	if strings.HasPrefix(wide, "e") {
 		wide, narrow = narrow, wide
@@ -124,15 +124,15 @@ func TestTableAlignsWhatIsWide(t *testing.T) {
 	}
 }
 
-func TestColoursAreBesideTheWords(t *testing.T) {
+func TestColourDoesNotChangeText(t *testing.T) {
 	t.Parallel()
-	text := written(t, scene(t), output.Text, output.Style{Colour: true})
+	text := render(t, sampleEstate(t), output.Text, output.Style{Colour: true})
 	for _, want := range []string{"\n\x1b[31map    expired    critical", "\n\x1b[33mar    expiring   warning", "\n\x1b[36mfa    unchecked  unknown", "\n\x1b[32mgl    ok         ok ", "INT_GL\x1b[0m\n"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in %q", want, text)
 		}
 	}
-	bare := written(t, scene(t), output.Text, output.Style{})
+	bare := render(t, sampleEstate(t), output.Text, output.Style{})
 	for _, sequence := range []string{"\x1b[31m", "\x1b[33m", "\x1b[36m", "\x1b[32m", "\x1b[0m"} {
 		text = strings.ReplaceAll(text, sequence, "")
 	}
@@ -145,14 +145,14 @@ func TestMessagesAreWrapped(t *testing.T) {
 	t.Parallel()
 	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityCritical, account.StateLocked, "")}}
 	e.Statuses[0].Message = "one two three four-and-more-than-fits-here five"
-	text := written(t, e, output.Text, output.Style{Width: 14})
+	text := render(t, e, output.Text, output.Style{Width: 14})
 	if want := "  one two\n  three\n  four-and-more-than-fits-here\n  five\n"; !strings.Contains(text, want) {
 		t.Errorf("no %q in %q", want, text)
 	}
 }
 
-// What others wrote may hold anything: a pause's reason, an answer of Oracle's, the name of a mount.
-func TestNothingSteersTheTerminal(t *testing.T) {
+// Text from users or from Oracle may contain anything, such as the reason for a pause, an error message or the name of a mount.
+func TestControlCharactersAreRemoved(t *testing.T) {
 	t.Parallel()
 	const evil = "a\x1b[2Jb\x00\u202ec\u2028d\x9be\x7f\r\nf\tg\xff"
 	e := output.Estate{
@@ -167,9 +167,9 @@ func TestNothingSteersTheTerminal(t *testing.T) {
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),
-			written(t, e, format, output.Style{}),
-			writtenBy(t, func(w io.Writer, f output.Format) error { return swept.Write(w, f, output.Style{}) }, format),
-			writtenBy(t, func(w io.Writer, f output.Format) error {
+			render(t, e, format, output.Style{}),
+			renderWith(t, func(w io.Writer, f output.Format) error { return swept.Write(w, f, output.Style{}) }, format),
+			renderWith(t, func(w io.Writer, f output.Format) error {
 				return output.Estate{Mounts: []string{evil}}.Write(w, f, output.Style{})
 			}, format),
 		} {
@@ -185,24 +185,24 @@ func TestNothingSteersTheTerminal(t *testing.T) {
 	}
 }
 
-func TestNothingThere(t *testing.T) {
+func TestOutputWithoutIntegrations(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		e    output.Estate
 		want string
 	}{
-		"one mount":         {output.Estate{Mounts: []string{"of"}}, "There are no integrations in of yet. Add the first one with: vault write of/integrations/NAME\n"},
-		"two mounts":        {output.Estate{Mounts: []string{"of", "og"}}, "There are no integrations in of, og yet. Add the first one with: vault write of/integrations/NAME\n"},
-		"nobody said where": {output.Estate{}, "There are no integrations yet. Add the first one with: vault write oracle-financials/integrations/NAME\n"},
-		"not known":         {output.Estate{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
+		"one mount":        {output.Estate{Mounts: []string{"of"}}, "There are no integrations in of yet. Add the first one with: vault write of/integrations/NAME\n"},
+		"two mounts":       {output.Estate{Mounts: []string{"of", "og"}}, "There are no integrations in of, og yet. Add the first one with: vault write of/integrations/NAME\n"},
+		"no mount":         {output.Estate{}, "There are no integrations yet. Add the first one with: vault write oracle-financials/integrations/NAME\n"},
+		"unreadable mount": {output.Estate{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
 	} {
-		if got := written(t, test.e, output.Text, output.Style{}); got != test.want {
+		if got := render(t, test.e, output.Text, output.Style{}); got != test.want {
 			t.Errorf("%s: %q, want %q", name, got, test.want)
 		}
 	}
 }
 
-func TestNamesAreShownWithTheirMountWhereThereAreSeveral(t *testing.T) {
+func TestNamesIncludeMountIfSeveralMounts(t *testing.T) {
 	t.Parallel()
 	one := []estate.Status{status(t, "a", "x", account.SeverityOK, account.StateOK, "")}
 	two := append(one[:1:1], status(t, "b", "y", account.SeverityOK, account.StateOK, ""))
@@ -216,7 +216,7 @@ func TestNamesAreShownWithTheirMountWhereThereAreSeveral(t *testing.T) {
 		"statuses alone, of one mount":            {output.Estate{Statuses: one}, false},
 		"statuses alone, of two":                  {output.Estate{Statuses: two}, true},
 	} {
-		if got := strings.Contains(written(t, test.e, output.Text, output.Style{}), "a/x"); got != test.want {
+		if got := strings.Contains(render(t, test.e, output.Text, output.Style{}), "a/x"); got != test.want {
 			t.Errorf("%s: with the mount: %v, want %v", name, got, test.want)
 		}
 	}

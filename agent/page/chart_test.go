@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// drawn is a time within some years of now, as an engine might say it, or none.
-func drawn(t *rapid.T, label string) *time.Time {
+// drawTime returns nil or a random time within six years of now.
+func drawTime(t *rapid.T, label string) *time.Time {
 	if rapid.Bool().Draw(t, label+" is known") {
 		at := now.Add(time.Duration(rapid.Int64Range(-6*365*86400, 6*365*86400).Draw(t, label)) * time.Second)
 		return &at
@@ -22,18 +22,18 @@ func drawn(t *rapid.T, label string) *time.Time {
 	return nil
 }
 
-// Whatever the engine says, what is drawn stays inside of the drawing, in the order of time, and can be told apart.
-func TestADrawingHoldsWhateverTheEngineSays(t *testing.T) {
+// For any times in the status, the parts of a chart stay inside it, are in chronological order, and do not overlap.
+func TestChartIsValidForAnyTimes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := row{mount: &estate.Mount{}, Status: &estate.Status{
-			Expiry: drawn(t, "expiry"), LastRotation: drawn(t, "last rotation"), NextRotation: drawn(t, "next rotation"),
-			LastCheck: drawn(t, "last check"), LastSuccess: drawn(t, "last success"), NextCheck: drawn(t, "next check"),
-			Held: true, HeldUntil: drawn(t, "held until"),
+			Expiry: drawTime(t, "expiry"), LastRotation: drawTime(t, "last rotation"), NextRotation: drawTime(t, "next rotation"),
+			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),
+			Held: true, HeldUntil: drawTime(t, "held until"),
 		}}
-		s := details{PasswordSet: drawn(t, "set"), Rules: &rules{Warning: rapid.Int64Range(0, 400*86400).Draw(t, "warning")}}
+		s := details{PasswordSet: drawTime(t, "set"), Rules: &rules{Warning: rapid.Int64Range(0, 400*86400).Draw(t, "warning")}}
 		var events []estate.Event
 		for i := range rapid.IntRange(0, 6).Draw(t, "events") {
-			at := drawn(t, "event")
+			at := drawTime(t, "event")
 			if at == nil {
 				at = &now
 			}
@@ -41,13 +41,13 @@ func TestADrawingHoldsWhateverTheEngineSays(t *testing.T) {
 		}
 		for _, c := range []*chart{lifeOf(r, s, events, now), checksOf(r, now)} {
 			if c != nil {
-				holds(t, c)
+				checkChart(t, c)
 			}
 		}
 	})
 }
 
-func holds(t *rapid.T, c *chart) {
+func checkChart(t *rapid.T, c *chart) {
 	inside := func(what string, x float64) {
 		if math.IsNaN(x) || x < 0 || x > 100 {
 			t.Fatalf("%s stands at %v", what, x)
@@ -91,19 +91,19 @@ func holds(t *rapid.T, c *chart) {
 	}
 }
 
-func TestTheLifeOfAPassword(t *testing.T) {
+func TestPasswordLifeChart(t *testing.T) {
 	m := pagetest.Mount(t, "m", nil, pagetest.OK("gl"))
 	r := row{Status: &m.Statuses[0], mount: &m}
-	c := lifeOf(r, parseDetails(r.Status), story(), now)
+	c := lifeOf(r, parseDetails(r.Status), shortHistory(), now)
 	var words []string
 	for _, p := range c.Pins {
 		words = append(words, p.Word)
 	}
 	if got, want := strings.Join(words, ", "), "Password set, Next rotation, Warning begins, Password expires"; got != want {
-		t.Errorf("it shows %s", got)
+		t.Errorf("got %s", got)
 	}
 	if c.Caption != "36 of 90 days of the password's life are left." {
-		t.Errorf("it says %q", c.Caption)
+		t.Errorf("got %q", c.Caption)
 	}
 	set, expires, spent := c.Pins[0].X, c.Pins[3].X, c.Bars[2]
 	if math.Abs(c.Bars[0].X-set) > 0.01 || math.Abs(c.Bars[0].X+c.Bars[0].Width-expires) > 0.01 || math.Abs(spent.X+spent.Width-c.Now) > 0.01 {
@@ -114,7 +114,7 @@ func TestTheLifeOfAPassword(t *testing.T) {
 	}
 }
 
-func TestWhatALifeIsSaidToBe(t *testing.T) {
+func TestPasswordLifeCaption(t *testing.T) {
 	set, soon, past := now.Add(-80*day24), now.Add(10*day24), now.Add(-3*day24)
 	for name, tt := range map[string]struct {
 		set, expiry *time.Time
@@ -124,7 +124,7 @@ func TestWhatALifeIsSaidToBe(t *testing.T) {
 		"past":           {&set, &past, "The password expired 3 days ago."},
 		"set not known":  {nil, &soon, "The password expires in 10 days."},
 		"both":           {&set, &soon, "10 of 90 days of the password's life are left."},
-		"set after it":   {&soon, &soon, "The password expires in 10 days."},
+		"set at expiry":  {&soon, &soon, "The password expires in 10 days."},
 		"nothing at all": {nil, nil, "The expiry date of this password is unknown."},
 	} {
 		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry}}, details{PasswordSet: tt.set}, now); got != tt.want {
@@ -133,7 +133,7 @@ func TestWhatALifeIsSaidToBe(t *testing.T) {
 	}
 }
 
-func TestRoundTimesUnderAnAxis(t *testing.T) {
+func TestAxisTicksAreRoundTimes(t *testing.T) {
 	for length, want := range map[time.Duration]string{
 		10 * time.Minute: "09:45 09:50", time.Hour: "09:45 10:00 10:15 10:30", 20 * time.Hour: "12:00 18:00 00:00", 3 * day24: "24 Nov 25 Nov 26 Nov",
 		20 * day24: "30 Nov 7 Dec", 90 * day24: "Dec 2027 Feb", 400 * day24: "2027 Apr Jul Oct", 1500 * day24: "2028 2029 2030", 9000 * day24: "2030 2035 2040 2045 2050",
@@ -148,10 +148,10 @@ func TestRoundTimesUnderAnAxis(t *testing.T) {
 	}
 }
 
-func TestADrawingSaysTheSameInWords(t *testing.T) {
+func TestChartHasTextAlternative(t *testing.T) {
 	page := mixed(t).page(t, lockedPage)
 	for _, figure := range elements(page, "figure") {
-		numbers, list := classed(figure, "digit"), elements(classed(figure, "key")[0], "li")
+		numbers, list := byClass(figure, "digit"), elements(byClass(figure, "key")[0], "li")
 		if len(numbers) == 0 || len(list) != len(numbers)+1 {
 			t.Errorf("%d times are drawn, and %d listed", len(numbers), len(list)-1)
 		}
@@ -166,9 +166,9 @@ func TestADrawingSaysTheSameInWords(t *testing.T) {
 	}
 }
 
-// What began a moment ago is what a reader looks for.
-func TestTheStateNowIsSeenHoweverShortItIs(t *testing.T) {
-	events := append(story(), estate.Event{Seq: 10, Time: now.Add(-time.Minute), FromState: account.StateLocked, ToState: account.StateExpiring})
+// A state that began a moment ago is the one that a reader looks for, so it must be visible.
+func TestCurrentStateHasMinimumWidth(t *testing.T) {
+	events := append(shortHistory(), estate.Event{Seq: 10, Time: now.Add(-time.Minute), FromState: account.StateLocked, ToState: account.StateExpiring})
 	a := newAxis(now.Add(-90*day24), now)
 	parts := a.states(events, now)
 	last := parts[len(parts)-1]

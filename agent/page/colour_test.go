@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// luminance and contrast are as WCAG 2 defines them.
+// luminance returns the relative luminance of a colour, as WCAG 2 defines it.
 func luminance(t *testing.T, colour string) float64 {
 	t.Helper()
 	sum := 0.0
@@ -33,7 +33,7 @@ func contrast(t *testing.T, a, b string) float64 {
 	return (max(x, y) + 0.05) / (min(x, y) + 0.05)
 }
 
-// schemes reads the colours of the light and of the dark scheme.
+// schemes returns the colours of the light and the dark scheme, by name.
 func schemes(t *testing.T) map[string]map[string]string {
 	t.Helper()
 	light, dark, found := strings.Cut(string(mustRead("assets/tokens.css")), "prefers-color-scheme: dark")
@@ -49,7 +49,7 @@ func schemes(t *testing.T) map[string]map[string]string {
 	return read
 }
 
-func TestTextKeepsItsContrast(t *testing.T) {
+func TestColoursHaveEnoughContrast(t *testing.T) {
 	pairs := map[string][]string{
 		"ink": {"paper", "card", "sunk", "critical-wash", "warning-wash", "unknown-wash", "ok-wash", "paused-wash"}, "soft": {"paper", "card", "sunk"},
 		"accent": {"paper", "card", "warning-wash"}, "on-accent": {"accent"}, "critical": {"card", "paper", "critical-wash"},
@@ -71,7 +71,7 @@ func TestTextKeepsItsContrast(t *testing.T) {
 	}
 }
 
-func TestBothSchemesHaveTheSameColours(t *testing.T) {
+func TestBothSchemesDefineSameColours(t *testing.T) {
 	both := schemes(t)
 	for name := range both["light"] {
 		if both["dark"][name] == "" {
@@ -83,7 +83,7 @@ func TestBothSchemesHaveTheSameColours(t *testing.T) {
 	}
 }
 
-func TestTheStyleLoadsNothing(t *testing.T) {
+func TestStylesHaveNoURLsOrFixedColours(t *testing.T) {
 	for _, name := range styles {
 		style := string(mustRead("assets/" + name))
 		for _, word := range []string{"@import", "url(", "http:", "https:"} {
@@ -97,8 +97,7 @@ func TestTheStyleLoadsNothing(t *testing.T) {
 	}
 }
 
-// What a style speaks of is on a page, and what a page speaks of has a style.
-func TestEveryToneHasItsColours(t *testing.T) {
+func TestEveryToneHasStyleRules(t *testing.T) {
 	all := ""
 	for _, name := range styles {
 		all += string(mustRead("assets/" + name))

@@ -40,14 +40,14 @@ func many(t testing.TB, n int) fixture { return fixture{pagetest.Many(t, n)} }
 // mixed returns pagetest.Mixed with a short history.
 func mixed(t testing.TB) fixture {
 	f := fixture{pagetest.Mixed(t)}
-	f.Events = story()
+	f.Events = shortHistory()
 	return f
 }
 
 func (f fixture) handler() http.Handler { return NewAt(f, f, hclog.NewNullLogger(), pagetest.Now) }
 
-// ask sends a request with headers.
-func (f fixture) ask(t testing.TB, method, target string, header map[string]string) *httptest.ResponseRecorder {
+// send serves one request, and returns the response.
+func (f fixture) send(t testing.TB, method, target string, header map[string]string) *httptest.ResponseRecorder {
 	t.Helper()
 	r := httptest.NewRequest(method, target, nil)
 	for key, value := range header {
@@ -67,13 +67,13 @@ func mustParse(t testing.TB, r io.Reader) *html.Node {
 	return document
 }
 
-// get asks for a page.
+// get serves a GET request.
 func (f fixture) get(t testing.TB, target string) *httptest.ResponseRecorder {
 	t.Helper()
-	return f.ask(t, http.MethodGet, target, nil)
+	return f.send(t, http.MethodGet, target, nil)
 }
 
-// page asks for a page and reads it.
+// page returns the parsed page at target. The status must be 200.
 func (f fixture) page(t testing.TB, target string) *html.Node {
 	t.Helper()
 	w := f.get(t, target)
@@ -83,8 +83,8 @@ func (f fixture) page(t testing.TB, target string) *html.Node {
 	return mustParse(t, w.Body)
 }
 
-// story is a history with something of each kind.
-func story() []estate.Event {
+// shortHistory returns nine events of different kinds.
+func shortHistory() []estate.Event {
 	at := func(seq int64, ago time.Duration, kind account.EventKind, from, to account.State, reason account.Reason, actor string) estate.Event {
 		return estate.Event{Seq: seq, Time: now.Add(-ago), Kind: kind, FromState: from, ToState: to, Reason: reason, CredentialVersion: 2 + seq/8, Actor: actor}
 	}

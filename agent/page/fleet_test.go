@@ -27,7 +27,7 @@ func (f fixture) follow(t *testing.T, n *html.Node) *html.Node {
 	t.Helper()
 	links := elements(n, "a")
 	target, _, _ := strings.Cut(attr(links[len(links)-1], "href"), "#")
-	return classed(f.page(t, "/"+target), "range")[0]
+	return byClass(f.page(t, "/"+target), "range")[0]
 }
 
 func TestEveryReasonIsGroupedByPod(t *testing.T) {
@@ -44,7 +44,7 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 			})
 		}
 		f := fixtureOf(pagetest.Mount(t, "m", nil, all...))
-		problems := classed(f.page(t, "/"), "trouble")
+		problems := byClass(f.page(t, "/"), "trouble")
 		if len(problems) != 1 {
 			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
 		}
@@ -59,13 +59,13 @@ func TestImportedUserCanBeFound(t *testing.T) {
 		"roles_change": fields{"time": pagetest.In(-time.Hour), "account": "GL_B", "added": []string{"Auditor"}},
 	})))
 	for _, search := range []string{"ZO%C3%8B", "journals+nightly", keywordRotationOff, keywordRoles} {
-		wantText(t, classed(f.page(t, "/?q="+search), "list")[0], "of 1 that match", "Zoë <R&D>", "Nightly journals", "not rotating yet")
+		wantText(t, byClass(f.page(t, "/?q="+search), "list")[0], "of 1 that match", "Zoë <R&D>", "Nightly journals", "not rotating yet")
 	}
-	wantText(t, f.follow(t, classed(f.page(t, "/"), "aside")[0]), "of 1 that match")
+	wantText(t, f.follow(t, byClass(f.page(t, "/"), "aside")[0]), "of 1 that match")
 	wantText(t, f.page(t, "/integrations/m/gl"), "Zoë <R&D>", "Nightly journals", "auto_rotate=true", "roles of GL_B", "added Auditor")
 }
 
-func TestDoneNeedsAWorkingToken(t *testing.T) {
+func TestStepDoneNeedsWorkingToken(t *testing.T) {
 	for reason, want := range map[account.Reason]estate.Step{
 		account.ReasonLoggedIn: estate.StepDone, account.ReasonCertificateExpiring: estate.StepDone,
 		account.ReasonSigner: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
@@ -76,19 +76,19 @@ func TestDoneNeedsAWorkingToken(t *testing.T) {
 		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{
 			"access": "token", "token": fields{"state": state, "severity": severity, "reason": reason, "last_success_time": pagetest.In(-time.Hour)},
 		})))
-		wantText(t, classed(f.page(t, "/"), "steps")[0], stepWord(want))
+		wantText(t, byClass(f.page(t, "/"), "steps")[0], stepWord(want))
 		wantText(t, f.page(t, "/integrations/m/gl"), stepWord(want), "The integration has no password.")
 	}
 }
 
-func TestReadersWithOneNameStayApart(t *testing.T) {
+func TestReadersWithSameNameAreListedSeparately(t *testing.T) {
 	var all []fields
 	for i := range 10 {
 		reader := fields{"display_name": "approle", "entity_id": fmt.Sprint("entity-", i), "time": pagetest.In(-31 * day24)}
 		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Signed("both")).With(fields{"usage": fields{"password_readers": []fields{reader}}}))
 	}
 	f := fixtureOf(pagetest.Mount(t, "m", nil, all...))
-	move := classed(f.page(t, "/"), "move")[0]
+	move := byClass(f.page(t, "/"), "move")[0]
 	wantText(t, move, "entity-0", "entity-9")
 	wantText(t, f.follow(t, move), "of 1 that match")
 }
@@ -100,7 +100,7 @@ func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
 		pagetest.OK("gl").With(stopped).With(fields{"access": "password", "disabled": true, "reason": "disabled_in_vault"}),
 		pagetest.OK("new").With(fields{"access": "password"}),
 	))
-	problems := classed(f.page(t, "/"), "trouble")
+	problems := byClass(f.page(t, "/"), "trouble")
 	if len(problems) != 2 {
 		t.Fatalf("got %d problems, want the signer and gl", len(problems))
 	}
@@ -120,13 +120,13 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl")))
 	f.Events = events
 	page := f.page(t, "/integrations/m/gl")
-	wantText(t, classed(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
-	if got := attr(classed(page, "knot")[0], "class"); got != "knot warning" {
+	wantText(t, byClass(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
+	if got := attr(byClass(page, "knot")[0], "class"); got != "knot warning" {
 		t.Errorf("the icon of a failed rotation has the class %q", got)
 	}
 }
 
-func TestRemovedPasswordIsInvalidatedOnce(t *testing.T) {
+func TestInvalidationIsAdvisedUntilDone(t *testing.T) {
 	for _, invalidated := range []bool{false, true} {
 		gl := pagetest.OK("gl").With(pagetest.Signed("token")).With(fields{"directory": "d", "password_invalidated": invalidated})
 		page := fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl")

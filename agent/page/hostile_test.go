@@ -10,46 +10,45 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// nasty is what somebody may have put into a name, a message or Oracle's own text: markup, a control character, and
-// marks that turn the direction round.
+// nasty is hostile text for a name or message: markup, control characters, and marks that reverse the writing direction.
 const nasty = "<script>alert('x')</script>\x1b[31m\x00\u202egnp.exe\u202c \u05e9\u05dc\u05d5\u05dd \"quoted\" & {{.}} javascript:1"
 
 func hostile(t testing.TB) fixture { return fixture{pagetest.Hostile(t, nasty)} }
 
-// hostilePages are the pages on which something nasty stands.
-func hostilePages(t *testing.T) map[string]fixedPage {
+// hostilePages returns the pages that show hostile text.
+func hostilePages(t *testing.T) map[string]fixturePage {
 	f := hostile(t)
-	silent := f
-	silent.HistoryErr = errors.New(nasty)
+	noHistory := f
+	noHistory.HistoryErr = errors.New(nasty)
 	one := "/" + pathOf(f.Mounts[0].Path, nasty)
-	return map[string]fixedPage{
-		"the estate":          {f, "/"},
-		"what comes next":     {f, "/?step=open"},
-		"what was asked for":  {f, "/?q=%3Cscript%3E%D7%A9&state=%3Cscript%3E%E2%80%AE&mount=%3Cscript%3E&refresh=on&x=%22%3E%3Cscript%3E"},
+	return map[string]fixturePage{
+		"index":               {f, "/"},
+		"open steps":          {f, "/?step=open"},
+		"hostile query":       {f, "/?q=%3Cscript%3E%D7%A9&state=%3Cscript%3E%E2%80%AE&mount=%3Cscript%3E&refresh=on&x=%22%3E%3Cscript%3E"},
 		"one":                 {f, one},
 		"one of a new state":  {f, "/" + pathOf(f.Mounts[0].Path, "two")},
-		"one without history": {silent, one},
+		"one without history": {noHistory, one},
 	}
 }
 
-type fixedPage struct {
+type fixturePage struct {
 	fixture
 	target string
 }
 
-func TestNothingThatOthersWroteIsMarkup(t *testing.T) {
+func TestHostileTextIsEscaped(t *testing.T) {
 	for name, p := range hostilePages(t) {
 		t.Run(name, func(t *testing.T) {
 			w := p.get(t, p.target)
 			if w.Code != 200 {
-				t.Fatalf("it answers %d", w.Code)
+				t.Fatalf("got status %d", w.Code)
 			}
 			body := w.Body.String()
 			if strings.Contains(strings.ToLower(body), "<script") {
 				t.Error("a script is on the page")
 			}
 			if !strings.Contains(body, "&lt;script&gt;") {
-				t.Error("what is nasty is not on the page, so that this test shows nothing")
+				t.Error("the hostile text is not on the page, so this test proves nothing")
 			}
 			for _, r := range body {
 				if hidden(r) {
@@ -60,8 +59,8 @@ func TestNothingThatOthersWroteIsMarkup(t *testing.T) {
 	}
 }
 
-// Words that run from right to left would turn round what stands beside them, were they not isolated.
-func TestWhatOthersWroteIsIsolated(t *testing.T) {
+// Without isolation, right-to-left text would reorder the text beside it.
+func TestRightToLeftTextIsIsolated(t *testing.T) {
 	for name, p := range hostilePages(t) {
 		t.Run(name, func(t *testing.T) {
 			document := p.page(t, p.target)
@@ -73,13 +72,13 @@ func TestWhatOthersWroteIsIsolated(t *testing.T) {
 				}
 			}
 			if found == 0 && !strings.Contains(p.target, "?") {
-				t.Error("none of it is on the page, so that this test shows nothing")
+				t.Error("the hostile text is not on the page, so this test proves nothing")
 			}
 		})
 	}
 }
 
-func TestANameInALinkComesBackAsItIs(t *testing.T) {
+func TestLinksWithHostileNamesResolve(t *testing.T) {
 	f := hostile(t)
 	links := 0
 	for _, n := range elements(f.page(t, "/"), "a") {
@@ -97,7 +96,7 @@ func TestANameInALinkComesBackAsItIs(t *testing.T) {
 	}
 }
 
-func TestWhatIsHiddenIsShownAsAMark(t *testing.T) {
+func TestHiddenCharactersAreReplaced(t *testing.T) {
 	for text, want := range map[string]string{
 		"plain":                 "plain",
 		"a\tb\r\nc":             "a\tb\r\nc",

@@ -10,12 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// seen is the view of an estate, asked for nothing in particular.
-func seen(s estate.Snapshot) indexView {
+// indexViewOf returns the view of the index page for the default query.
+func indexViewOf(s estate.Snapshot) indexView {
 	return indexOf(s, query{Page: 1, Size: defaultSize}, now, frame{Root: "./"})
 }
 
-func TestTheHeadlineSaysHowTheEstateIs(t *testing.T) {
+func TestHeadline(t *testing.T) {
 	trouble := locked("gl")
 	unproved := pagetest.OK("new").With(fields{"state": "unchecked", "severity": "unknown", "reason": "never_checked"})
 	rejected := pagetest.Directory("domain").With(fields{"state": "rejected", "message": "Give it its password."})
@@ -23,29 +23,29 @@ func TestTheHeadlineSaysHowTheEstateIs(t *testing.T) {
 		snapshot estate.Snapshot
 		want     string
 	}{
-		"no mount":              {estate.Snapshot{}, "No mount is configured."},
-		"not read yet":          {snapshotOf(estate.Mount{Path: "m"}), "The agent is reading the integrations."},
-		"never readable":        {snapshotOf(estate.Mount{Path: "m"}.Down("sealed")), "No mount can be read."},
-		"nothing stored":        {snapshotOf(pagetest.Mount(t, "m", nil)), "There are no integrations yet."},
-		"one, well":             {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"))), "The only integration is OK."},
-		"all well":              {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), pagetest.OK("b"))), "All 2 integrations are OK."},
-		"not all verified":      {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), unproved)), "No integration has a problem."},
-		"one in trouble":        {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble)), "1 of 2 integrations has a problem."},
-		"the only one":          {snapshotOf(pagetest.Mount(t, "m", nil, trouble)), "1 of 1 integration has a problem."},
-		"all in trouble":        {snapshotOf(pagetest.Mount(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
-		"a directory":           {snapshotOf(pagetest.Mount(t, "m", []fields{rejected}, pagetest.OK("a"))), "1 directory has a problem."},
-		"a mount that is down":  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).Down("sealed")), "1 mount cannot be read."},
-		"trouble before mounts": {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).Down("sealed")), "1 of 2 integrations has a problem."},
+		"no mount":                {estate.Snapshot{}, "No mount is configured."},
+		"not read yet":            {snapshotOf(estate.Mount{Path: "m"}), "The agent is reading the integrations."},
+		"never readable":          {snapshotOf(estate.Mount{Path: "m"}.Down("sealed")), "No mount can be read."},
+		"nothing stored":          {snapshotOf(pagetest.Mount(t, "m", nil)), "There are no integrations yet."},
+		"one ok":                  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"))), "The only integration is OK."},
+		"all ok":                  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), pagetest.OK("b"))), "All 2 integrations are OK."},
+		"not all verified":        {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), unproved)), "No integration has a problem."},
+		"one in trouble":          {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble)), "1 of 2 integrations has a problem."},
+		"the only one in trouble": {snapshotOf(pagetest.Mount(t, "m", nil, trouble)), "1 of 1 integration has a problem."},
+		"all in trouble":          {snapshotOf(pagetest.Mount(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
+		"a directory":             {snapshotOf(pagetest.Mount(t, "m", []fields{rejected}, pagetest.OK("a"))), "1 directory has a problem."},
+		"a mount that is down":    {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).Down("sealed")), "1 mount cannot be read."},
+		"trouble before mounts":   {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).Down("sealed")), "1 of 2 integrations has a problem."},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := seen(tt.snapshot).Headline; got != tt.want {
-				t.Errorf("it is %q", got)
+			if got := indexViewOf(tt.snapshot).Headline; got != tt.want {
+				t.Errorf("got %q", got)
 			}
 		})
 	}
 }
 
-func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
+func TestUnreachablePodIsOneProblem(t *testing.T) {
 	var all []fields
 	down := func(name, host, reason string) fields {
 		return pagetest.OK(name).With(fields{"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down"})
@@ -56,7 +56,7 @@ func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
 	all = append(all,
 		down("other-pod", "two", "timeout"), down("other-reason", "one", "tls_failure"),
 		down("unanswered-1", "one", "login_unanswered"), down("unanswered-2", "one", "login_unanswered"), locked("gl"))
-	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, all...), pagetest.Mount(t, "m2", nil, down("other-mount", "one", "timeout"))))
+	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, all...), pagetest.Mount(t, "m2", nil, down("other-mount", "one", "timeout"))))
 	var got []string
 	for _, each := range v.Troubles {
 		got = append(got, fmt.Sprintf("%s×%d", each.Item.Name, each.Item.Count()))
@@ -73,8 +73,8 @@ func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
 	}
 }
 
-func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
-	v := seen(snapshotOf(pagetest.Mount(t, "m", []fields{
+func TestProblemsAreOrderedByUrgency(t *testing.T) {
+	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", []fields{
 		pagetest.Directory("fine"), pagetest.Directory("asleep").With(fields{"state": "unreachable"}), pagetest.Directory("refused").With(fields{"state": "rejected"}),
 		pagetest.Directory("failed").With(fields{"last_rotation_error": "x: y"}), pagetest.Directory("new").With(fields{"state": "unchecked"}),
 	},
@@ -91,49 +91,49 @@ func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
 		}
 	}
 	if want := "directory refused, sooner, later, directory asleep, warned, unproved, directory failed"; strings.Join(got, ", ") != want {
-		t.Errorf("it is %s", strings.Join(got, ", "))
+		t.Errorf("got %s", strings.Join(got, ", "))
 	}
 }
 
-func TestMoreTroubleThanFitsIsBehindALink(t *testing.T) {
+func TestExcessProblemsAreLinked(t *testing.T) {
 	var all []fields
 	for i := range 40 {
 		all = append(all, locked(fmt.Sprintf("n%02d", i)).With(fields{"server_url": fmt.Sprintf("https://pod%d", i)}))
 	}
-	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, all...)))
+	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, all...)))
 	if len(v.Troubles) != maxItems || v.More != 40-maxItems || v.MoreLink != "?severity=hand#integrations" {
 		t.Errorf("%d are shown, %d more at %s", len(v.Troubles), v.More, v.MoreLink)
 	}
 }
 
-func TestAMountThatCannotBeReadIsSaidWithTheAgeOfWhatIsShown(t *testing.T) {
+func TestUnreadableMountShowsAgeOfData(t *testing.T) {
 	page := mixed(t).page(t, "/")
-	notices := classed(page, "notice")
+	notices := byClass(page, "notice")
 	if len(notices) != 1 {
 		t.Fatalf("there are %d notices", len(notices))
 	}
 	for _, part := range []string{"team-b/oracle-financials cannot be read.", "is sealed: unseal it.", "17 minutes ago", "09:24 UTC"} {
 		if !strings.Contains(text(notices[0]), part) {
-			t.Errorf("%q is without %q", text(notices[0]), part)
+			t.Errorf("%q lacks %q", text(notices[0]), part)
 		}
 	}
-	stale := classed(page, "stale")
+	stale := byClass(page, "stale")
 	if len(stale) != 2 || text(stale[0]) != "as of 17 minutes ago" {
 		t.Errorf("%d rows are shown as old", len(stale))
 	}
-	first := classed(fixture{pagetest.Unread(t)}.page(t, "/"), "notice")
+	first := byClass(fixture{pagetest.Unread(t)}.page(t, "/"), "notice")
 	if len(first) != 2 || !strings.Contains(text(first[0]), "first time") || !strings.Contains(text(first[1]), "this page has no data about it") {
 		t.Errorf("of mounts never read it says: %d", len(first))
 	}
-	one := classed(mixed(t).page(t, "/integrations/team-b/oracle-financials/gl-test"), "notice")
+	one := byClass(mixed(t).page(t, "/integrations/team-b/oracle-financials/gl-test"), "notice")
 	if len(one) != 1 || !strings.Contains(text(one[0]), "17 minutes ago") {
 		t.Error("the page of an integration does not say how old it is")
 	}
 }
 
-func TestARowShowsWhatTheContractSays(t *testing.T) {
+func TestListRowCells(t *testing.T) {
 	page := mixed(t).page(t, "/?q=cm-treasury")
-	rows := elements(classed(page, "integrations")[0], "tr")
+	rows := elements(byClass(page, "integrations")[0], "tr")
 	if len(rows) != 2 {
 		t.Fatalf("there are %d rows", len(rows)-1)
 	}
@@ -152,9 +152,9 @@ func TestARowShowsWhatTheContractSays(t *testing.T) {
 	}
 }
 
-func TestLinksKeepTheRestOfTheQuery(t *testing.T) {
+func TestLinksKeepOtherQueryParameters(t *testing.T) {
 	page := many(t, 400).page(t, "/?q=entity&severity=ok&size=25&page=3&sort=-expiry&refresh=on")
-	for _, n := range append(elements(elements(page, "thead")[0], "a"), elements(classed(page, "pager")[0], "a")...) {
+	for _, n := range append(elements(elements(page, "thead")[0], "a"), elements(byClass(page, "pager")[0], "a")...) {
 		link := attr(n, "href")
 		for _, part := range []string{"q=entity", "severity=ok", "size=25", "refresh=on"} {
 			if !strings.Contains(link, part) {
@@ -177,14 +177,14 @@ func TestLinksKeepTheRestOfTheQuery(t *testing.T) {
 	}
 }
 
-func TestThePageRefreshesItselfOnlyWhereItWasAsked(t *testing.T) {
+func TestPageRefreshesOnlyOnRequest(t *testing.T) {
 	for target, want := range map[string]bool{"/": false, "/?refresh=on": true, "/integrations/oracle-financials/gl-prod?refresh=on": true} {
 		page := healthy(t).page(t, target)
 		found, link := false, ""
 		for _, n := range elements(page, "meta") {
 			found = found || attr(n, "http-equiv") == "refresh"
 		}
-		for _, n := range elements(classed(page, "asof")[0], "a") {
+		for _, n := range elements(byClass(page, "asof")[0], "a") {
 			link = attr(n, "href")
 		}
 		if found != want || strings.Contains(link, "refresh=on") == want {
@@ -193,8 +193,8 @@ func TestThePageRefreshesItselfOnlyWhereItWasAsked(t *testing.T) {
 	}
 }
 
-func TestTheBarHasAPartForEachTone(t *testing.T) {
-	v := seen(many(t, 2100).Snapshot())
+func TestTallyBarPartsFillWidth(t *testing.T) {
+	v := indexViewOf(many(t, 2100).Snapshot())
 	x := 0.0
 	for _, part := range v.Tallies {
 		if part.Width < 1 || part.X < x-0.001 {
@@ -207,20 +207,20 @@ func TestTheBarHasAPartForEachTone(t *testing.T) {
 	}
 }
 
-func TestPasswordsThatExpireByWeek(t *testing.T) {
+func TestExpiriesAreCountedByWeek(t *testing.T) {
 	at := func(d time.Duration) fields {
 		return pagetest.OK(fmt.Sprint(d)).With(fields{"password_expiry_time": pagetest.In(d)})
 	}
-	v := seen(snapshotOf(pagetest.Mount(t, "m", nil,
+	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil,
 		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24), pagetest.OK("never").With(fields{"password_expiry_time": nil}))))
 	h := v.Expiries
 	if h.Past != 2 || h.Later != 1 || h.NoDate != 1 || h.Weeks[0].Count != 2 || h.Weeks[1].Count != 1 || h.Weeks[11].Count != 1 {
-		t.Errorf("it is %+v", h)
+		t.Errorf("got %+v", h)
 	}
 	if h.Weeks[0].Height != 100 || h.Weeks[1].Height != 50 || h.Weeks[2].Height != 0 {
 		t.Errorf("the bars are %d, %d and %d high", h.Weeks[0].Height, h.Weeks[1].Height, h.Weeks[2].Height)
 	}
-	if none := seen(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("never").With(fields{"password_expiry_time": nil})))).Expiries; none != nil {
+	if none := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("never").With(fields{"password_expiry_time": nil})))).Expiries; none != nil {
 		t.Errorf("without a date it is %+v", none)
 	}
 }

@@ -13,7 +13,7 @@ import (
 
 const lockedPage = "/integrations/oracle-financials/gl-prod"
 
-// section is the part of a page under a heading.
+// section returns the section with the heading.
 func section(t *testing.T, page *html.Node, heading string) *html.Node {
 	t.Helper()
 	for _, n := range elements(page, "section") {
@@ -25,19 +25,19 @@ func section(t *testing.T, page *html.Node, heading string) *html.Node {
 	return nil
 }
 
-func TestTheVerdictIsSaidInPlainWordsWithWhatToDo(t *testing.T) {
+func TestVerdictIncludesAdvice(t *testing.T) {
 	got := text(section(t, mixed(t).page(t, lockedPage), "The account is locked."))
 	for _, part := range []string{
 		"Applications that use it cannot log in.", "Stop the client that sends the wrong password, then unlock the user",
 		"account_locked", "confirmed by Oracle", "vault read oracle-financials/status/gl-prod",
 	} {
 		if !strings.Contains(got, part) {
-			t.Errorf("%q is without %q", got, part)
+			t.Errorf("%q lacks %q", got, part)
 		}
 	}
 }
 
-func TestThePageOfAnIntegrationShowsEverythingThatIsKnown(t *testing.T) {
+func TestIntegrationPageShowsAllDetails(t *testing.T) {
 	f := mixed(t)
 	for heading, parts := range map[string][]string{
 		"Facts": {
@@ -52,14 +52,14 @@ func TestThePageOfAnIntegrationShowsEverythingThatIsKnown(t *testing.T) {
 		got := text(section(t, f.page(t, lockedPage), heading))
 		for _, part := range parts {
 			if !strings.Contains(got, part) {
-				t.Errorf("%s: %q is without %q", heading, got, part)
+				t.Errorf("%s: %q lacks %q", heading, got, part)
 			}
 		}
 	}
 	pair := text(section(t, f.page(t, "/integrations/oracle-financials/gl-pair"), "The standby account"))
 	for _, part := range []string{"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", "waits for an operator", "The REST API was called fail", "Rejected (critical)"} {
 		if !strings.Contains(pair, part) {
-			t.Errorf("%q is without %q", pair, part)
+			t.Errorf("%q lacks %q", pair, part)
 		}
 	}
 	if failed := text(section(t, f.page(t, "/integrations/oracle-financials/gl-reports"), "Facts")); !strings.Contains(failed, "Last rotation failed Oracle refused the new password by its password policy: raise password_length in the policy. refused_by_policy") {
@@ -67,7 +67,7 @@ func TestThePageOfAnIntegrationShowsEverythingThatIsKnown(t *testing.T) {
 	}
 }
 
-func TestTheHistoryIsTheNewestFirst(t *testing.T) {
+func TestHistoryShowsNewestFirst(t *testing.T) {
 	f := mixed(t)
 	got := elements(section(t, f.page(t, lockedPage), "History"), "li")
 	if len(got) != len(f.Events) {
@@ -85,13 +85,13 @@ func TestTheHistoryIsTheNewestFirst(t *testing.T) {
 	}
 }
 
-func TestAHistoryThatFailsTakesNothingElseAway(t *testing.T) {
+func TestHistoryErrorLeavesOtherSections(t *testing.T) {
 	f := mixed(t)
 	whole := f.page(t, lockedPage)
 	f.Events, f.HistoryErr = nil, pagetest.ErrTimeout
 	page := f.page(t, lockedPage)
 	if got := text(section(t, page, "History")); !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, pagetest.ErrTimeout.Error()) {
-		t.Errorf("it says %q", got)
+		t.Errorf("got %q", got)
 	}
 	for _, heading := range []string{"The account is locked.", "Facts", "Modules", "Checklist", "Last data from the directory"} {
 		if got, want := text(section(t, page, heading)), text(section(t, whole, heading)); got != want {
@@ -107,35 +107,35 @@ func TestAHistoryThatFailsTakesNothingElseAway(t *testing.T) {
 	}
 }
 
-// What a newer engine says in another way is left out, and costs nothing that can be read.
-func TestWhatCannotBeReadIsLeftOut(t *testing.T) {
-	for name, said := range map[string]string{
-		"nothing": ``, "no object": `[]`, "a list where a map was": `{"checklist":[1],"password_set_source":"engine"}`,
-		"a number where a text was": `{"directory_view":{"locked":1,"observed_time":7},"password_set_source":"engine"}`,
-		"a standby that is none":    `{"standby":"none","password_set_source":"engine"}`, "an empty standby": `{"standby":null}`,
+// A newer engine may send a field with another type. The rest of the page still renders.
+func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
+	for name, raw := range map[string]string{
+		"nothing": ``, "no object": `[]`, "a list instead of a map": `{"checklist":[1],"password_set_source":"engine"}`,
+		"a number instead of a string": `{"directory_view":{"locked":1,"observed_time":7},"password_set_source":"engine"}`,
+		"a string as standby":          `{"standby":"none","password_set_source":"engine"}`, "an empty standby": `{"standby":null}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthy(t)
 			status := &f.Mounts[0].Statuses[0]
-			status.Raw = json.RawMessage(said)
+			status.Raw = json.RawMessage(raw)
 			page := f.page(t, "/integrations/oracle-financials/"+status.Name)
 			facts := text(section(t, page, "Facts"))
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {
 				t.Errorf("the facts are %q", facts)
 			}
-			if strings.Contains(said, "source") && !strings.Contains(said, "[1]") && len(parseDetails(status).SetBy) == 0 {
+			if strings.Contains(raw, "source") && !strings.Contains(raw, "[1]") && len(parseDetails(status).SetBy) == 0 {
 				t.Error("what could be read is gone, too")
 			}
 		})
 	}
 }
 
-func TestNothingIsDrawnOfWhatIsNotKnown(t *testing.T) {
+func TestNoChartWithoutDates(t *testing.T) {
 	bare := estate.Mount{Path: "m", Up: true, Revision: "r", Generated: now, Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}}}
 	page := fixtureOf(bare).page(t, "/integrations/m/bare")
 	part := section(t, page, "Expiry and schedule")
 	if len(elements(part, "figure")) != 0 || !strings.Contains(text(part), "not known") {
-		t.Errorf("it is %q", text(part))
+		t.Errorf("got %q", text(part))
 	}
 	for _, n := range elements(page, "time") {
 		if strings.HasPrefix(attr(n, "datetime"), "0001") {
@@ -144,16 +144,16 @@ func TestNothingIsDrawnOfWhatIsNotKnown(t *testing.T) {
 	}
 }
 
-func TestALongHistoryIsFoldedAway(t *testing.T) {
+func TestLongHistoryIsCollapsed(t *testing.T) {
 	for events, open := range map[int]int{0: 0, 1: 1, recentEvents: recentEvents, recentEvents + fewMore: recentEvents + fewMore, recentEvents + fewMore + 1: recentEvents, 100: recentEvents} {
 		f := mixed(t)
 		f.Events = nil
 		for i := range events {
-			f.Events = append(f.Events, story()[i%9])
+			f.Events = append(f.Events, shortHistory()[i%9])
 		}
 		page := f.page(t, lockedPage)
 		all, folded := 0, 0
-		for _, list := range classed(page, "timeline") {
+		for _, list := range byClass(page, "timeline") {
 			n := len(elements(list, "li"))
 			all += n
 			if within(list, "details") {

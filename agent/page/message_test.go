@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTimesInASentenceAreWrittenAsThePageWritesThem(t *testing.T) {
+func TestTimesInMessagesAreReformatted(t *testing.T) {
 	for sentence, want := range map[string]string{
 		"":                     "",
 		"no time":              "no time",
@@ -22,15 +22,15 @@ func TestTimesInASentenceAreWrittenAsThePageWritesThem(t *testing.T) {
 			}
 		}
 		if got.String() != want {
-			t.Errorf("%q is told as %q", sentence, got.String())
+			t.Errorf("%q becomes %q", sentence, got.String())
 		}
 	}
 }
 
-func TestAMessageKeepsItsTimesForMachines(t *testing.T) {
-	message := classed(mixed(t).page(t, lockedPage), "message")[0]
+func TestMessageTimesHaveDatetimeAttribute(t *testing.T) {
+	message := byClass(mixed(t).page(t, lockedPage), "message")[0]
 	if !strings.Contains(text(message), "is locked since 23 Nov 2026, 08:54") {
-		t.Errorf("it says %q", text(message))
+		t.Errorf("got %q", text(message))
 	}
 	times := elements(message, "time")
 	if len(times) != 2 || attr(times[1], "datetime") != "2026-11-23T08:54:00Z" {

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// moving is an estate with an integration at each step off its password.
+// moving returns an agent with an integration at each step of the move from passwords to tokens.
 func moving(t testing.TB) fixture {
 	return fixtureOf(pagetest.MountWith(t, "oracle-financials", fields{
 		"signers": []fields{pagetest.Signer("fin")}, "access": fields{"password": 2, "both": 4, "token": 1}, "password_end_time": "2027-03-31T00:00:00Z",
@@ -25,10 +25,10 @@ func moving(t testing.TB) fixture {
 	))
 }
 
-func TestEachIntegrationHasItsNextStep(t *testing.T) {
+func TestEachIntegrationShowsNextStep(t *testing.T) {
 	page := moving(t).page(t, "/?step=open")
 	got := map[string]string{}
-	for _, row := range elements(classed(page, "onward")[0], "tr")[1:] {
+	for _, row := range elements(byClass(page, "onward")[0], "tr")[1:] {
 		cells := elements(row, "td")
 		got[text(elements(row, "th")[0])] = text(cells[len(cells)-1])
 	}
@@ -49,20 +49,20 @@ func TestEachIntegrationHasItsNextStep(t *testing.T) {
 	if len(got) != 6 {
 		t.Errorf("there are %d rows: what is done has nothing left to do", len(got))
 	}
-	done := text(classed(moving(t).page(t, "/?step=done"), "onward")[0])
+	done := text(byClass(moving(t).page(t, "/?step=done"), "onward")[0])
 	if !strings.Contains(done, "f-done") || strings.Contains(done, "e-remove") {
 		t.Errorf("done are %q", done)
 	}
 }
 
-func TestWhoReadsAPasswordIsNamed(t *testing.T) {
-	row := text(classed(moving(t).page(t, "/?step=readers"), "onward")[0])
+func TestPasswordReadersAreNamed(t *testing.T) {
+	row := text(byClass(moving(t).page(t, "/?step=readers"), "onward")[0])
 	for _, part := range []string{"approle", "ldap-jo", "oidc-ann", "and 1 more"} {
 		if !strings.Contains(row, part) {
-			t.Errorf("%q is without %q", row, part)
+			t.Errorf("%q lacks %q", row, part)
 		}
 	}
-	one := text(classed(moving(t).page(t, "/integrations/oracle-financials/c-readers"), "onward")[0])
+	one := text(byClass(moving(t).page(t, "/integrations/oracle-financials/c-readers"), "onward")[0])
 	for _, part := range []string{"Password still read", "password or token", "cron", "7d2f1c9e", "vault read oracle-financials/token/c-readers"} {
 		if !strings.Contains(one, part) {
 			t.Errorf("its own page says %q, without %q", one, part)
@@ -70,13 +70,13 @@ func TestWhoReadsAPasswordIsNamed(t *testing.T) {
 	}
 }
 
-func TestHowFarTheMoveIs(t *testing.T) {
-	m := seen(moving(t).Snapshot()).Move
+func TestMoveProgress(t *testing.T) {
+	m := indexViewOf(moving(t).Snapshot()).Move
 	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 2 6 1" {
 		t.Errorf("with a working token, still read, of those with a password, done: %v", got)
 	}
 	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.End != want || m.EndTone != toneQuiet {
-		t.Errorf("it says %q, %s", m.End, m.EndTone)
+		t.Errorf("got %q, %s", m.End, m.EndTone)
 	}
 	if m.Readers[0].Name != "approle" || m.Readers[0].Count != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
@@ -88,12 +88,12 @@ func TestHowFarTheMoveIs(t *testing.T) {
 	if len(m.Parts) != 3 || width < 99.9 || width > 100.1 {
 		t.Errorf("the bar is %v", m.Parts)
 	}
-	if old := seen(healthy(t).Snapshot()).Move; old != nil {
+	if old := indexViewOf(healthy(t).Snapshot()).Move; old != nil {
 		t.Errorf("an engine without tokens has a move: %+v", old)
 	}
 }
 
-func TestTheEndOfPasswordsIsSaidBeforeAndAfterIt(t *testing.T) {
+func TestPasswordDeadlineTextAndTone(t *testing.T) {
 	read, unread := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x")), pagetest.OK("a").With(fields{"access": "password"})
 	for name, row := range map[string]struct {
 		end  any
@@ -109,14 +109,14 @@ func TestTheEndOfPasswordsIsSaidBeforeAndAfterIt(t *testing.T) {
 		"past, and all is done":  {pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")), "The reported deadline for password logins passed on 20 November 2026.", toneOK},
 		"no day":                 {nil, read, "No deadline for password logins is set.", toneQuiet},
 	} {
-		m := seen(snapshotOf(pagetest.MountWith(t, "m", fields{"password_end_time": row.end}, row.one))).Move
+		m := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"password_end_time": row.end}, row.one))).Move
 		if m.End != row.want || m.EndTone != row.tone || m.NoEnd != (row.end == nil) {
 			t.Errorf("%s: %q, %s", name, m.End, m.EndTone)
 		}
 	}
 }
 
-func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
+func TestFailingSignerIsOneProblem(t *testing.T) {
 	var all []fields
 	for _, name := range []string{"a", "b", "c"} {
 		all = append(all, pagetest.OK(name).With(pagetest.Signed("both")).With(fields{
@@ -126,13 +126,13 @@ func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
 	}
 	refused := pagetest.Signer("fin").With(fields{"state": "refused", "message": "The identity domain gives no tokens."})
 	s := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused, pagetest.Signer("hr")}}, all...))
-	v := seen(s.Snapshot())
+	v := indexViewOf(s.Snapshot())
 	if len(v.Troubles) != 1 || v.Troubles[0].Signer == nil || v.Troubles[0].Signer.Users != 3 {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
 	page := s.page(t, "/")
-	if got := text(classed(page, "trouble")[0]); !strings.Contains(got, "Refused (critical) Signer fin") || !strings.Contains(got, "gives no tokens") {
-		t.Errorf("it says %q", got)
+	if got := text(byClass(page, "trouble")[0]); !strings.Contains(got, "Refused (critical) Signer fin") || !strings.Contains(got, "gives no tokens") {
+		t.Errorf("got %q", got)
 	}
 	found := false
 	for _, table := range elements(page, "table") {
@@ -141,22 +141,22 @@ func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
 	if !found {
 		t.Error("no table shows the signers with the end of their certificates")
 	}
-	alone := seen(snapshotOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused}}, pagetest.OK("a"))))
+	alone := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused}}, pagetest.OK("a"))))
 	if alone.Headline != "1 signer has a problem." {
 		t.Errorf("the headline is %q", alone.Headline)
 	}
 }
 
-func TestThatPasswordsEndedIsOneTroubleOfAPod(t *testing.T) {
+func TestEndedPasswordLoginsAreOneProblemPerPod(t *testing.T) {
 	ended := fields{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
-	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a").With(ended), pagetest.OK("b").With(ended))))
+	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a").With(ended), pagetest.OK("b").With(ended))))
 	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations" {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
 }
 
-func TestAnIntegrationWithoutAPasswordHasNoDateForOne(t *testing.T) {
-	v := seen(moving(t).Snapshot())
+func TestIntegrationWithoutPasswordHasNoExpiry(t *testing.T) {
+	v := indexViewOf(moving(t).Snapshot())
 	if v.Expiries.NoDate != 0 {
 		t.Errorf("%d are without a date", v.Expiries.NoDate)
 	}
@@ -168,7 +168,7 @@ func TestAnIntegrationWithoutAPasswordHasNoDateForOne(t *testing.T) {
 	}
 }
 
-func TestEveryTokenReasonHasItsWords(t *testing.T) {
+func TestEveryTokenReasonHasVerdictText(t *testing.T) {
 	for _, reason := range []account.Reason{
 		account.ReasonPasswordsEnded, account.ReasonTokenRefused, account.ReasonTokenDenied, account.ReasonNotSigned, account.ReasonSigner,
 		account.ReasonCertificateExpiring, account.ReasonCertificateExpired,
@@ -176,7 +176,7 @@ func TestEveryTokenReasonHasItsWords(t *testing.T) {
 		state, severity := reason.ShownAs()
 		words := verdictWords(row{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
 		if strings.Contains(words, "password has expired") || strings.Contains(words, "pod could not") || words == "" {
-			t.Errorf("%s is told as %q", reason, words)
+			t.Errorf("%s becomes %q", reason, words)
 		}
 	}
 }

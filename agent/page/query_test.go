@@ -8,18 +8,18 @@ import (
 	"pgregory.net/rapid"
 )
 
-func TestAQueryThatCannotBeReadIsTheWholeList(t *testing.T) {
+func TestInvalidQueryFallsBackToDefault(t *testing.T) {
 	plain := query{Page: 1, Size: defaultSize}
 	for name, text := range map[string]string{
 		"nothing":               "",
-		"a column nobody has":   "sort=password",
+		"unknown column":        "sort=password",
 		"a dash":                "sort=-",
 		"a page before first":   "page=-3",
 		"a page that is a word": "page=two",
-		"a size nobody offers":  "size=10000",
-		"a severity nobody has": "severity=fatal",
-		"refresh with no on":    "refresh=1",
-		"keys of others":        "utm_source=x&page=1",
+		"unsupported size":      "size=10000",
+		"unknown severity":      "severity=fatal",
+		"invalid refresh":       "refresh=1",
+		"unknown parameters":    "utm_source=x&page=1",
 	} {
 		t.Run(name, func(t *testing.T) {
 			values, err := url.ParseQuery(text)
@@ -33,15 +33,14 @@ func TestAQueryThatCannotBeReadIsTheWholeList(t *testing.T) {
 	}
 }
 
-func TestALongTextIsCutAtWholeRunes(t *testing.T) {
+func TestLongSearchTextIsCutAtRuneBoundary(t *testing.T) {
 	q := readQuery(url.Values{keyText: {strings.Repeat("ä", maxText+5)}})
 	if q.Text != strings.Repeat("ä", maxText) {
-		t.Errorf("it is %d bytes long: %q", len(q.Text), q.Text)
+		t.Errorf("got %d bytes long: %q", len(q.Text), q.Text)
 	}
 }
 
-// Whatever a reader asked for, the link to it asks for the same.
-func TestALinkAsksForWhatItsQueryDoes(t *testing.T) {
+func TestQueryLinkRoundTrips(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		q := query{
 			Text:     strings.TrimSpace(firstRunes(rapid.String().Draw(t, "text"), maxText)),
@@ -67,7 +66,7 @@ func TestALinkAsksForWhatItsQueryDoes(t *testing.T) {
 	})
 }
 
-func TestAnotherOrderBeginsAtTheFirstPage(t *testing.T) {
+func TestChangingSortReturnsToFirstPage(t *testing.T) {
 	q := query{Sort: byName, Page: 7, Size: 100, Mount: "m", Text: "x"}
 	if down := q.sorted(byName); !down.Down || down.Page != 1 || down.Mount != "m" || down.Text != "x" || down.Size != 100 {
 		t.Errorf("the same column is %+v", down)

@@ -19,16 +19,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-func lostPage(t *testing.T) *html.Node {
+func notFoundPage(t *testing.T) *html.Node {
 	t.Helper()
 	w := healthy(t).get(t, "/integrations/oracle-financials/nobody")
 	if w.Code != http.StatusNotFound {
-		t.Fatalf("it answers %d", w.Code)
+		t.Fatalf("got status %d", w.Code)
 	}
 	return mustParse(t, w.Body)
 }
 
-func TestEveryAnswerIsGuarded(t *testing.T) {
+func TestEveryResponseHasSecurityHeaders(t *testing.T) {
 	f := healthy(t)
 	style := f.assetName(t, "stylesheet")
 	for _, target := range []string{"/", "/integrations/oracle-financials/gl-prod", "/integrations/none", "/assets/" + style, "/assets/none.css", "/nowhere"} {
@@ -52,7 +52,7 @@ func TestEveryAnswerIsGuarded(t *testing.T) {
 	}
 }
 
-func TestStatusOfAnAnswer(t *testing.T) {
+func TestResponseStatus(t *testing.T) {
 	f := mixed(t)
 	for target, want := range map[string]int{
 		"/": 200, "/?page=oops": 200, "/integrations/oracle-financials/gl-prod": 200, "/integrations/team-b/oracle-financials/gl-test": 200,
@@ -64,14 +64,14 @@ func TestStatusOfAnAnswer(t *testing.T) {
 		}
 	}
 	for _, method := range []string{http.MethodPost, http.MethodPut, http.MethodDelete, http.MethodOptions} {
-		got := f.ask(t, method, "/", nil)
+		got := f.send(t, method, "/", nil)
 		if got.Code != http.StatusMethodNotAllowed || got.Header().Get("Allow") != "GET, HEAD" {
 			t.Errorf("%s answers %d, and allows %q", method, got.Code, got.Header().Get("Allow"))
 		}
 	}
 }
 
-// assetName is the name of what the page links to.
+// assetName returns the file name of the asset that the index page links to with rel.
 func (f fixture) assetName(t *testing.T, rel string) string {
 	t.Helper()
 	for _, n := range elements(f.page(t, "/"), "link") {
@@ -83,7 +83,7 @@ func (f fixture) assetName(t *testing.T, rel string) string {
 	return ""
 }
 
-func TestAnAssetIsKeptForGood(t *testing.T) {
+func TestAssetsAreImmutableAndNamedByContent(t *testing.T) {
 	f := healthy(t)
 	for rel, kind := range map[string]string{"stylesheet": "text/css; charset=utf-8", "icon": "image/svg+xml"} {
 		name := f.assetName(t, rel)
@@ -119,13 +119,13 @@ func TestAssetsAreFoundFromEveryDepth(t *testing.T) {
 	}
 }
 
-func TestAPageIsCompressedWhereTheBrowserTakesIt(t *testing.T) {
+func TestPageIsCompressedIfAccepted(t *testing.T) {
 	f := healthy(t)
 	plain := f.get(t, "/").Body.String()
 	for accepted, packed := range map[string]bool{
 		"": false, "gzip": true, "br, gzip;q=0.8": true, "gzip;q=0": false, "gzip; q=0.0": false, "br": false, "deflate, gzip": true, "xgzip": false,
 	} {
-		got := f.ask(t, http.MethodGet, "/", map[string]string{"Accept-Encoding": accepted})
+		got := f.send(t, http.MethodGet, "/", map[string]string{"Accept-Encoding": accepted})
 		if (got.Header().Get("Content-Encoding") == "gzip") != packed || got.Header().Get("Vary") != "Accept-Encoding" {
 			t.Errorf("%q is answered with %v", accepted, got.Header())
 		}
@@ -142,14 +142,14 @@ func TestAPageIsCompressedWhereTheBrowserTakesIt(t *testing.T) {
 	}
 }
 
-func TestAPageThatTheBrowserHasIsNotSentAgain(t *testing.T) {
+func TestMatchingETagGetsNotModified(t *testing.T) {
 	f := healthy(t)
 	tag := f.get(t, "/").Header().Get("ETag")
-	got := f.ask(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag})
+	got := f.send(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag})
 	if tag == "" || got.Code != http.StatusNotModified || got.Body.Len() > 0 {
 		t.Errorf("%q answers %d", tag, got.Code)
 	}
-	if other := mixed(t).ask(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag}); other.Code != 200 {
+	if other := mixed(t).send(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag}); other.Code != 200 {
 		t.Errorf("another page answers %d", other.Code)
 	}
 	if lost := f.get(t, "/none"); lost.Header().Get("ETag") != "" {
@@ -157,25 +157,25 @@ func TestAPageThatTheBrowserHasIsNotSentAgain(t *testing.T) {
 	}
 }
 
-// stuck is a history that never answers.
-type stuck struct{ fixture }
+// hangingHistory is a History that blocks until its context ends.
+type hangingHistory struct{ fixture }
 
-func (stuck) History(ctx context.Context, _, _ string) ([]estate.Event, error) {
+func (hangingHistory) History(ctx context.Context, _, _ string) ([]estate.Event, error) {
 	<-ctx.Done()
 	return nil, ctx.Err()
 }
 
-func TestAnEngineThatHangsKeepsThePageNoLongerThanItsPatience(t *testing.T) {
+func TestPageIsServedAfterHistoryTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := healthy(t)
-		handler := NewAt(f, stuck{f}, hclog.NewNullLogger(), pagetest.Now)
+		handler := NewAt(f, hangingHistory{f}, hclog.NewNullLogger(), pagetest.Now)
 		began, w := time.Now(), httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/integrations/oracle-financials/gl-prod", nil))
 		if took := time.Since(began); took != historyTimeout {
 			t.Errorf("it took %s", took)
 		}
 		if w.Code != 200 || !strings.Contains(w.Body.String(), "The history could not be read") || !strings.Contains(w.Body.String(), "Checklist") {
-			t.Errorf("it answers %d", w.Code)
+			t.Errorf("got status %d", w.Code)
 		}
 	})
 }

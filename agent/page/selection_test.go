@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// named gives the names of rows, in their order.
-func named(rows []row) string {
+// rowNames returns the names of the rows, separated by spaces.
+func rowNames(rows []row) string {
 	var names []string
 	for _, r := range rows {
 		names = append(names, r.Name)
@@ -27,8 +27,8 @@ func ago(d time.Duration) *time.Time {
 	return &at
 }
 
-// few are integrations that differ in everything that can be filtered and sorted by.
-func few() []row {
+// sampleRows returns rows that differ in every field that the list can filter or sort by.
+func sampleRows() []row {
 	a, b := &estate.Mount{Path: "a", Up: true}, &estate.Mount{Path: "b/c", Up: true}
 	two := 2
 	return []row{
@@ -41,52 +41,52 @@ func few() []row {
 	}
 }
 
-func TestWhatAQueryChooses(t *testing.T) {
+func TestChooseFiltersAndSorts(t *testing.T) {
 	for name, tt := range map[string]struct {
 		q    query
 		want string
 	}{
-		"everything, the most urgent first":             {query{}, "locked soon limited new stuck well"},
-		"one state":                                     {query{State: "unchecked"}, "new stuck"},
-		"a state nobody is in":                          {query{State: "paused"}, ""},
-		"one severity":                                  {query{Severity: "warning"}, "soon limited"},
-		"what needs a hand, and nothing checks":         {query{Severity: severityAttention}, "locked soon limited stuck"},
-		"one mount":                                     {query{Mount: "a"}, "locked soon limited"},
-		"a mount is not the beginning of another":       {query{Mount: "b"}, ""},
-		"a part of a name":                              {query{Text: "lock"}, "locked"},
-		"an account, whatever its case":                 {query{Text: "SVC_w"}, "well"},
-		"a pod":                                         {query{Text: "https://two"}, "locked soon"},
-		"a reason":                                      {query{Text: "account_locked"}, "locked"},
-		"a mount in the text":                           {query{Text: "b/c"}, "new stuck well"},
-		"two words, both of them":                       {query{Text: "svc two"}, "locked soon"},
-		"two words that no integration has both of":     {query{Text: "well two"}, ""},
-		"no word runs over into the next field":         {query{Text: "wellsvc"}, ""},
-		"several filters at once":                       {query{Text: "one", Mount: "a", Severity: "warning"}, "limited"},
-		"by state":                                      {query{Sort: byState}, "locked limited soon well new stuck"},
-		"by name":                                       {query{Sort: byName}, "limited locked new soon stuck well"},
-		"by name, from the other end":                   {query{Sort: byName, Down: true}, "well stuck soon new locked limited"},
-		"by pod and account":                            {query{Sort: byAccount}, "new well limited stuck locked soon"},
-		"by expiry, no date last":                       {query{Sort: byExpiry}, "soon locked limited well new stuck"},
-		"by expiry from the other end, no date last":    {query{Sort: byExpiry, Down: true}, "well limited locked soon new stuck"},
-		"by last check, the longest ago first":          {query{Sort: byLastCheck}, "well soon locked limited new stuck"},
-		"by next check, none last":                      {query{Sort: byNextCheck}, "well limited soon new locked stuck"},
-		"by next check from the other end, none last":   {query{Sort: byNextCheck, Down: true}, "new soon limited well locked stuck"},
-		"by guard: a person first, then a hold, counts": {query{Sort: byGuard}, "locked stuck limited soon new well"},
-		"by rotation: open, failed, then the next":      {query{Sort: byRotation}, "soon limited well locked new stuck"},
+		"everything, the most urgent first":         {query{}, "locked soon limited new stuck well"},
+		"one state":                                 {query{State: "unchecked"}, "new stuck"},
+		"a state without matches":                   {query{State: "paused"}, ""},
+		"one severity":                              {query{Severity: "warning"}, "soon limited"},
+		"needs attention":                           {query{Severity: severityAttention}, "locked soon limited stuck"},
+		"one mount":                                 {query{Mount: "a"}, "locked soon limited"},
+		"a mount prefix does not match":             {query{Mount: "b"}, ""},
+		"a part of a name":                          {query{Text: "lock"}, "locked"},
+		"an account, whatever its case":             {query{Text: "SVC_w"}, "well"},
+		"a pod":                                     {query{Text: "https://two"}, "locked soon"},
+		"a reason":                                  {query{Text: "account_locked"}, "locked"},
+		"a mount in the text":                       {query{Text: "b/c"}, "new stuck well"},
+		"two words, both of them":                   {query{Text: "svc two"}, "locked soon"},
+		"two words that no integration has both of": {query{Text: "well two"}, ""},
+		"a word does not span two fields":           {query{Text: "wellsvc"}, ""},
+		"several filters at once":                   {query{Text: "one", Mount: "a", Severity: "warning"}, "limited"},
+		"by state":                                  {query{Sort: byState}, "locked limited soon well new stuck"},
+		"by name":                                   {query{Sort: byName}, "limited locked new soon stuck well"},
+		"by name, descending":                       {query{Sort: byName, Down: true}, "well stuck soon new locked limited"},
+		"by pod and account":                        {query{Sort: byAccount}, "new well limited stuck locked soon"},
+		"by expiry, no date last":                   {query{Sort: byExpiry}, "soon locked limited well new stuck"},
+		"by expiry descending, no date last":        {query{Sort: byExpiry, Down: true}, "well limited locked soon new stuck"},
+		"by last check, the longest ago first":      {query{Sort: byLastCheck}, "well soon locked limited new stuck"},
+		"by next check, none last":                  {query{Sort: byNextCheck}, "well limited soon new locked stuck"},
+		"by next check descending, none last":       {query{Sort: byNextCheck, Down: true}, "new soon limited well locked stuck"},
+		"by guard: operator, timed hold, failures":  {query{Sort: byGuard}, "locked stuck limited soon new well"},
+		"by rotation: open, failed, then the next":  {query{Sort: byRotation}, "soon limited well locked new stuck"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tt.q.Size = 50
-			if got := named(choose(few(), tt.q, now).rows); got != tt.want {
-				t.Errorf("it chooses %q, not %q", got, tt.want)
+			if got := rowNames(choose(sampleRows(), tt.q, now).rows); got != tt.want {
+				t.Errorf("got %q, not %q", got, tt.want)
 			}
 		})
 	}
 }
 
-func TestEveryColumnIsSortedBySomething(t *testing.T) {
+func TestEveryColumnHasDistinctOrder(t *testing.T) {
 	seen := map[string]column{}
 	for _, c := range columns() {
-		order := named(choose(few(), query{Sort: c, Size: 50}, now).rows)
+		order := rowNames(choose(sampleRows(), query{Sort: c, Size: 50}, now).rows)
 		if other, same := seen[order]; same {
 			t.Errorf("%q and %q give the same order", c, other)
 		}
@@ -94,7 +94,7 @@ func TestEveryColumnIsSortedBySomething(t *testing.T) {
 	}
 }
 
-func TestPages(t *testing.T) {
+func TestPagination(t *testing.T) {
 	var all []row
 	m := &estate.Mount{Path: "m"}
 	for i := range 103 {
@@ -106,15 +106,15 @@ func TestPages(t *testing.T) {
 		first, last string
 		here, pages int
 	}{
-		"the first":             {all, 1, 25, "000", "024", 1, 5},
-		"one in between":        {all, 3, 25, "050", "074", 3, 5},
-		"the last, not full":    {all, 5, 25, "100", "102", 5, 5},
-		"behind the last":       {all, 99, 25, "100", "102", 5, 5},
-		"before the first":      {all, -1, 25, "000", "024", 1, 5},
-		"a full last one":       {all[:100], 2, 50, "050", "099", 2, 2},
-		"all on one":            {all, 1, 250, "000", "102", 1, 1},
-		"no size is the normal": {all, 2, 0, "050", "099", 2, 3},
-		"nothing":               {nil, 4, 25, "", "", 1, 1},
+		"the first":          {all, 1, 25, "000", "024", 1, 5},
+		"one in between":     {all, 3, 25, "050", "074", 3, 5},
+		"the last, not full": {all, 5, 25, "100", "102", 5, 5},
+		"after the last":     {all, 99, 25, "100", "102", 5, 5},
+		"before the first":   {all, -1, 25, "000", "024", 1, 5},
+		"a full last one":    {all[:100], 2, 50, "050", "099", 2, 2},
+		"all on one":         {all, 1, 250, "000", "102", 1, 1},
+		"default size":       {all, 2, 0, "050", "099", 2, 3},
+		"nothing":            {nil, 4, 25, "", "", 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := choose(tt.all, query{Sort: byName, Page: tt.page, Size: tt.size}, now)
@@ -122,18 +122,17 @@ func TestPages(t *testing.T) {
 				t.Errorf("it is page %d of %d, of %d rows", got.page, got.pages, got.total)
 			}
 			if len(tt.all) > 0 && (got.rows[0].Name != tt.first || got.rows[len(got.rows)-1].Name != tt.last) {
-				t.Errorf("it shows %s", named(got.rows))
+				t.Errorf("got %s", rowNames(got.rows))
 			}
 		})
 	}
 }
 
-// Every integration that a query asks for is on one of its pages, and on one only, whatever the order.
-func TestThePagesTogetherAreWhatTheQueryAsksFor(t *testing.T) {
+func TestEachMatchIsOnExactlyOnePage(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var all []row
 		for i := range rapid.IntRange(0, 120).Draw(t, "rows") {
-			base := few()[rapid.IntRange(0, 5).Draw(t, "kind")]
+			base := sampleRows()[rapid.IntRange(0, 5).Draw(t, "kind")]
 			status := *base.Status
 			status.Name = fmt.Sprintf("%s-%d", status.Name, i)
 			all = append(all, row{Status: &status, mount: base.mount})
@@ -164,16 +163,16 @@ func TestThePagesTogetherAreWhatTheQueryAsksFor(t *testing.T) {
 	})
 }
 
-func TestChoosingChangesNothing(t *testing.T) {
-	all := few()
-	before := named(all)
+func TestChooseDoesNotReorderInput(t *testing.T) {
+	all := sampleRows()
+	before := rowNames(all)
 	choose(all, query{Sort: byName, Size: 50}, now)
-	if after := named(all); after != before {
+	if after := rowNames(all); after != before {
 		t.Errorf("the estate is now in the order %q", after)
 	}
 }
 
-func TestFindingAnIntegration(t *testing.T) {
+func TestFind(t *testing.T) {
 	s := estate.Snapshot{Mounts: []estate.Mount{
 		{Path: "a", Statuses: []estate.Status{{Name: "x"}}},
 		{Path: "a/b", Statuses: []estate.Status{{Name: "x"}, {Name: "y/z"}}},
@@ -188,7 +187,7 @@ func TestFindingAnIntegration(t *testing.T) {
 	}
 }
 
-func TestLinksOfPages(t *testing.T) {
+func TestPageLinks(t *testing.T) {
 	for _, tt := range []struct {
 		here, pages int
 		want        string
@@ -212,7 +211,7 @@ func TestLinksOfPages(t *testing.T) {
 	}
 }
 
-func TestTheOrderOfStatesIsTheContracts(t *testing.T) {
+func TestStateRankFollowsAccountStates(t *testing.T) {
 	if !slices.IsSortedFunc(account.States(), func(a, z account.State) int { return stateRank(a) - stateRank(z) }) {
 		t.Error("the states are not in their order")
 	}
@@ -221,7 +220,7 @@ func TestTheOrderOfStatesIsTheContracts(t *testing.T) {
 	}
 }
 
-func TestTheRankOfASeverityIsItsPlace(t *testing.T) {
+func TestSeverityRank(t *testing.T) {
 	for place, s := range severities() {
 		if severityRank(s) != place {
 			t.Errorf("%s has the rank %d", s, severityRank(s))

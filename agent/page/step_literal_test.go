@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestNoCommandForANameThatWouldBeMisread(t *testing.T) {
+func TestNoCommandForUsernameThatVaultWouldMisread(t *testing.T) {
 	for name, want := range map[string]bool{"@FILE": false, `\@FILE`: false, "-": false, "X,Y": false, "*a*": false, "gl@example.com": true} {
 		_, command := signerStep(row{&estate.Status{Username: name, ServerURL: "https://pod.example"}, &estate.Mount{Path: "m"}})
 		if (command != "") != want {

@@ -1,4 +1,4 @@
 package web
 
-// Slogger is what the tests of this package reach inside.
+// Slogger is exported for the tests in package web_test.
 var Slogger = slogger

@@ -22,30 +22,30 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// agent is one that is as a test says.
-type agent struct {
-	known          estate.Snapshot
+// fakeAgent is a web.Agent with fixed results.
+type fakeAgent struct {
+	snapshot       estate.Snapshot
 	healthy, ready bool
-	bad            error
+	reloadErr      error
 	reloads        int
 }
 
-func (a *agent) Snapshot() estate.Snapshot { return a.known }
-func (a *agent) Healthy() bool             { return a.healthy }
-func (a *agent) Ready() bool               { return a.ready }
-func (a *agent) Reload() error             { a.reloads++; return a.bad }
+func (a *fakeAgent) Snapshot() estate.Snapshot { return a.snapshot }
+func (a *fakeAgent) Healthy() bool             { return a.healthy }
+func (a *fakeAgent) Ready() bool               { return a.ready }
+func (a *fakeAgent) Reload() error             { a.reloads++; return a.reloadErr }
 
-// handler is the server of an agent, with one metric.
-func handler(a *agent) http.Handler {
+// handler returns the agent's HTTP handler, with one metric.
+func handler(a *fakeAgent) http.Handler {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: "answer", Help: "h"}, func() float64 { return 42 }))
-	return web.New(a, http.HandlerFunc(pageOf), registry, hclog.NewNullLogger())
+	return web.New(a, http.HandlerFunc(fakePage), registry, hclog.NewNullLogger())
 }
 
-// pageOf stands in for the page.
-func pageOf(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("the page")) }
+// fakePage stands in for the status page.
+func fakePage(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("the page")) }
 
-func ask(h http.Handler, method, path string, headers ...string) *httptest.ResponseRecorder {
+func send(h http.Handler, method, path string, headers ...string) *httptest.ResponseRecorder {
 	request := httptest.NewRequest(method, "http://agent.example.com:9720"+path, nil)
 	for i := 0; i < len(headers); i += 2 {
 		request.Header.Set(headers[i], headers[i+1])
@@ -55,45 +55,45 @@ func ask(h http.Handler, method, path string, headers ...string) *httptest.Respo
 	return answer
 }
 
-func TestEveryPathAnswers(t *testing.T) {
+func TestRoutes(t *testing.T) {
 	t.Parallel()
-	well := &agent{healthy: true, ready: true}
-	ill := &agent{known: estate.Snapshot{Mounts: []estate.Mount{
+	healthy := &fakeAgent{healthy: true, ready: true}
+	unhealthy := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{
 		{Path: "m", Fault: "Vault is sealed: unseal it."}, {Path: "n", Revision: "r", Fault: "it hangs"}, {Path: "team/o", Fault: "the mount has not been read yet"},
 	}}}
-	taking := &agent{known: estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r"}}}}
+	starting := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r"}}}}
 	for name, row := range map[string]struct {
-		of           *agent
+		agent        *fakeAgent
 		method, path string
 		status       int
-		says         string
+		wantText     string
 	}{
-		"the page":                             {well, "GET", "/", 200, "the page"},
-		"the page of an integration":           {well, "GET", "/integrations/m/gl", 200, "the page"},
-		"what the page is made of":             {well, "GET", "/assets/page.css", 200, "the page"},
-		"the page, its head only":              {well, "HEAD", "/", 200, ""},
-		"metrics":                              {well, "GET", "/metrics", 200, "answer 42"},
-		"healthy":                              {well, "GET", "/-/healthy", 200, "is running"},
-		"healthy, as Kubernetes asks":          {well, "GET", "/healthz", 200, "is running"},
-		"ready":                                {well, "GET", "/-/ready", 200, "Every mount has been read"},
-		"ready, as Kubernetes asks":            {well, "GET", "/readyz", 200, "Every mount has been read"},
-		"not healthy":                          {ill, "GET", "/-/healthy", 503, "restart the agent"},
-		"not healthy, as Kubernetes asks":      {ill, "GET", "/healthz", 503, "restart the agent"},
-		"not ready":                            {ill, "GET", "/-/ready", 503, "not been read since the start. m: Vault is sealed: unseal it.; team/o: the mount has not been read yet"},
-		"not ready, as Kubernetes asks":        {ill, "GET", "/readyz", 503, "m: Vault is sealed"},
-		"not ready, for a moment":              {taking, "GET", "/-/ready", 503, "Not ready yet"},
-		"metrics of an agent that is not well": {ill, "GET", "/metrics", 200, "answer 42"},
-		"the report":                           {well, "GET", "/api/v1/report", 200, `"schema":"oracle-financials.report/v1"`},
-		"an unknown path":                      {well, "GET", "/debug/pprof/", 404, ""},
-		"a path below the page":                {well, "GET", "/index.html", 404, ""},
-		"a reload by reading":                  {well, "GET", "/-/reload", 405, ""},
-		"a reload by putting":                  {well, "PUT", "/-/reload", 405, ""},
-		"a post where there is nothing to":     {well, "POST", "/metrics", 405, ""},
+		"the page":                      {healthy, "GET", "/", 200, "the page"},
+		"the page of an integration":    {healthy, "GET", "/integrations/m/gl", 200, "the page"},
+		"an asset":                      {healthy, "GET", "/assets/page.css", 200, "the page"},
+		"HEAD of the page":              {healthy, "HEAD", "/", 200, ""},
+		"metrics":                       {healthy, "GET", "/metrics", 200, "answer 42"},
+		"healthy":                       {healthy, "GET", "/-/healthy", 200, "is running"},
+		"healthy, Kubernetes path":      {healthy, "GET", "/healthz", 200, "is running"},
+		"ready":                         {healthy, "GET", "/-/ready", 200, "Every mount has been read"},
+		"ready, Kubernetes path":        {healthy, "GET", "/readyz", 200, "Every mount has been read"},
+		"not healthy":                   {unhealthy, "GET", "/-/healthy", 503, "restart the agent"},
+		"not healthy, Kubernetes path":  {unhealthy, "GET", "/healthz", 503, "restart the agent"},
+		"not ready":                     {unhealthy, "GET", "/-/ready", 503, "not been read since the start. m: Vault is sealed: unseal it.; team/o: the mount has not been read yet"},
+		"not ready, Kubernetes path":    {unhealthy, "GET", "/readyz", 503, "m: Vault is sealed"},
+		"not ready, without a fault":    {starting, "GET", "/-/ready", 503, "Not ready yet"},
+		"metrics of an unhealthy agent": {unhealthy, "GET", "/metrics", 200, "answer 42"},
+		"the report":                    {healthy, "GET", "/api/v1/report", 200, `"schema":"oracle-financials.report/v1"`},
+		"an unknown path":               {healthy, "GET", "/debug/pprof/", 404, ""},
+		"a path below the page":         {healthy, "GET", "/index.html", 404, ""},
+		"reload with GET":               {healthy, "GET", "/-/reload", 405, ""},
+		"reload with PUT":               {healthy, "PUT", "/-/reload", 405, ""},
+		"POST to metrics":               {healthy, "POST", "/metrics", 405, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			answer := ask(handler(row.of), row.method, row.path)
-			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.says) {
+			answer := send(handler(row.agent), row.method, row.path)
+			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.wantText) {
 				t.Errorf("got %d: %s", answer.Code, got)
 			}
 			for header, want := range map[string]string{
@@ -106,38 +106,38 @@ func TestEveryPathAnswers(t *testing.T) {
 				}
 			}
 			if row.status == 405 && answer.Header().Get("Allow") == "" {
-				t.Error("it is not said what would be allowed")
+				t.Error("the Allow header is missing")
 			}
 		})
 	}
 }
 
-func TestAReloadIsForWhoeverIsAllowedToAsk(t *testing.T) {
+func TestReloadIsRefusedToBrowsers(t *testing.T) {
 	t.Parallel()
-	bad := errors.New("the configuration was not reloaded, and the one before stays in force: mounts: is empty")
+	reloadErr := errors.New("the configuration was not reloaded, and the one before stays in force: mounts: is empty")
 	for name, row := range map[string]struct {
-		bad     error
-		headers []string
-		status  int
-		says    string
-		reloads int
+		reloadErr error
+		headers   []string
+		status    int
+		wantText  string
+		reloads   int
 	}{
-		"curl":                             {nil, nil, 200, "reloaded", 1},
-		"a bad configuration":              {bad, nil, 500, "mounts: is empty", 1},
-		"a page of this agent":             {nil, []string{"Sec-Fetch-Site", "same-origin", "Origin", "https://agent.example.com:9720"}, 403, "Browsers", 0},
-		"typed by a person":                {nil, []string{"Sec-Fetch-Site", "none"}, 403, "Browsers", 0},
-		"a page of another site":           {nil, []string{"Sec-Fetch-Site", "cross-site", "Origin", "https://evil.example"}, 403, "Browsers", 0},
-		"a page of a neighbour":            {nil, []string{"Sec-Fetch-Site", "same-site", "Origin", "https://www.example.com"}, 403, "Browsers", 0},
-		"an old browser on another site":   {nil, []string{"Origin", "https://evil.example"}, 403, "Browsers", 0},
-		"an old browser on another port":   {nil, []string{"Origin", "http://agent.example.com:80"}, 403, "Browsers", 0},
-		"an old browser on this agent":     {nil, []string{"Origin", "http://agent.example.com:9720"}, 403, "Browsers", 0},
-		"a page that hides where it is of": {nil, []string{"Origin", "null"}, 403, "Browsers", 0},
+		"curl":                           {nil, nil, 200, "reloaded", 1},
+		"a bad configuration":            {reloadErr, nil, 500, "mounts: is empty", 1},
+		"a page of this agent":           {nil, []string{"Sec-Fetch-Site", "same-origin", "Origin", "https://agent.example.com:9720"}, 403, "Browsers", 0},
+		"typed by a person":              {nil, []string{"Sec-Fetch-Site", "none"}, 403, "Browsers", 0},
+		"a page of another site":         {nil, []string{"Sec-Fetch-Site", "cross-site", "Origin", "https://evil.example"}, 403, "Browsers", 0},
+		"a page of a sibling host":       {nil, []string{"Sec-Fetch-Site", "same-site", "Origin", "https://www.example.com"}, 403, "Browsers", 0},
+		"an old browser on another site": {nil, []string{"Origin", "https://evil.example"}, 403, "Browsers", 0},
+		"an old browser on another port": {nil, []string{"Origin", "http://agent.example.com:80"}, 403, "Browsers", 0},
+		"an old browser on this agent":   {nil, []string{"Origin", "http://agent.example.com:9720"}, 403, "Browsers", 0},
+		"a null origin":                  {nil, []string{"Origin", "null"}, 403, "Browsers", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			a := &agent{bad: row.bad}
-			answer := ask(handler(a), "POST", "/-/reload", row.headers...)
-			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.says) || a.reloads != row.reloads {
+			a := &fakeAgent{reloadErr: row.reloadErr}
+			answer := send(handler(a), "POST", "/-/reload", row.headers...)
+			if got := answer.Body.String(); answer.Code != row.status || !strings.Contains(got, row.wantText) || a.reloads != row.reloads {
 				t.Errorf("got %d after %d reloads: %s", answer.Code, a.reloads, got)
 			} else if row.status != 200 && strings.Contains(got, "was reloaded") {
 				t.Errorf("it also says that all went well: %s", got)
@@ -146,20 +146,20 @@ func TestAReloadIsForWhoeverIsAllowedToAsk(t *testing.T) {
 	}
 }
 
-func TestTheReportIsWhatTheEngineSaid(t *testing.T) {
+func TestReportKeepsEngineFields(t *testing.T) {
 	t.Parallel()
 	started := time.Date(2026, 11, 23, 7, 59, 30, 0, time.UTC)
 	lag := estate.Sweep{Lag: 3, Due: 1, Started: &started}
 	expiry := started.Add(6*24*time.Hour + time.Hour)
 	ends := time.Date(2027, 3, 31, 0, 0, 0, 0, time.UTC)
-	known := estate.Snapshot{Taken: time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600)), Mounts: []estate.Mount{
+	snapshot := estate.Snapshot{Taken: time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600)), Mounts: []estate.Mount{
 		{
 			Path: "team/m", Revision: "r-1", Version: "v1", Up: true, SweepFault: "denied", Sweep: lag,
 			Generated: time.Date(2026, 11, 23, 7, 59, 59, 0, time.UTC), Counts: map[account.State]int{"ok": 1},
 			Statuses: []estate.Status{
 				{Name: "a", Raw: []byte(`{"name": "a", "state": "ok", "of_a_newer_engine": {"x": [1.50]}, "mount": "another's"}`)},
 				{Name: "b\"<", Raw: []byte(`{}`)},
-				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // as it was three days ago
+				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // Raw is three days old
 			},
 			Directories: []estate.Directory{{Name: "idm", Raw: []byte(`{"type": "fusion"}`)}},
 			Signers:     []estate.Signer{{Name: "fin", Raw: []byte(`{"state": "ok"}`)}},
@@ -167,7 +167,7 @@ func TestTheReportIsWhatTheEngineSaid(t *testing.T) {
 		},
 		{Path: "n", Fault: "sealed"},
 	}}
-	answer := ask(handler(&agent{known: known}), "GET", "/api/v1/report")
+	answer := send(handler(&fakeAgent{snapshot: snapshot}), "GET", "/api/v1/report")
 	if got := answer.Header().Get("Content-Type"); got != "application/json" {
 		t.Errorf("content type %q", got)
 	}
@@ -188,15 +188,15 @@ func TestTheReportIsWhatTheEngineSaid(t *testing.T) {
 	}
 }
 
-func TestAReportOfNothingHasEmptyLists(t *testing.T) {
+func TestEmptyReportHasEmptyLists(t *testing.T) {
 	t.Parallel()
-	got := ask(handler(&agent{}), "GET", "/api/v1/report").Body.String()
+	got := send(handler(&fakeAgent{}), "GET", "/api/v1/report").Body.String()
 	if !strings.Contains(got, `"mounts":[],"integrations":[]`) {
 		t.Errorf("got %s", got)
 	}
 }
 
-func TestAReportThatCannotBeShownIsNoAnswerOfHalfOfIt(t *testing.T) {
+func TestUnencodableReportReturns500(t *testing.T) {
 	t.Parallel()
 	for name, mount := range map[string]estate.Mount{
 		"an integration": {Statuses: []estate.Status{{Name: "a", Raw: []byte(`{`)}}},
@@ -205,7 +205,7 @@ func TestAReportThatCannotBeShownIsNoAnswerOfHalfOfIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			answer := ask(handler(&agent{known: estate.Snapshot{Mounts: []estate.Mount{mount}}}), "GET", "/api/v1/report")
+			answer := send(handler(&fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{mount}}}), "GET", "/api/v1/report")
 			if got := answer.Body.String(); answer.Code != 500 || !strings.Contains(got, "see the agent's log") {
 				t.Errorf("got %d: %s", answer.Code, got)
 			}
@@ -213,19 +213,19 @@ func TestAReportThatCannotBeShownIsNoAnswerOfHalfOfIt(t *testing.T) {
 	}
 }
 
-// half is a collection that fails after it found something.
-type half struct{}
+// partialGatherer returns one metric together with an error.
+type partialGatherer struct{}
 
-func (half) Gather() ([]*dto.MetricFamily, error) {
+func (partialGatherer) Gather() ([]*dto.MetricFamily, error) {
 	name, value := "known", 1.0
 	return []*dto.MetricFamily{{
 		Name: &name, Type: dto.MetricType_GAUGE.Enum(), Metric: []*dto.Metric{{Gauge: &dto.Gauge{Value: &value}}},
 	}}, errors.New("one of them is broken")
 }
 
-func TestOneBrokenSeriesDoesNotHideTheOthers(t *testing.T) {
+func TestBrokenSeriesDoesNotHideOthers(t *testing.T) {
 	t.Parallel()
-	answer := ask(web.New(&agent{}, http.HandlerFunc(pageOf), half{}, hclog.NewNullLogger()), "GET", "/metrics")
+	answer := send(web.New(&fakeAgent{}, http.HandlerFunc(fakePage), partialGatherer{}, hclog.NewNullLogger()), "GET", "/metrics")
 	if got := answer.Body.String(); answer.Code != 200 || !strings.Contains(got, "known 1") {
 		t.Errorf("got %d: %s", answer.Code, got)
 	}

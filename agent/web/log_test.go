@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/web"
 )
 
-func TestALibrarysLinesReachTheAgentsLog(t *testing.T) {
+func TestSlogRecordsReachAgentLog(t *testing.T) {
 	t.Parallel()
 	var text bytes.Buffer
 	log := web.Slogger(hclog.New(&hclog.LoggerOptions{Output: &text, Level: hclog.Info, DisableTime: true}))

@@ -29,32 +29,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/web"
 )
 
-// lines is a log that may be read while it is written.
-type lines struct {
+// syncBuffer is a log that may be read while it is written.
+type syncBuffer struct {
 	mu   sync.Mutex
 	text bytes.Buffer
 }
 
-func (l *lines) Write(line []byte) (int, error) {
+func (l *syncBuffer) Write(line []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.Write(line)
 }
 
-func (l *lines) String() string {
+func (l *syncBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.text.String()
 }
 
-// server is one that answers.
+// server is a running test server.
 type server struct {
 	address string
-	stop    func() error // ends it, and gives what Serve gave
-	log     *lines
+	stop    func() error // stops the server, and returns the result of Serve
+	log     *syncBuffer
 }
 
-// serve listens and serves.
+// serve calls web.Listen and then web.Serve.
 func serve(ctx context.Context, address, webConfig string, h http.Handler, log hclog.Logger) error {
 	listener, err := web.Listen(ctx, address, webConfig)
 	if err != nil {
@@ -65,10 +65,10 @@ func serve(ctx context.Context, address, webConfig string, h http.Handler, log h
 
 var listening = regexp.MustCompile(`address=(\S+)`)
 
-// start lets a server answer at a free address.
+// start starts a server on a free port, and waits until it listens.
 func start(t *testing.T, webConfig string, h http.Handler) server {
 	t.Helper()
-	log := &lines{}
+	log := &syncBuffer{}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() {
@@ -86,7 +86,7 @@ func start(t *testing.T, webConfig string, h http.Handler) server {
 	return s
 }
 
-// certificate makes a server's certificate for 127.0.0.1, and files with it and its key.
+// certificate writes a certificate for 127.0.0.1 and its key to a new folder. It also returns a pool that trusts it.
 func certificate(t *testing.T) (folder string, pool *x509.CertPool) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -121,7 +121,7 @@ func write(t *testing.T, folder, name, text string) string {
 	return path
 }
 
-// get asks once, over a connection of its own.
+// get sends one request on a new connection, and returns the status and body.
 func get(t *testing.T, pool *x509.CertPool, url, user, password string) (int, string, error) {
 	t.Helper()
 	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: pool}, DisableKeepAlives: true}
@@ -142,9 +142,9 @@ func get(t *testing.T, pool *x509.CertPool, url, user, password string) (int, st
 	return answer.StatusCode, string(body), err
 }
 
-func TestWithoutAWebConfigFileItIsPlainHTTP(t *testing.T) {
+func TestPlainHTTPWithoutWebConfig(t *testing.T) {
 	t.Parallel()
-	s := start(t, "", handler(&agent{healthy: true}))
+	s := start(t, "", handler(&fakeAgent{healthy: true}))
 	if status, body, err := get(t, nil, "http://"+s.address+"/-/healthy", "", ""); err != nil || status != 200 || !strings.Contains(body, "is running") {
 		t.Errorf("got %d, %v: %s", status, err, body)
 	}
@@ -156,7 +156,7 @@ func TestWithoutAWebConfigFileItIsPlainHTTP(t *testing.T) {
 	}
 }
 
-func TestAWebConfigFileAsksForTLSAndAUser(t *testing.T) {
+func TestWebConfigRequiresTLSAndBasicAuth(t *testing.T) {
 	t.Parallel()
 	folder, pool := certificate(t)
 	hash, err := bcrypt.GenerateFromPassword([]byte("right"), bcrypt.MinCost)
@@ -165,19 +165,19 @@ func TestAWebConfigFileAsksForTLSAndAUser(t *testing.T) {
 	}
 	webConfig := write(t, folder, "web.yml", fmt.Sprintf(
 		"tls_server_config:\n  cert_file: cert.pem\n  key_file: key.pem\nbasic_auth_users:\n  prometheus: %s\n", hash))
-	s := start(t, webConfig, handler(&agent{healthy: true}))
+	s := start(t, webConfig, handler(&fakeAgent{healthy: true}))
 	for name, row := range map[string]struct {
 		url, user, password string
 		pool                *x509.CertPool
 		status              int
 	}{
-		"the right password":                   {"https://", "prometheus", "right", pool, 200},
-		"a wrong password":                     {"https://", "prometheus", "wrong", pool, 401},
-		"another user":                         {"https://", "grafana", "right", pool, 401},
-		"nobody":                               {"https://", "", "", pool, 401},
-		"no TLS":                               {"http://", "prometheus", "right", pool, 400},
-		"a client that does not know the CA":   {"https://", "prometheus", "right", x509.NewCertPool(), 0},
-		"the right password, once more to see": {"https://", "prometheus", "right", pool, 200},
+		"the right password":                 {"https://", "prometheus", "right", pool, 200},
+		"a wrong password":                   {"https://", "prometheus", "wrong", pool, 401},
+		"another user":                       {"https://", "grafana", "right", pool, 401},
+		"no credentials":                     {"https://", "", "", pool, 401},
+		"no TLS":                             {"http://", "prometheus", "right", pool, 400},
+		"a client that does not know the CA": {"https://", "prometheus", "right", x509.NewCertPool(), 0},
+		"the right password again":           {"https://", "prometheus", "right", pool, 200},
 	} {
 		for _, path := range []string{"/metrics", "/api/v1/report", "/-/healthy"} {
 			if status, body, _ := get(t, row.pool, row.url+s.address+path, row.user, row.password); status != row.status {
@@ -193,12 +193,12 @@ func TestAWebConfigFileAsksForTLSAndAUser(t *testing.T) {
 	}
 }
 
-func TestWhatIsBeingAnsweredIsAnsweredToItsEnd(t *testing.T) {
+func TestShutdownFinishesRunningRequests(t *testing.T) {
 	t.Parallel()
-	asked, goOn := make(chan struct{}), make(chan struct{})
+	received, proceed := make(chan struct{}), make(chan struct{})
 	s := start(t, "", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		close(asked)
-		<-goOn
+		close(received)
+		<-proceed
 		fmt.Fprint(w, "the end")
 	}))
 	answered := make(chan string, 1)
@@ -206,17 +206,17 @@ func TestWhatIsBeingAnsweredIsAnsweredToItsEnd(t *testing.T) {
 		_, body, err := get(t, nil, "http://"+s.address+"/", "", "")
 		answered <- fmt.Sprint(body, err)
 	}()
-	<-asked
+	<-received
 	stopped := make(chan error, 1)
 	go func() { stopped <- s.stop() }()
-	for { // until nobody new is let in
+	for { // until the listener is closed
 		connection, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", s.address)
 		if err != nil {
 			break
 		}
 		connection.Close()
 	}
-	close(goOn)
+	close(proceed)
 	if got := <-answered; got != "the end<nil>" {
 		t.Errorf("got %q", got)
 	}
@@ -225,7 +225,7 @@ func TestWhatIsBeingAnsweredIsAnsweredToItsEnd(t *testing.T) {
 	}
 }
 
-func TestAServerThatCannotBeStartedSaysWhy(t *testing.T) {
+func TestStartFailureIsExplained(t *testing.T) {
 	t.Parallel()
 	taken, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -233,19 +233,19 @@ func TestAServerThatCannotBeStartedSaysWhy(t *testing.T) {
 	}
 	defer taken.Close()
 	folder, _ := certificate(t)
-	for name, row := range map[string]struct{ listen, webConfig, says string }{
-		"an address that is taken":         {taken.Addr().String(), "", "set listen to a free address"},
-		"a socket without a folder":        {"unix:" + filepath.Join(folder, "none", "socket"), "", "create the folder"},
-		"an address that is none":          {"nowhere", "", "listen for HTTP"},
-		"a web config file that is not":    {"127.0.0.1:0", filepath.Join(folder, "none.yml"), "read the web config file"},
-		"a web config file of other keys":  {"127.0.0.1:0", write(t, folder, "keys.yml", "tls: {}\n"), "read the web config file"},
-		"a certificate that is not":        {"127.0.0.1:0", write(t, folder, "cert.yml", "tls_server_config: {cert_file: none.pem, key_file: key.pem}\n"), "read the web config file"},
-		"a password that is not encrypted": {"127.0.0.1:0", write(t, folder, "user.yml", "basic_auth_users: {a: plain}\n"), "read the web config file"},
+	for name, row := range map[string]struct{ listen, webConfig, wantText string }{
+		"an address that is taken":       {taken.Addr().String(), "", "set listen to a free address"},
+		"a socket without a folder":      {"unix:" + filepath.Join(folder, "none", "socket"), "", "create the folder"},
+		"an invalid address":             {"nowhere", "", "listen for HTTP"},
+		"a missing web config file":      {"127.0.0.1:0", filepath.Join(folder, "none.yml"), "read the web config file"},
+		"unknown keys in the web config": {"127.0.0.1:0", write(t, folder, "keys.yml", "tls: {}\n"), "read the web config file"},
+		"a missing certificate":          {"127.0.0.1:0", write(t, folder, "cert.yml", "tls_server_config: {cert_file: none.pem, key_file: key.pem}\n"), "read the web config file"},
+		"a password that is not hashed":  {"127.0.0.1:0", write(t, folder, "user.yml", "basic_auth_users: {a: plain}\n"), "read the web config file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := serve(t.Context(), row.listen, row.webConfig, http.NotFoundHandler(), hclog.NewNullLogger())
-			if err == nil || !strings.Contains(err.Error(), row.says) {
-				t.Errorf("got %v, want an error that says %q", err, row.says)
+			if err == nil || !strings.Contains(err.Error(), row.wantText) {
+				t.Errorf("got %v, want an error that says %q", err, row.wantText)
 			}
 		})
 	}

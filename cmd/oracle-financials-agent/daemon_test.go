@@ -13,22 +13,22 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// A part that ends takes the others with it; what ends because it was told to is no error.
-func TestTogether(t *testing.T) {
+// When one part ends, the others are stopped. The error of a part that was stopped is ignored.
+func TestRunAllStopsWhenOnePartEnds(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("the address is taken")
-	lasting := func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+	blocking := func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
 	for name, test := range map[string]struct {
-		parts   []func(context.Context) error
-		endedBy time.Duration // by a signal; 0: never
-		want    error
-		lasts   time.Duration
+		parts       []func(context.Context) error
+		signalAfter time.Duration // when a signal arrives; 0 means never
+		want        error
+		duration    time.Duration
 	}{
-		"a signal ends all": {[]func(context.Context) error{lasting, lasting}, time.Minute, nil, time.Minute},
-		"one fails at once": {[]func(context.Context) error{lasting, func(context.Context) error { return broken }}, 0, broken, 0},
-		"one ends in peace": {[]func(context.Context) error{func(context.Context) error { return nil }, lasting}, 0, nil, 0},
-		"one takes its time to end": {
-			[]func(context.Context) error{lasting, func(ctx context.Context) error { <-ctx.Done(); time.Sleep(time.Second); return broken }},
+		"a signal ends all":         {[]func(context.Context) error{blocking, blocking}, time.Minute, nil, time.Minute},
+		"one fails at once":         {[]func(context.Context) error{blocking, func(context.Context) error { return broken }}, 0, broken, 0},
+		"one ends without an error": {[]func(context.Context) error{func(context.Context) error { return nil }, blocking}, 0, nil, 0},
+		"one is slow to stop": {
+			[]func(context.Context) error{blocking, func(ctx context.Context) error { <-ctx.Done(); time.Sleep(time.Second); return broken }},
 			time.Minute, nil, time.Minute + time.Second,
 		},
 	} {
@@ -37,24 +37,23 @@ func TestTogether(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, end := context.WithCancel(t.Context())
 				defer end()
-				if test.endedBy > 0 {
-					time.AfterFunc(test.endedBy, end)
+				if test.signalAfter > 0 {
+					time.AfterFunc(test.signalAfter, end)
 				}
-				begun, told := time.Now(), 0
-				err := runAll(ctx, end, test.parts, func() { told++ })
+				started, stops := time.Now(), 0
+				err := runAll(ctx, end, test.parts, func() { stops++ })
 				if !errors.Is(err, test.want) || test.want == nil && err != nil {
 					t.Errorf("error %v, want %v", err, test.want)
 				}
-				if told != 1 || time.Since(begun) != test.lasts {
-					t.Errorf("told %d times that it ends, after %s, want %s", told, time.Since(begun), test.lasts)
+				if stops != 1 || time.Since(started) != test.duration {
+					t.Errorf("the stop was reported %d times, after %s, want %s", stops, time.Since(started), test.duration)
 				}
 			})
 		})
 	}
 }
 
-// A bad configuration is no reason to end, and systemd is told that the reload is over either way.
-func TestReloadsGoOn(t *testing.T) {
+func TestReloadsContinueAfterBadConfiguration(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
@@ -72,8 +71,8 @@ func TestReloadsGoOn(t *testing.T) {
 	})
 }
 
-// The watchdog starves where the loop does not tick: that is what it is for.
-func TestWatchdogIsFedWhileHealthy(t *testing.T) {
+// If the agent's loop hangs, the notifications must stop, so that systemd restarts the agent.
+func TestWatchdogIsNotifiedOnlyWhileHealthy(t *testing.T) {
 	socket, release, err := systemdSocket()
 	if err != nil {
 		t.Fatal(err)
@@ -87,10 +86,10 @@ func TestWatchdogIsFedWhileHealthy(t *testing.T) {
 	go systemd{log: hclog.NewNullLogger()}.watch(ctx, func() bool { return <-asked })
 	buffer := make([]byte, 64)
 	asked <- false
-	asked <- false // whatever the first one was told is on the way by now
+	asked <- false // a message for the first check would have been sent by now
 	asked <- true
 	asked <- false
-	if err := socket.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := socket.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	n, err := socket.Read(buffer)

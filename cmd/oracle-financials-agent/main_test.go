@@ -24,19 +24,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 )
 
-var update = flag.Bool("update", false, "write what the program says into the scripts, to be read before it is kept")
+var update = flag.Bool("update", false, "update the expected output in the scripts; review the changes before committing them")
 
-// canary is the token of every script: it must not come out anywhere.
+// canary is the Vault token of every script. It must not appear in any output.
 const canary = "hvs.canaryOfTheScripts"
 
-// patience is how long a script waits for something that the program does by itself.
-const patience = 30 * time.Second
+// waitTimeout limits how long a test waits for the program to do something.
+const waitTimeout = 30 * time.Second
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){program: main})
 }
 
-// TestScripts runs the program as a process of its own, against a Vault that answers from the files of the script.
+// TestScripts runs the program in a separate process, against a fake Vault that serves the files of the script.
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	testscript.Run(t, testscript.Params{
@@ -44,15 +44,15 @@ func TestScripts(t *testing.T) {
 		UpdateScripts: *update,
 		Setup:         setUp,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"agent": agentExits, "dated": dated, "asked": asked, "get": get, "signal": signalled, "told": told, "quiet": quiet,
-			"filled": filled, "taken": taken, "fails": fails,
+			"agent": cmdAgent, "normalize": cmdNormalize, "requested": cmdRequested, "get": cmdGet, "signal": cmdSignal,
+			"notified": cmdNotified, "empty": cmdEmpty, "expand": cmdExpand, "delivered": cmdDelivered, "failnext": cmdFailNext,
 		},
 	})
 }
 
-// setUp gives a script its Vault, and an environment that says nothing but where that is.
+// setUp starts a script's fake Vault, receivers and systemd socket, and sets the variables that point to them.
 func setUp(env *testscript.Env) error {
-	vault := newVault(filepath.Join(env.WorkDir, "vault"))
+	vault := newFakeVault(filepath.Join(env.WorkDir, "vault"))
 	env.Defer(vault.Close)
 	env.Values[vaultKey{}] = vault
 	env.Setenv("VAULT_ADDR", vault.URL)
@@ -65,7 +65,7 @@ func setUp(env *testscript.Env) error {
 	env.Setenv("SHIPPED", shipped)
 	home := filepath.Join(env.WorkDir, "home")
 	env.Setenv("HOME", home)
-	port, err := ports.Reserve() // what a script's daemon logs can only be read at its end
+	port, err := ports.Reserve() // port 0 would not do, because a script can read the daemon's log only after it ends
 	if err != nil {
 		return err
 	}
@@ -75,8 +75,9 @@ func setUp(env *testscript.Env) error {
 	return errors.Join(os.MkdirAll(home, 0o700), listenAsSystemd(env))
 }
 
-// agentExits runs the program and wants an exit code: agent 2 status. Neither output may hold the token.
-func agentExits(ts *testscript.TestScript, _ bool, args []string) {
+// cmdAgent implements "agent CODE ARG...". It runs the program, checks its exit code, and checks that neither output has the
+// token.
+func cmdAgent(ts *testscript.TestScript, _ bool, args []string) {
 	want, err := strconv.Atoi(args[0])
 	ts.Check(err)
 	err = ts.Exec(program, args[1:]...)
@@ -102,24 +103,26 @@ var (
 	dates  = regexp.MustCompile(`\d{4}-\d\d-\d\d`)
 )
 
-// dated writes an output into the file said, with YYYY-MM-DD for every date, so that it can be compared.
-func dated(ts *testscript.TestScript, _ bool, args []string) {
+// cmdNormalize implements "normalize FILE". It copies FILE to the file "normalized", with placeholders for Vault's address, times
+// and dates, so that a script can compare it.
+func cmdNormalize(ts *testscript.TestScript, _ bool, args []string) {
 	text := ts.ReadFile(args[0])
 	text = strings.ReplaceAll(text, ts.Getenv("VAULT_ADDR"), "VAULT")
 	text = dates.ReplaceAllString(stamps.ReplaceAllString(text, "STAMP"), "YYYY-MM-DD")
-	ts.Check(os.WriteFile(ts.MkAbs("said"), []byte(text), 0o600))
+	ts.Check(os.WriteFile(ts.MkAbs("normalized"), []byte(text), 0o600))
 }
 
-// quiet wants an output to be empty.
-func quiet(ts *testscript.TestScript, _ bool, args []string) {
+// cmdEmpty implements "empty FILE", which fails unless FILE is empty.
+func cmdEmpty(ts *testscript.TestScript, _ bool, args []string) {
 	if text := ts.ReadFile(args[0]); text != "" {
 		ts.Fatalf("%s is not empty: %s", args[0], text)
 	}
 }
 
-// asked wants that Vault was asked, or with ! was not, for what a pattern fits; with a number first, so often.
-func asked(ts *testscript.TestScript, neg bool, args []string) {
-	vault, _ := ts.Value(vaultKey{}).(*vault)
+// cmdRequested implements "[!] requested [COUNT] PATTERN". It checks that Vault received a request that matches PATTERN: exactly
+// COUNT times if that is given, and never after "!".
+func cmdRequested(ts *testscript.TestScript, neg bool, args []string) {
+	vault, _ := ts.Value(vaultKey{}).(*fakeVault)
 	requests := vault.requests()
 	times := len(regexp.MustCompile("(?m)"+args[len(args)-1]).FindAllString(requests, -1))
 	switch {
@@ -130,9 +133,9 @@ func asked(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// get implements "get [-unix SOCKET] PATH STATUS [TEXT...]". It waits until the daemon answers PATH with STATUS and a body that
+// cmdGet implements "get [-unix SOCKET] PATH STATUS [TEXT...]". It waits until the daemon answers PATH with STATUS and a body that
 // contains each TEXT, and saves the body in the file "got". It connects to $LISTEN unless a socket is given.
-func get(ts *testscript.TestScript, _ bool, args []string) {
+func cmdGet(ts *testscript.TestScript, _ bool, args []string) {
 	network, address := "tcp", ts.Getenv("LISTEN")
 	if args[0] == "-unix" {
 		network, address = "unix", ts.MkAbs(args[1])
@@ -142,7 +145,7 @@ func get(ts *testscript.TestScript, _ bool, args []string) {
 		DialContext:       func(context.Context, string, string) (net.Conn, error) { return net.Dial(network, address) },
 		DisableKeepAlives: true,
 	}}
-	until(ts, "GET "+args[0]+" answers "+args[1], func() bool {
+	waitUntil(ts, "GET "+args[0]+" answers "+args[1], func() bool {
 		answer, err := client.Get("http://" + ts.Getenv("LISTEN") + args[0])
 		if err != nil {
 			return false
@@ -155,8 +158,8 @@ func get(ts *testscript.TestScript, _ bool, args []string) {
 	})
 }
 
-// signalled sends the program in the background a signal.
-func signalled(ts *testscript.TestScript, _ bool, args []string) {
+// cmdSignal implements "signal NAME", which sends a signal to the programs in the background.
+func cmdSignal(ts *testscript.TestScript, _ bool, args []string) {
 	signals := map[string]syscall.Signal{"HUP": syscall.SIGHUP, "TERM": syscall.SIGTERM, "INT": syscall.SIGINT}
 	for _, cmd := range ts.BackgroundCmds() {
 		ts.Check(cmd.Process.Signal(signals[args[0]]))
@@ -165,7 +168,7 @@ func signalled(ts *testscript.TestScript, _ bool, args []string) {
 
 type systemdKey struct{}
 
-// systemdSocket is a socket as systemd has it, until end.
+// systemdSocket returns a socket like systemd's notification socket, and a function that removes it.
 func systemdSocket() (socket *net.UnixConn, end func(), err error) {
 	folder, err := os.MkdirTemp("", "sd") // the path of a socket has to be short, and t.TempDir has the test's name in it
 	if err != nil {
@@ -175,7 +178,7 @@ func systemdSocket() (socket *net.UnixConn, end func(), err error) {
 	return socket, func() { socket.Close(); _ = os.RemoveAll(folder) }, err
 }
 
-// listenAsSystemd gives the script a socket of systemd; what arrives can be asked for with told.
+// listenAsSystemd gives the script a notification socket at $SYSTEMD. The command "notified" reads from it.
 func listenAsSystemd(env *testscript.Env) error {
 	socket, end, err := systemdSocket()
 	if err != nil {
@@ -187,25 +190,25 @@ func listenAsSystemd(env *testscript.Env) error {
 	return nil
 }
 
-// told waits for a message to systemd that a pattern fits.
-func told(ts *testscript.TestScript, _ bool, args []string) {
+// cmdNotified implements "notified PATTERN", which waits for a matching message to systemd.
+func cmdNotified(ts *testscript.TestScript, _ bool, args []string) {
 	socket, _ := ts.Value(systemdKey{}).(*net.UnixConn)
 	pattern := regexp.MustCompile(args[0])
 	heard := ""
-	until(ts, fmt.Sprintf("systemd is told %s", args[0]), func() bool {
+	waitUntil(ts, fmt.Sprintf("systemd is told %s", args[0]), func() bool {
 		buffer := make([]byte, 4096)
-		ts.Check(socket.SetReadDeadline(time.Now().Add(patience)))
+		ts.Check(socket.SetReadDeadline(time.Now().Add(waitTimeout)))
 		n, err := socket.Read(buffer)
 		heard += string(buffer[:n]) + "\n"
 		return err == nil && pattern.Match(buffer[:n])
 	})
 }
 
-// until waits for something that the program does by itself.
-func until(ts *testscript.TestScript, what string, is func() bool) {
-	for deadline := time.Now().Add(patience); !is(); time.Sleep(20 * time.Millisecond) {
+// waitUntil polls until done returns true, and fails the script after waitTimeout.
+func waitUntil(ts *testscript.TestScript, what string, done func() bool) {
+	for deadline := time.Now().Add(waitTimeout); !done(); time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(deadline) {
-			ts.Fatalf("waited in vain: %s", what)
+			ts.Fatalf("timed out waiting until %s", what)
 		}
 	}
 }

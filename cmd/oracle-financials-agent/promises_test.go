@@ -40,8 +40,8 @@ func TestCommandsKeepPromises(t *testing.T) {
 	}
 }
 
-// playCell plays each behaviour of Oracle on a new copy of the configured mount. The random choices before the command are the same
-// each time, so that Oracle can fail at one of the requests that it received when it obeyed.
+// playCell runs the command for each behaviour of Oracle, on a new copy of the configured mount. The random choices before the
+// command are the same each time, so that Oracle can fail at one of the requests that it received when it obeyed.
 func playCell(t *testing.T, configured []*logical.StorageEntry, seed uint64, command commandtest.Command, cell commandtest.Cell) {
 	name := t.Name()
 	play := func(t *testing.T, behaviour commandtest.Behaviour) (requests []oraclesim.Request) {

@@ -13,16 +13,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver/receiverfake"
 )
 
-// The secrets of the scripts' receivers.
+// These are the secrets of the fake receivers.
 const (
 	signingSecret = "a signing secret of the scripts"
 	routingKey    = "0123456789abcdef0123456789abcdef"
 )
 
-// receiversKey finds a script's receivers.
+// receiversKey is the key of a script's receivers in its values.
 type receiversKey struct{}
 
-// listenAsReceivers gives a script one receiver of each type, at $RECEIVERS and its type.
+// listenAsReceivers starts one fake receiver of each type, at $RECEIVERS/TYPE.
 func listenAsReceivers(env *testscript.Env) {
 	fakes := map[string]*receiverfake.Fake{}
 	mux := http.NewServeMux()
@@ -47,24 +47,24 @@ func receiverOf(ts *testscript.TestScript, kind string) *receiverfake.Fake {
 	return fake
 }
 
-// filled writes the script's variables into files: filled agent.yaml.
-func filled(ts *testscript.TestScript, _ bool, args []string) {
+// cmdExpand implements "expand FILE...", which replaces the script's variables in each file.
+func cmdExpand(ts *testscript.TestScript, _ bool, args []string) {
 	for _, name := range args {
 		text := os.Expand(ts.ReadFile(name), ts.Getenv)
 		ts.Check(os.WriteFile(ts.MkAbs(name), []byte(text), 0o600))
 	}
 }
 
-// fails lets the next request to a receiver be answered with a status: fails slack 503.
-func fails(ts *testscript.TestScript, _ bool, args []string) {
+// cmdFailNext implements "failnext RECEIVER STATUS", which makes the receiver answer its next request with STATUS.
+func cmdFailNext(ts *testscript.TestScript, _ bool, args []string) {
 	code, err := strconv.Atoi(args[1])
 	ts.Check(err)
 	receiverOf(ts, args[0]).Fail(receiverfake.Status(code))
 }
 
-// taken waits until a receiver has taken a message with a title: taken slack 'gl-prod: locked'. With ! it wants that none
-// has been taken by now.
-func taken(ts *testscript.TestScript, neg bool, args []string) {
+// cmdDelivered implements "[!] delivered RECEIVER TITLE". It waits until the receiver has accepted a message whose title contains
+// TITLE. After "!", it checks that none has arrived so far.
+func cmdDelivered(ts *testscript.TestScript, neg bool, args []string) {
 	fake := receiverOf(ts, args[0])
 	has := func() bool {
 		for _, delivery := range fake.Delivered() {
@@ -74,8 +74,8 @@ func taken(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		return false
 	}
-	for end := time.Now().Add(patience); !neg && !has() && time.Now().Before(end); {
-		time.Sleep(20 * time.Millisecond) // another process works meanwhile
+	for end := time.Now().Add(waitTimeout); !neg && !has() && time.Now().Before(end); {
+		time.Sleep(20 * time.Millisecond) // the agent runs in another process
 	}
 	if has() == neg {
 		ts.Fatalf("%s has taken %d messages; problems: %v", args[0], len(fake.Delivered()), fake.Problems())

@@ -8,10 +8,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-func TestExitCodeOfARotation(t *testing.T) {
+func TestRotateExitCode(t *testing.T) {
 	t.Parallel()
 	severities := []account.Severity{account.SeverityOK, account.SeverityWarning, account.SeverityCritical, account.SeverityUnknown}
-	codes := map[once.Outcome][]int{ // by the severity of the status after it
+	codes := map[once.Outcome][]int{ // indexed like severities
 		once.Rotated:    {0, 1, 2, 3},
 		once.NotRotated: {1, 1, 2, 3},
 		once.Unresolved: {2, 2, 2, 2},

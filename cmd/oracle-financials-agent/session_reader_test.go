@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-func TestProxyBlamesThePolicyOnlyForADenialByVault(t *testing.T) {
+func TestProxyBlamesPolicyOnlyForVaultDenial(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]string{
 		"1 error occurred:\n\t* permission denied\n\n":                        "proxy.hcl",

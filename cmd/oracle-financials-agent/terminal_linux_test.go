@@ -11,7 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// terminal is both ends of a pseudo-terminal: what is written to the second is read from the first.
+// terminal opens a pseudo-terminal. What is written to screen can be read from keyboard.
 func terminal(t *testing.T, width uint16) (keyboard, screen *os.File) {
 	t.Helper()
 	keyboard, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
@@ -36,7 +36,7 @@ func terminal(t *testing.T, width uint16) (keyboard, screen *os.File) {
 	return keyboard, screen
 }
 
-// onTerminal runs the program with its outputs on a terminal, and gives what a person sees.
+// onTerminal runs the program on a pseudo-terminal, and returns its output.
 func onTerminal(t *testing.T, width uint16, environ map[string]string, args ...string) string {
 	t.Helper()
 	keyboard, screen := terminal(t, width)
@@ -72,7 +72,7 @@ func TestTerminal(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	vault := newVault(folder)
+	vault := newFakeVault(folder)
 	t.Cleanup(vault.Close)
 	t.Setenv("VAULT_TOKEN", canary)
 	t.Setenv("VAULT_ADDR", vault.URL)
@@ -83,41 +83,41 @@ func TestTerminal(t *testing.T) {
 		want    []string
 		never   []string
 	}{
-		"colours stand beside the words": {
+		"colours are added to the text": {
 			80, nil,
 			[]string{"status"},
 			[]string{"\x1b[31map-prod  locked  critical", "\x1b[32mgl-prod  ok      ok"},
 			nil,
 		},
-		"NO_COLOR takes them away": {
+		"NO_COLOR disables colours": {
 			80,
 			map[string]string{"NO_COLOR": "1"},
 			[]string{"status"},
 			[]string{"\nap-prod  locked  critical  due         INT_AP\n"},
 			[]string{"\x1b"},
 		},
-		"a terminal that knows no colours has none": {
+		"a dumb terminal gets no colours or bar": {
 			80,
 			map[string]string{"TERM": "dumb"},
 			[]string{"check", "--all"},
 			[]string{"\nap-prod  locked  critical\n"},
 			[]string{"\x1b", "[#"},
 		},
-		"a narrow one loses columns, and lines are wrapped": {
+		"a narrow terminal drops columns and wraps lines": {
 			30,
 			map[string]string{"NO_COLOR": "1"},
 			[]string{"status"},
 			[]string{"\nap-prod  locked  critical\n", "  The directory shows the\n  account as locked: unlock\n  it.\n"},
 			[]string{"INT_AP"},
 		},
-		"a check counts on a bar, and takes it away": {
+		"check shows a progress bar and erases it": {
 			80, nil,
 			[]string{"check", "--all"},
 			[]string{"\r\x1b[K[........................] 0/2", "\r\x1b[K[########################] 2/2 ", "\r\x1b[KNAME "},
 			nil,
 		},
-		"programs see no bar": {80, nil, []string{"check", "--all", "--output", "json"}, []string{`"schema"`}, []string{"[#", "\x1b"}},
-		"a sweep that cannot be made takes its bar away": {
+		"JSON output has no progress bar": {80, nil, []string{"check", "--all", "--output", "json"}, []string{`"schema"`}, []string{"[#", "\x1b"}},
+		"a failed sweep erases its progress bar": {
 			80, nil, []string{"sweep"}, []string{"\r\x1b[Koracle-financials-agent: oracle-financials: "}, nil,
 		},
 	} {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// axe is the source of axe-core.
+// axe returns the source of axe-core.
 var axe = sync.OnceValues(func() (string, error) {
 	path, err := tool("axe")
 	if err != nil {
@@ -16,24 +16,24 @@ var axe = sync.OnceValues(func() (string, error) {
 	return string(source), err
 })
 
-// finding is a rule of axe-core that something on the page breaks, or may break.
+// finding is a rule of axe-core that the page violates, or may violate.
 type finding struct {
 	Rule   string   `json:"rule"`
 	Help   string   `json:"help"`
-	Places []string `json:"places"` // the first few, as HTML, each with what is wrong
+	Places []string `json:"places"` // the HTML of the first few elements, each with its failure
 }
 
-// inspect gives what axe-core finds on the page as it is shown now; unsure is what it cannot decide by itself.
-func inspect(t testing.TB, b *tab) (wrong, unsure []finding) {
+// inspect runs axe-core on the current page. It returns the violations, and the cases that axe-core cannot decide.
+func inspect(t testing.TB, b *tab) (violations, undecided []finding) {
 	t.Helper()
 	source, err := axe()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !ask[bool](t, b, "typeof axe === 'object'") {
-		ask[bool](t, b, source+"\n;true")
+	if !evaluate[bool](t, b, "typeof axe === 'object'") {
+		evaluate[bool](t, b, source+"\n;true")
 	}
-	found := ask[struct {
+	found := evaluate[struct {
 		Wrong  []finding `json:"wrong"`
 		Unsure []finding `json:"unsure"`
 		Passed int       `json:"passed"`
@@ -41,8 +41,8 @@ func inspect(t testing.TB, b *tab) (wrong, unsure []finding) {
 		runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
 		resultTypes: ['violations', 'incomplete'], selectors: false,
 	}).then(r => {
-		// Before drawings, lines and arrows axe-core cannot decide a contrast, which a test of the page reckons for every
-		// pair of its colours. That something lies over something else is a fault.
+		// axe-core cannot measure contrast over drawings, lines and arrows. A test in package page computes it for every
+		// pair of colours instead. Overlapping elements still count as a fault.
 		const cannot = ['shortTextContent', 'imgNode', 'pseudoContent', 'nonBmp']
 		const drawn = n => n.any.some(check => check.id === 'color-contrast' && cannot.includes(check.data.messageKey))
 		const told = all => all.map(f => ({

@@ -13,13 +13,13 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// patience bounds everything that one test does with the browser, also on a busy machine.
-const patience = 5 * time.Minute
+// browserTimeout limits the work on one page. It is long enough for a busy machine.
+const browserTimeout = 5 * time.Minute
 
-// chromium is one browser for all tests; each test has a tab of its own, and as many as it likes.
+// chromium returns the browser that all tests share. Each test opens its own tabs.
 var chromium = sync.OnceValues(startChromium)
 
-// stopChromium ends it; TestMain calls it.
+// stopChromium stops the browser. TestMain calls it.
 var stopChromium = func() {}
 
 func TestMain(m *testing.M) {
@@ -33,7 +33,7 @@ func startChromium() (context.Context, error) {
 	if err != nil {
 		return nil, err
 	}
-	// The go command repeats a result only where every variable is the same that was read. So another browser is tested anew.
+	// Go's test cache depends on the variables that a test reads, so reading this one reruns the tests for a new browser.
 	version := os.Getenv("CHROMIUM_VERSION")
 	folder, err := os.MkdirTemp("", "page-browser-")
 	if err != nil {
@@ -43,9 +43,9 @@ func startChromium() (context.Context, error) {
 		chromedp.ExecPath(binary), chromedp.UserDataDir(folder),
 		chromedp.Flag("disable-gpu", true), chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
 		chromedp.Flag("force-color-profile", "srgb"), chromedp.Flag("font-render-hinting", "none"),
-		chromedp.WSURLReadTimeout(patience),
+		chromedp.WSURLReadTimeout(browserTimeout),
 	)
-	if os.Geteuid() == 0 { // Chromium's sandbox refuses to be root's
+	if os.Geteuid() == 0 { // Chromium's sandbox does not run as root
 		options = append(options, chromedp.NoSandbox)
 	}
 	allocator, stop := chromedp.NewExecAllocator(context.Background(), options...)
@@ -61,14 +61,14 @@ func startChromium() (context.Context, error) {
 	return ctx, nil
 }
 
-// tool is the path of a tool, which is got if there is none.
+// tool returns the path of a tool, which scripts/tool.sh fetches if necessary.
 func tool(name string) (string, error) {
-	var said bytes.Buffer
+	var stderr bytes.Buffer
 	command := exec.Command("../../scripts/tool.sh", name)
-	command.Stderr = &said
+	command.Stderr = &stderr
 	path, err := command.Output()
 	if err != nil {
-		return "", fmt.Errorf("find %s: %w: %s", name, err, bytes.TrimSpace(said.Bytes()))
+		return "", fmt.Errorf("find %s: %w: %s", name, err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	return string(bytes.TrimSpace(path)), nil
 }

@@ -1,9 +1,7 @@
-// Package browser holds what the agent's status page promises to people with a real browser: that it opens in Chromium
-// without a fault, works by keyboard, on a phone, on paper and in both colour schemes, is accessible, and shows hostile
-// text as text. It has tests only, in a module of its own, so that the browser's library can't change the versions of
-// what we ship.
+// Package browser tests the agent's status page in Chromium: that it loads without errors, works by keyboard, on a phone, on
+// paper and in both colour schemes, is accessible, and escapes hostile text. It contains only tests. It is a separate module, so
+// that the browser library cannot change the versions of the product's dependencies.
 //
-// scripts/tool.sh knows where Chromium and axe-core come from. Pictures of
-// every page are left in the folder that SCREENSHOTS names.
-// With SOAK=1, every page is tested in every look and at every width.
+// scripts/tool.sh provides Chromium and axe-core. If SCREENSHOTS names a folder, the tests save screenshots there. With SOAK=1,
+// they test every page on every display and at every width.
 package browser

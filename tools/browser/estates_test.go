@@ -93,7 +93,8 @@ func fleet(t testing.TB) pagetest.Agent {
 	}, all...)}}
 }
 
-// moving is an estate on its way from passwords to tokens: an integration at each step, and a signer in each state.
+// moving returns an agent that is moving from passwords to tokens, with an integration at each step and signers in several
+// states.
 func moving(t testing.TB) pagetest.Agent {
 	all := []fields{
 		pagetest.OK("ap-prod").With(fields{"access": "password"}).With(pagetest.ReadBy("approle-ap", "kubernetes-erp-payables")),

@@ -10,16 +10,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// focused is what has the focus, as a reader of the page sees it.
+// focused describes the element that has the keyboard focus.
 type focused struct {
-	Place   int     `json:"place"` // among all that can have it, from 0; -1 is none of them
+	Place   int     `json:"place"` // index among the focusable elements, or -1
 	Words   string  `json:"words"`
-	Inside  bool    `json:"inside"`  // of what is seen of the page
-	Covered bool    `json:"covered"` // by something else
+	Inside  bool    `json:"inside"`  // inside the viewport
+	Covered bool    `json:"covered"` // covered by another element
 	Outline float64 `json:"outline"` // in pixels; 0 is none
 }
 
-const lookAtFocus = `new Promise(r => requestAnimationFrame(() => requestAnimationFrame(r))).then(() => {
+const describeFocus = `new Promise(r => requestAnimationFrame(() => requestAnimationFrame(r))).then(() => {
 	const all = [...document.querySelectorAll('a[href], button, input:not([type=hidden]), select, summary, pre[tabindex="0"]')].filter(e => e.checkVisibility({contentVisibilityAuto: true}))
 	const e = document.activeElement, r = e.getClientRects()[0] || e.getBoundingClientRect(), s = getComputedStyle(e)
 	const top = document.elementFromPoint((r.left + r.right) / 2, (r.top + r.bottom) / 2)
@@ -34,23 +34,23 @@ const lookAtFocus = `new Promise(r => requestAnimationFrame(() => requestAnimati
 func (b *tab) press(t testing.TB, key string) focused {
 	t.Helper()
 	b.do(t, chromedp.KeyEvent(key))
-	return ask[focused](t, b, lookAtFocus)
+	return evaluate[focused](t, b, describeFocus)
 }
 
-// By Tab alone one reaches everything, in the order of the page, and sees where one is.
-func TestEverythingIsReachedByKeyboard(t *testing.T) {
+// The Tab key reaches every control in document order, and the focus is always visible.
+func TestEverythingIsReachableByKeyboard(t *testing.T) {
 	t.Parallel()
 	root := serve(t, pagetest.Mixed(t))
 	for name, tt := range map[string]struct {
-		path string
-		as   look
-		want []string
+		path   string
+		device display
+		want   []string
 	}{
-		"the estate": {"/?size=25", desktop, []string{"ap-prod", "2 critical", "gl-prod", "See them by date", "q", "state", "Show", "State", "Rotation", "gl-reports", "Next", "Metrics"}},
-		"one":        {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
+		"index": {"/?size=25", desktop, []string{"ap-prod", "2 critical", "gl-prod", "See them by date", "q", "state", "Show", "State", "Rotation", "gl-reports", "Next", "Metrics"}},
+		"one":   {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := open(t, root, tt.path, tt.as)
+			b := open(t, root, tt.path, tt.device)
 			if first := b.press(t, kb.Tab); first.Words != "Skip to the content" || !first.Inside || first.Covered {
 				t.Errorf("the first is %+v", first)
 			}
@@ -83,7 +83,7 @@ func TestEverythingIsReachedByKeyboard(t *testing.T) {
 	}
 }
 
-func TestTheLinkToTheContentSkipsTheHead(t *testing.T) {
+func TestSkipLinkSkipsHeader(t *testing.T) {
 	t.Parallel()
 	b := open(t, serve(t, pagetest.Mixed(t)), "/", desktop)
 	b.press(t, kb.Tab)

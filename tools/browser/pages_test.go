@@ -9,58 +9,58 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// soak reports whether to test every page in every look and at every width.
+// soak reports whether to test every page on every display and at every width.
 func soak() bool { return os.Getenv("SOAK") != "" }
 
 // kind is a kind of page.
 type kind struct {
-	name  string
-	agent func(testing.TB) pagetest.Agent
-	path  string
-	looks []look // the looks in which axe-core inspects the page without SOAK
+	name     string
+	agent    func(testing.TB) pagetest.Agent
+	path     string
+	displays []display // the displays on which axe-core inspects the page without SOAK
 }
 
-// kinds returns every kind of page. Inspection is slow, so without SOAK the looks are spread over the pages, and pages that
+// kinds returns every kind of page. Inspection is slow, so without SOAK the displays are spread over the pages, and pages that
 // only repeat the markup of others get none.
 func kinds() []kind {
 	const one = "/integrations/oracle-financials/"
-	silent := func(t testing.TB) pagetest.Agent {
+	noHistory := func(t testing.TB) pagetest.Agent {
 		return pagetest.Agent{Mounts: pagetest.Mixed(t).Mounts, HistoryErr: pagetest.ErrTimeout}
 	}
 	return []kind{
-		{"empty", empty, "/", []look{desktop}},
+		{"empty", empty, "/", []display{desktop}},
 		{"unread", pagetest.Unread, "/", nil},
 		{"healthy", pagetest.Healthy, "/", nil},
 		{"mixed", pagetest.Mixed, "/", nil},
-		{"mixed-last-page", pagetest.Mixed, "/?size=25&sort=-state&page=2", []look{desktop}},
+		{"mixed-last-page", pagetest.Mixed, "/?size=25&sort=-state&page=2", []display{desktop}},
 		{"nothing-found", pagetest.Mixed, "/?q=nobody&severity=critical", nil},
 		{"fleet", fleet, "/", nil},
-		{"fleet-found", fleet, "/?q=treasury+prod+emea", []look{phone.in(true)}},
-		{"fleet-one", fleet, one + "gl-us-prod", []look{desktop.in(true)}},
+		{"fleet-found", fleet, "/?q=treasury+prod+emea", []display{phone.withDark(true)}},
+		{"fleet-one", fleet, one + "gl-us-prod", []display{desktop.withDark(true)}},
 		{"many", many, "/", nil},
 		{"many-page", many, "/?size=25&sort=-expiry&page=150", nil},
 		{"many-steps", many, "/?step=open&page=40", nil},
 		{"moving", moving, "/", nil},
-		{"moving-steps", moving, "/?step=open", []look{paper.in(true)}},
+		{"moving-steps", moving, "/?step=open", []display{paper.withDark(true)}},
 		{"moving-one", moving, one + "fa-assets", nil},
 		{"moved-one", moving, one + "gl-prod", nil},
 		{"one", pagetest.Mixed, one + "gl-prod", nil},
 		{"one-well", pagetest.Mixed, one + "gl-us", nil},
 		{"one-long", pagetest.Mixed, one + pagetest.LongName, nil},
-		{"pair", pagetest.Mixed, one + "gl-pair", []look{phone.in(true)}},
+		{"pair", pagetest.Mixed, one + "gl-pair", []display{phone.withDark(true)}},
 		{"unproved", pagetest.Mixed, one + "new-entity", nil},
 		{"stale", pagetest.Mixed, "/integrations/team-b/oracle-financials/gl-test", nil},
-		{"silent", silent, one + "gl-prod", nil},
+		{"silent", noHistory, one + "gl-prod", nil},
 		{"hostile", hostile, "/", nil},
 		{"hostile-one", hostile, pathOf("team/"+nasty, nasty), nil},
-		{"lost", pagetest.Mixed, one + lostPath, []look{desktop}},
+		{"lost", pagetest.Mixed, one + missingName, []display{desktop}},
 	}
 }
 
-// lostPath is the end of an address at which nothing is.
-const lostPath = "nobody"
+// missingName is the name of an integration that does not exist.
+const missingName = "nobody"
 
-// pathOf is where an integration's page is.
+// pathOf returns the path of an integration's page.
 func pathOf(mount, name string) string {
 	parts := append(strings.Split(mount, "/"), name)
 	for i, part := range parts {
@@ -70,53 +70,53 @@ func pathOf(mount, name string) string {
 }
 
 // Every kind of page loads without a browser error, fits its window, and passes axe-core's rules.
-func TestEveryPageInTheBrowser(t *testing.T) {
+func TestEveryPageInBrowser(t *testing.T) {
 	t.Parallel()
-	root, show := stage(t)
+	root, show := startServer(t)
 	b := newTab(t, root) // one tab for all pages, because each tab starts a process
 	for _, k := range kinds() {
 		t.Run(k.name, func(t *testing.T) {
-			looks, widths := k.looks, []int64{1273, 320} // the narrowest windows with tables and with cards
+			displays, widths := k.displays, []int64{1273, 320} // the narrowest windows with tables and with cards
 			if soak() {
-				looks, widths = []look{desktop, desktop.in(true), phone.in(true), paper.in(true)}, append(widths, 360, 768, 1272, 1920)
+				displays, widths = []display{desktop, desktop.withDark(true), phone.withDark(true), paper.withDark(true)}, append(widths, 360, 768, 1272, 1920)
 			}
 			show(k.agent(t))
 			b.visit(t, k.path, desktop)
-			if h1 := ask[string](t, b, "document.querySelector('h1').innerText"); h1 == "" {
+			if h1 := evaluate[string](t, b, "document.querySelector('h1').innerText"); h1 == "" {
 				t.Error("it shows no heading")
 			}
-			for _, as := range looks {
-				b.emulate(t, as)
-				wrong, unsure := inspect(t, b)
-				for _, f := range append(wrong, unsure...) {
-					if as.print && f.Rule == "link-in-text-block" {
-						continue // on paper a link is words
+			for _, device := range displays {
+				b.emulate(t, device)
+				violations, undecided := inspect(t, b)
+				for _, f := range append(violations, undecided...) {
+					if device.print && f.Rule == "link-in-text-block" {
+						continue // a printed link is plain text
 					}
-					t.Errorf("%s: axe-core finds %s: %s\n%s", as, f.Rule, f.Help, strings.Join(f.Places, "\n"))
+					t.Errorf("%s: axe-core finds %s: %s\n%s", device, f.Rule, f.Help, strings.Join(f.Places, "\n"))
 				}
-				if got := luminous(t, b); got == (as.dark && !as.print) {
-					t.Errorf("%s: its background is light: %t", as, got)
+				if got := hasLightBackground(t, b); got == (device.dark && !device.print) {
+					t.Errorf("%s: its background is light: %t", device, got)
 				}
 			}
 			for _, width := range widths {
-				b.emulate(t, look{width: width, height: 800, phone: width < 800})
+				b.emulate(t, display{width: width, height: 800, phone: width < 800})
 				for _, wide := range overflowing(t, b) {
 					t.Errorf("at a width of %d pixels something is wider than the page: %s", width, wide)
 				}
 			}
-			b.clean(t)
+			b.checkClean(t)
 		})
 	}
 }
 
-// clean fails where the browser had something to complain of, or asked anybody but the page's own server.
-func (b *tab) clean(t testing.TB) {
+// checkClean fails the test if the browser reported a fault, sent a request to another server, or got a weak security policy.
+func (b *tab) checkClean(t testing.TB) {
 	t.Helper()
-	faults, strange := b.heard()
+	faults, foreign := b.problems()
 	for _, fault := range faults {
 		t.Errorf("the browser says: %s", fault)
 	}
-	for _, address := range strange {
+	for _, address := range foreign {
 		t.Errorf("the browser asked for %s", address)
 	}
 	b.mu.Lock()
@@ -131,16 +131,16 @@ func (b *tab) clean(t testing.TB) {
 	}
 }
 
-// luminous says whether the page's background is light.
-func luminous(t testing.TB, b *tab) bool {
+// hasLightBackground reports whether the page's background is light.
+func hasLightBackground(t testing.TB, b *tab) bool {
 	t.Helper()
-	return ask[bool](t, b, "getComputedStyle(document.body).backgroundColor.match(/\\d+/g).slice(0, 3).every(c => c > 200)")
+	return evaluate[bool](t, b, "getComputedStyle(document.body).backgroundColor.match(/\\d+/g).slice(0, 3).every(c => c > 200)")
 }
 
-// overflowing gives what sticks out of the page to a side, though a part that can be scrolled by itself may be wide.
+// overflowing returns the elements that make the page wider than the window. Elements that scroll by themselves may be wider.
 func overflowing(t testing.TB, b *tab) []string {
 	t.Helper()
-	return ask[[]string](t, b, `(() => {
+	return evaluate[[]string](t, b, `(() => {
 		const room = document.documentElement.clientWidth
 		if (document.documentElement.scrollWidth <= room) return []
 		const told = [...document.querySelectorAll('body *')].filter(e => e.getBoundingClientRect().right > room + 0.5 && !e.closest('.unseen, pre'))

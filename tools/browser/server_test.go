@@ -17,13 +17,13 @@ import (
 // serve starts a server for the agent's pages, and returns its URL.
 func serve(t testing.TB, s pagetest.Agent) string {
 	t.Helper()
-	root, show := stage(t)
+	root, show := startServer(t)
 	show(s)
 	return root
 }
 
-// stage starts a server, and returns its address and a function that sets the scene that it serves.
-func stage(t testing.TB) (root string, show func(pagetest.Agent)) {
+// startServer starts a server, and returns its URL and a function that sets the agent whose pages it serves.
+func startServer(t testing.TB) (root string, show func(pagetest.Agent)) {
 	var current atomic.Value
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { current.Load().(http.Handler).ServeHTTP(w, r) }))
 	t.Cleanup(server.Close)

@@ -17,70 +17,70 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// look is how a page is looked at.
-type look struct {
+// display is the device and colour scheme that a tab emulates.
+type display struct {
 	width, height int64
-	phone         bool // touch, and two pixels for each
+	phone         bool // a mobile device with two device pixels for each CSS pixel
 	print         bool
 	dark          bool
 }
 
 var (
-	desktop = look{width: 1280, height: 900}
-	phone   = look{width: 390, height: 844, phone: true}
-	paper   = look{width: 1032, height: 1400, print: true} // what of A4 the wide tables have, at 96 dots an inch
+	desktop = display{width: 1280, height: 900}
+	phone   = display{width: 390, height: 844, phone: true}
+	paper   = display{width: 1032, height: 1400, print: true} // the printable width of A4 in landscape, at 96 dpi
 )
 
-func (l look) in(dark bool) look {
-	l.dark = dark
-	return l
+func (d display) withDark(dark bool) display {
+	d.dark = dark
+	return d
 }
 
-// pixels is how many stand for one of the page, in a row.
-func (l look) pixels() int64 {
-	if l.phone {
+// pixels returns the number of device pixels for each CSS pixel.
+func (d display) pixels() int64 {
+	if d.phone {
 		return 2
 	}
 	return 1
 }
 
-func (l look) String() string {
+func (d display) String() string {
 	name, scheme := "desktop", "light"
 	switch {
-	case l.print:
+	case d.print:
 		name = "print"
-	case l.phone:
+	case d.phone:
 		name = "phone"
 	}
-	if l.dark {
+	if d.dark {
 		scheme = "dark"
 	}
 	return name + "-" + scheme
 }
 
-// emulate makes a tab look so.
-func (b *tab) emulate(t testing.TB, l look) {
+// emulate switches the tab to the display.
+func (b *tab) emulate(t testing.TB, d display) {
 	t.Helper()
 	media, scheme := "screen", "light"
-	if l.print {
+	if d.print {
 		media = "print"
 	}
-	if l.dark {
+	if d.dark {
 		scheme = "dark"
 	}
 	command(t, b, emulation.SetDeviceMetricsOverride, emulation.SetDeviceMetricsOverrideParams{
-		Width: l.width, Height: l.height, DeviceScaleFactor: float64(l.pixels()), Mobile: l.phone,
+		Width: d.width, Height: d.height, DeviceScaleFactor: float64(d.pixels()), Mobile: d.phone,
 	})
 	command(t, b, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Media: media, Features: []*emulation.MediaFeature{
 		{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"},
 	}})
 }
 
-// tab is a tab of the browser and what it had to say.
+// tab is a browser tab and the events that it has reported.
 type tab struct {
-	ctx  context.Context
-	root string // the address of the page's own server
-	lost string // a page that is not there, for a test that wants that
+	ctx        context.Context
+	root       string // the address of the page's own server
+	missingURL string // the URL for which the test expects a 404
 
 	mu       sync.Mutex
 	faults   []string // console messages, exceptions, violations of the policy, failed requests
@@ -96,9 +96,9 @@ func newTab(t testing.TB, root string) *tab {
 		t.Fatal(err)
 	}
 	b := &tab{root: root, policies: map[string]string{}}
-	ctx, cancel := chromedp.NewContext(browser, chromedp.WithNewBrowserContext(), chromedp.WithListener(b.hear))
+	ctx, cancel := chromedp.NewContext(browser, chromedp.WithNewBrowserContext(), chromedp.WithListener(b.record))
 	t.Cleanup(cancel)
-	if err := chromedp.Do(ctx); err != nil { // before there is a limit: it would be the tab's life
+	if err := chromedp.Do(ctx); err != nil { // without a timeout, which would close the tab when it ends
 		t.Fatal(err)
 	}
 	b.ctx = ctx
@@ -109,31 +109,31 @@ func newTab(t testing.TB, root string) *tab {
 	return b
 }
 
-// open opens a page of a server.
-func open(t testing.TB, root, path string, as look) *tab {
+// open opens a page in a new tab.
+func open(t testing.TB, root, path string, device display) *tab {
 	t.Helper()
 	b := newTab(t, root)
-	b.visit(t, path, as)
+	b.visit(t, path, device)
 	return b
 }
 
 // visit loads a page with a new time limit, and forgets the events of earlier pages.
-func (b *tab) visit(t testing.TB, path string, as look) {
+func (b *tab) visit(t testing.TB, path string, device display) {
 	t.Helper()
 	b.resetTimeout(t)
 	b.mu.Lock()
-	b.lost, b.faults, b.requests = "", nil, nil
-	if strings.HasSuffix(path, lostPath) {
-		b.lost = b.root + path
+	b.missingURL, b.faults, b.requests = "", nil, nil
+	if strings.HasSuffix(path, missingName) {
+		b.missingURL = b.root + path
 	}
 	clear(b.policies)
 	b.mu.Unlock()
-	b.emulate(t, as)
+	b.emulate(t, device)
 	b.do(t, chromedp.Navigate(b.root+path))
 }
 
 func (b *tab) resetTimeout(t testing.TB) {
-	ctx, stop := context.WithTimeout(context.WithoutCancel(b.ctx), patience)
+	ctx, stop := context.WithTimeout(context.WithoutCancel(b.ctx), browserTimeout)
 	t.Cleanup(stop)
 	b.ctx = ctx
 }
@@ -145,7 +145,7 @@ func (b *tab) do(t testing.TB, steps ...chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// command sends the browser a command of its protocol.
+// command sends a command of the DevTools protocol.
 func command[P, R any](t testing.TB, b *tab, c cdp.Command[P, R], params P) R {
 	t.Helper()
 	answer, err := chromedp.Call(b.ctx, c, params)
@@ -155,7 +155,7 @@ func command[P, R any](t testing.TB, b *tab, c cdp.Command[P, R], params P) R {
 	return answer
 }
 
-// follow does something that leads to another page, and waits for that.
+// follow runs steps that lead to another page, and waits until that has loaded.
 func (b *tab) follow(t testing.TB, steps ...chromedp.Action[chromedp.Void]) {
 	t.Helper()
 	if _, err := chromedp.RunResponse(b.ctx, steps...); err != nil {
@@ -163,8 +163,8 @@ func (b *tab) follow(t testing.TB, steps ...chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// ask evaluates an expression in the page, as the developer tools do: the page's policy does not forbid it.
-func ask[T any](t testing.TB, b *tab, expression string) T {
+// evaluate evaluates an expression in the page. It uses the DevTools protocol, so the page's security policy does not apply.
+func evaluate[T any](t testing.TB, b *tab, expression string) T {
 	t.Helper()
 	value, err := chromedp.Run(b.ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
 	if err != nil {
@@ -173,7 +173,7 @@ func ask[T any](t testing.TB, b *tab, expression string) T {
 	return value
 }
 
-func (b *tab) hear(event any) {
+func (b *tab) record(event any) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch e := event.(type) {
@@ -182,8 +182,8 @@ func (b *tab) hear(event any) {
 	case *runtime.EventExceptionThrown:
 		b.fault("exception: %s", e.ExceptionDetails.Text)
 	case *log.EventEntryAdded:
-		if e.Entry.URL == b.lost {
-			return // it says that the page is not there, as it should
+		if e.Entry.URL == b.missingURL {
+			return // the expected 404
 		}
 		b.fault("%s %s: %s", e.Entry.Source, e.Entry.Level, e.Entry.Text)
 	case *audits.EventIssueAdded:
@@ -210,14 +210,14 @@ func (b *tab) fault(format string, args ...any) {
 	b.faults = append(b.faults, fmt.Sprintf(format, args...))
 }
 
-// heard is every fault until now, and strange every request to anybody but the page's own server.
-func (b *tab) heard() (faults, strange []string) {
+// problems returns the faults so far, and the requests to any server other than the page's own.
+func (b *tab) problems() (faults, foreign []string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, address := range b.requests {
 		if !strings.HasPrefix(address, b.root+"/") {
-			strange = append(strange, address)
+			foreign = append(foreign, address)
 		}
 	}
-	return b.faults, strange
+	return b.faults, foreign
 }

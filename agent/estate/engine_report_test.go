@@ -13,17 +13,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// What the engine says of an integration that moves from its password to tokens is what the agent reads.
-func TestTheEngineIsUnderstoodOnTheWayOffAPassword(t *testing.T) {
+// An integration of the real engine moves from its password to tokens, and the agent parses the report after each step.
+func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	report := func(after time.Duration) (estate.Mount, estate.Step) {
 		t.Helper()
-		said, err := json.Marshal(m.Read("report"))
+		raw, err := json.Marshal(m.Read("report"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		read, err := estate.ReadReport("m", said)
+		read, err := estate.ReadReport("m", raw)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -14,30 +14,30 @@ import (
 	"time"
 )
 
-// vault answers like one, from files: vault/oracle-financials/status/gl.json is the answer of that path, gl.1.json that of
-// its first request, gl.2.json that of its second, and so on; the last one is repeated. "http_status" in a file makes it
-// another answer than 200, 999 none at all, and @now-90s@ is that time.
-type vault struct {
+// fakeVault serves responses from files. For example, vault/oracle-financials/status/gl.json is the response for that path.
+// gl.1.json is the response to the first request, gl.2.json to the second, and so on; the last one is repeated. In a file,
+// "http_status" sets a status other than 200, and a placeholder such as @now-90s@ becomes that time.
+type fakeVault struct {
 	*httptest.Server
 	folder string
 
 	mu    sync.Mutex
 	asked []string       // METHOD PATH BODY
-	count map[string]int // of a path
+	count map[string]int // requests for each path
 }
 
-// hangsUp as http_status is no answer at all.
+// hangsUp, as the value of http_status, makes the fake Vault close the connection without a response.
 const hangsUp = 999
 
 type vaultKey struct{}
 
-func newVault(folder string) *vault {
-	v := &vault{folder: folder, count: map[string]int{}}
+func newFakeVault(folder string) *fakeVault {
+	v := &fakeVault{folder: folder, count: map[string]int{}}
 	v.Server = httptest.NewServer(http.HandlerFunc(v.answer))
 	return v
 }
 
-func (v *vault) answer(w http.ResponseWriter, r *http.Request) {
+func (v *fakeVault) answer(w http.ResponseWriter, r *http.Request) {
 	path := strings.Trim(r.Header.Get("X-Vault-Namespace")+"/"+strings.TrimPrefix(r.URL.Path, "/v1/"), "/")
 	body, _ := io.ReadAll(r.Body)
 	w.Header().Set("Content-Type", "application/json")
@@ -51,24 +51,24 @@ func (v *vault) answer(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	text, found := v.next(path, strings.TrimSpace(fmt.Sprintf("%s %s?%s %s", r.Method, path, r.URL.RawQuery, body)))
-	var said struct {
+	var header struct {
 		Status int `json:"http_status"`
 	}
-	_ = json.Unmarshal(text, &said)
+	_ = json.Unmarshal(text, &header)
 	switch {
-	case said.Status == hangsUp:
+	case header.Status == hangsUp:
 		panic(http.ErrAbortHandler)
 	case !found:
 		w.WriteHeader(http.StatusNotFound)
 		text = []byte(`{"errors":["no handler for route \"` + path + `\". route entry not found."]}`)
-	case said.Status != 0:
-		w.WriteHeader(said.Status)
+	case header.Status != 0:
+		w.WriteHeader(header.Status)
 	}
 	_, _ = w.Write(text)
 }
 
-// next is the answer of a path, and whether it has one.
-func (v *vault) next(path, request string) ([]byte, bool) {
+// next records the request, and returns the next response for path and whether there is one.
+func (v *fakeVault) next(path, request string) ([]byte, bool) {
 	v.mu.Lock()
 	v.asked = append(v.asked, request)
 	v.count[path]++
@@ -80,23 +80,23 @@ func (v *vault) next(path, request string) ([]byte, bool) {
 	}
 	for i := len(names) - 1; i >= 0; i-- {
 		if text, err := os.ReadFile(filepath.Join(v.folder, filepath.FromSlash(names[i]))); err == nil {
-			return timed(text), true
+			return expandTimes(text), true
 		}
 	}
 	return nil, false
 }
 
-var now = regexp.MustCompile(`@now([+-][0-9a-z]+)?@`)
+var timePlaceholder = regexp.MustCompile(`@now([+-][0-9a-z]+)?@`)
 
-func timed(text []byte) []byte {
-	return now.ReplaceAllFunc(text, func(token []byte) []byte {
-		distance, _ := time.ParseDuration(string(now.FindSubmatch(token)[1]))
+func expandTimes(text []byte) []byte {
+	return timePlaceholder.ReplaceAllFunc(text, func(token []byte) []byte {
+		distance, _ := time.ParseDuration(string(timePlaceholder.FindSubmatch(token)[1]))
 		return []byte(time.Now().Add(distance).UTC().Format(time.RFC3339))
 	})
 }
 
-// requests lists what was asked so far.
-func (v *vault) requests() string {
+// requests returns the requests so far, one on each line.
+func (v *fakeVault) requests() string {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	return strings.Join(v.asked, "\n") + "\n"

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// BenchmarkFirstByte is how long a browser waits for the first byte of the page of 10,000 integrations. The figure
-// first-byte-ms/op is to stay under 100.
+// BenchmarkFirstByte measures the time to the first byte of a page with 10,000 integrations. The metric first-byte-ms/op should
+// stay under 100.
 func BenchmarkFirstByte(b *testing.B) {
 	f := many(b, 10_000)
 	server := httptest.NewServer(f.handler())

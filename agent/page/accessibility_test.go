@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// nodes gives every node of a page that a function wants.
+// nodes returns the descendants of root for which wanted returns true.
 func nodes(root *html.Node, wanted func(*html.Node) bool) []*html.Node {
 	var found []*html.Node
 	for n := range root.Descendants() {
@@ -27,8 +27,8 @@ func elements(root *html.Node, name string) []*html.Node {
 	return nodes(root, func(n *html.Node) bool { return n.Type == html.ElementNode && n.Data == name })
 }
 
-// classed gives the elements of a class.
-func classed(root *html.Node, class string) []*html.Node {
+// byClass returns the elements that have the class.
+func byClass(root *html.Node, class string) []*html.Node {
 	return nodes(root, func(n *html.Node) bool {
 		return n.Type == html.ElementNode && slices.Contains(strings.Fields(attr(n, "class")), class)
 	})
@@ -43,11 +43,11 @@ func attr(n *html.Node, name string) string {
 	return ""
 }
 
-func has(n *html.Node, name string) bool {
+func hasAttr(n *html.Node, name string) bool {
 	return slices.ContainsFunc(n.Attr, func(a html.Attribute) bool { return a.Key == name })
 }
 
-// text is what is written in a node, with one space between its words.
+// text returns the text of a node, with single spaces between the words.
 func text(n *html.Node) string {
 	var b strings.Builder
 	for d := range n.Descendants() {
@@ -59,7 +59,7 @@ func text(n *html.Node) string {
 	return strings.Join(strings.Fields(b.String()), " ")
 }
 
-// within says whether a node is in an element of one of the names.
+// within reports whether n is inside an element with one of the names.
 func within(n *html.Node, names ...string) bool {
 	for p := range n.Ancestors() {
 		if p.Type == html.ElementNode && slices.Contains(names, p.Data) {
@@ -69,36 +69,36 @@ func within(n *html.Node, names ...string) bool {
 	return false
 }
 
-// everyPage gives each page there is, of each estate there is.
+// everyPage returns an example of each kind of page, by name.
 func everyPage(t *testing.T) map[string]*html.Node {
 	t.Helper()
-	gloomy, nasties := mixed(t), hostile(t)
-	silent := mixed(t)
-	silent.Events, silent.HistoryErr = nil, pagetest.ErrTimeout
+	problems, hostiles := mixed(t), hostile(t)
+	noHistory := mixed(t)
+	noHistory.Events, noHistory.HistoryErr = nil, pagetest.ErrTimeout
 	return map[string]*html.Node{
 		"empty":                fixtureOf(pagetest.Mount(t, "m", nil)).page(t, "/"),
 		"without a mount":      fixture{}.page(t, "/"),
 		"not read yet":         fixture{pagetest.Unread(t)}.page(t, "/"),
 		"healthy":              healthy(t).page(t, "/"),
 		"moving":               moving(t).page(t, "/"),
-		"what comes next":      moving(t).page(t, "/?step=open"),
-		"one that moves":       moving(t).page(t, "/integrations/oracle-financials/c-readers"),
-		"mixed":                gloomy.page(t, "/"),
-		"mixed, refreshing":    gloomy.page(t, "/?refresh=on&sort=-expiry&q=emea"),
-		"mixed, nothing found": gloomy.page(t, "/?q=nobody"),
+		"open steps":           moving(t).page(t, "/?step=open"),
+		"one moving to tokens": moving(t).page(t, "/integrations/oracle-financials/c-readers"),
+		"mixed":                problems.page(t, "/"),
+		"mixed, refreshing":    problems.page(t, "/?refresh=on&sort=-expiry&q=emea"),
+		"mixed, nothing found": problems.page(t, "/?q=nobody"),
 		"many, page 7":         many(t, 400).page(t, "/?page=7"),
-		"one that is locked":   gloomy.page(t, "/integrations/oracle-financials/gl-prod"),
-		"one of a pair":        gloomy.page(t, "/integrations/oracle-financials/gl-pair"),
-		"one never checked":    gloomy.page(t, "/integrations/oracle-financials/new-entity"),
-		"one that is stale":    gloomy.page(t, "/integrations/team-b/oracle-financials/gl-test"),
-		"one without history":  silent.page(t, "/integrations/oracle-financials/gl-prod"),
-		"hostile":              nasties.page(t, "/"),
-		"a hostile one":        nasties.page(t, "/"+pathOf(nasties.Mounts[0].Path, nasty)),
-		"nothing here":         lostPage(t),
+		"one that is locked":   problems.page(t, "/integrations/oracle-financials/gl-prod"),
+		"one of a pair":        problems.page(t, "/integrations/oracle-financials/gl-pair"),
+		"one never checked":    problems.page(t, "/integrations/oracle-financials/new-entity"),
+		"one that is stale":    problems.page(t, "/integrations/team-b/oracle-financials/gl-test"),
+		"one without history":  noHistory.page(t, "/integrations/oracle-financials/gl-prod"),
+		"hostile":              hostiles.page(t, "/"),
+		"a hostile one":        hostiles.page(t, "/"+pathOf(hostiles.Mounts[0].Path, nasty)),
+		"not found":            notFoundPage(t),
 	}
 }
 
-func TestEveryPageIsSoundForReadersAndKeyboards(t *testing.T) {
+func TestEveryPageHasAccessibleMarkup(t *testing.T) {
 	for name, page := range everyPage(t) {
 		t.Run(name, func(t *testing.T) {
 			if n := len(elements(page, "h1")); n != 1 {
@@ -116,7 +116,7 @@ func TestEveryPageIsSoundForReadersAndKeyboards(t *testing.T) {
 				t.Error("it does not say its language")
 			}
 			ids := map[string]bool{}
-			for _, n := range nodes(page, func(n *html.Node) bool { return has(n, "id") }) {
+			for _, n := range nodes(page, func(n *html.Node) bool { return hasAttr(n, "id") }) {
 				if id := attr(n, "id"); ids[id] {
 					t.Errorf("two elements have the ID %q", id)
 				}
@@ -134,7 +134,7 @@ func TestEveryPageIsSoundForReadersAndKeyboards(t *testing.T) {
 	}
 }
 
-// checkElement finds what is wrong with one element.
+// checkElement checks the accessibility of one element. ids holds the IDs on the page.
 func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 	t.Helper()
 	for _, key := range []string{"aria-labelledby", "aria-describedby"} {
@@ -177,7 +177,7 @@ func checkElement(t *testing.T, n *html.Node, ids map[string]bool) {
 	}
 }
 
-// checkHeadings finds a level that is left out.
+// checkHeadings checks that no heading level is skipped.
 func checkHeadings(t *testing.T, page *html.Node) {
 	t.Helper()
 	last := 0
@@ -192,8 +192,8 @@ func checkHeadings(t *testing.T, page *html.Node) {
 	}
 }
 
-// The policy forbids all of this, so that a page which has it is broken.
-func TestNoPageNeedsWhatItsPolicyForbids(t *testing.T) {
+// The browser blocks inline scripts, inline styles and other origins, so a page that used them would be broken.
+func TestEveryPageObeysContentSecurityPolicy(t *testing.T) {
 	for name, page := range everyPage(t) {
 		t.Run(name, func(t *testing.T) {
 			for _, n := range nodes(page, func(n *html.Node) bool { return n.Type == html.ElementNode }) {
@@ -218,10 +218,10 @@ func TestNoPageNeedsWhatItsPolicyForbids(t *testing.T) {
 	}
 }
 
-// Whatever is a sign by its colour has a word beside it, and a shape of its own.
-func TestNoStateIsSaidByColourAlone(t *testing.T) {
+// Every coloured mark also has a word, and each tone has its own shape.
+func TestNoStateIsShownByColourAlone(t *testing.T) {
 	for name, page := range everyPage(t) {
-		for _, sign := range classed(page, "mark") {
+		for _, sign := range byClass(page, "mark") {
 			shapes := elements(sign, "use")
 			if text(sign) == "" || len(shapes) != 1 {
 				t.Errorf("%s: a sign is %q with %d shapes", name, text(sign), len(shapes))

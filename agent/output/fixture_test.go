@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// now is the instant of every test.
+// now returns the current time of every test.
 func now() time.Time { return time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC) }
 
 func at(d time.Duration) *time.Time {
@@ -19,21 +19,21 @@ func at(d time.Duration) *time.Time {
 	return &t
 }
 
-// status is one as the engine says it; fields are added to what is said.
+// status parses a status in the engine's format. fields holds additional JSON members.
 func status(t *testing.T, mount, name string, severity account.Severity, state account.State, fields string) estate.Status {
 	t.Helper()
-	said := `{"state":"` + string(state) + `","severity":"` + string(severity) + `","reason":"why","message":"What to do about ` + name + `."`
+	raw := `{"state":"` + string(state) + `","severity":"` + string(severity) + `","reason":"why","message":"What to do about ` + name + `."`
 	if fields != "" {
-		said += "," + fields
+		raw += "," + fields
 	}
-	read, err := estate.ReadStatus(mount, name, []byte(said+"}"))
+	read, err := estate.ReadStatus(mount, name, []byte(raw+"}"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return read
 }
 
-// several is so many of one severity.
+// several returns n statuses with the same severity and state.
 func several(t *testing.T, n int, severity account.Severity, state account.State) []estate.Status {
 	t.Helper()
 	var statuses []estate.Status
@@ -43,8 +43,8 @@ func several(t *testing.T, n int, severity account.Severity, state account.State
 	return statuses
 }
 
-// written is what is written in a format.
-func written(t *testing.T, e output.Estate, f output.Format, style output.Style) string {
+// render returns the output for e in the format f.
+func render(t *testing.T, e output.Estate, f output.Format, style output.Style) string {
 	t.Helper()
 	if e.Now.IsZero() {
 		e.Now = now()
@@ -56,10 +56,10 @@ func written(t *testing.T, e output.Estate, f output.Format, style output.Style)
 	return text.String()
 }
 
-// firstLine is what a pager shows, and the performance data.
+// firstLine returns the two parts of the first line of the Nagios output: the summary and the performance data.
 func firstLine(t *testing.T, e output.Estate) (text, data string) {
 	t.Helper()
-	line, _, _ := strings.Cut(written(t, e, output.Nagios, output.Style{}), "\n")
+	line, _, _ := strings.Cut(render(t, e, output.Nagios, output.Style{}), "\n")
 	text, data, found := strings.Cut(line, " | ")
 	if !found || strings.Count(line, "|") != 1 {
 		t.Fatalf("not one bar in %q", line)
@@ -67,8 +67,8 @@ func firstLine(t *testing.T, e output.Estate) (text, data string) {
 	return text, data
 }
 
-// document is JSON that was written.
-func document(t *testing.T, text string) map[string]any {
+// decodeJSON decodes a JSON object.
+func decodeJSON(t *testing.T, text string) map[string]any {
 	t.Helper()
 	var read map[string]any
 	if err := json.Unmarshal([]byte(text), &read); err != nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// everyCommand calls do for the program and each of its commands, the hidden ones too.
+// everyCommand calls do for the root command and each subcommand, including hidden ones.
 func everyCommand(do func(*cobra.Command)) {
 	root := rootCommand(&settings{})
 	root.InitDefaultCompletionCmd()
@@ -26,8 +26,8 @@ func everyCommand(do func(*cobra.Command)) {
 
 var secretName = regexp.MustCompile(`token|secret|password|passwd|credential|jwt|role-id|api-key`)
 
-// A command line is in the history of the shell and in the list of processes.
-func TestNoFlagTakesASecret(t *testing.T) {
+// A command line is visible in the shell's history and in the process list.
+func TestNoFlagTakesSecret(t *testing.T) {
 	t.Parallel()
 	flags := 0
 	everyCommand(func(cmd *cobra.Command) {
@@ -54,7 +54,7 @@ func TestHelpExamplesParse(t *testing.T) {
 				continue
 			}
 			line, _, _ = strings.Cut(line, " |")
-			if err := takes(strings.Fields(line)); err != nil {
+			if err := parseCommandLine(strings.Fields(line)); err != nil {
 				t.Errorf("%s: the example %q: %v", cmd.CommandPath(), example, err)
 			}
 		}

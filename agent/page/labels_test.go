@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-func TestEveryStateHasWordsOfItsOwn(t *testing.T) {
+func TestEveryStateHasDistinctText(t *testing.T) {
 	seen := map[string]account.State{}
 	unknown := verdictWords(row{Status: &estate.Status{State: "of tomorrow"}})
 	for _, s := range account.States() {
@@ -23,7 +23,7 @@ func TestEveryStateHasWordsOfItsOwn(t *testing.T) {
 	}
 }
 
-func TestWhatIsCriticalIsNeverShownAsLess(t *testing.T) {
+func TestToneFollowsSeverity(t *testing.T) {
 	for _, s := range account.States() {
 		want := toneCritical
 		if s == account.StatePaused {
@@ -42,7 +42,7 @@ func TestWhatIsCriticalIsNeverShownAsLess(t *testing.T) {
 	}
 }
 
-func TestEveryWordOfAClosedListIsSpoken(t *testing.T) {
+func TestEveryEnumValueHasTextOrTone(t *testing.T) {
 	for _, p := range account.Phases() {
 		if words := phaseWords(p); words == "" || p != account.PhaseIdle && words == humanize(string(p)) {
 			t.Errorf("the phase %s is %q", p, words)
@@ -68,15 +68,15 @@ func TestEveryWordOfAClosedListIsSpoken(t *testing.T) {
 	}
 }
 
-func TestACodeIsSpoken(t *testing.T) {
+func TestHumanize(t *testing.T) {
 	for code, want := range map[string]string{"": "", "ok": "Ok", "must_change": "Must change", "écarté": "Écarté", "\xff": "\uFFFD"} {
 		if got := humanize(code); got != want {
-			t.Errorf("%q is spoken %q", code, got)
+			t.Errorf("%q becomes %q", code, got)
 		}
 	}
 }
 
-func TestHowFarOffATimeIs(t *testing.T) {
+func TestRelativeTime(t *testing.T) {
 	for away, want := range map[time.Duration]string{
 		0: "just now", -59 * time.Second: "just now", time.Second: "in less than a minute", -time.Minute: "1 minute ago",
 		119 * time.Minute: "in 119 minutes", -2 * time.Hour: "2 hours ago", 47 * time.Hour: "in 47 hours", 48*time.Hour - 1: "in 47 hours",
@@ -88,7 +88,7 @@ func TestHowFarOffATimeIs(t *testing.T) {
 	}
 }
 
-func TestDaysUntilExpiryAreCountedNow(t *testing.T) {
+func TestDaysUntilExpiryUseCurrentTime(t *testing.T) {
 	stale := 40
 	for name, tt := range map[string]struct {
 		away time.Duration
@@ -96,20 +96,20 @@ func TestDaysUntilExpiryAreCountedNow(t *testing.T) {
 		word string
 		tone tone
 	}{
-		"far":                        {36*day24 + time.Hour, 36, "in 36 days", toneQuiet},
-		"a week":                     {7*day24 + time.Hour, 7, "in 7 days", toneWarning},
-		"more than a week":           {8 * day24, 8, "in 8 days", toneQuiet},
-		"within the day":             {5 * time.Hour, 0, "in 5 hours", toneWarning},
-		"this instant":               {0, 0, "just now", toneWarning},
-		"past, by the day's first":   {-time.Second, -1, "just now", toneCritical},
-		"past, by days":              {-75 * time.Hour, -4, "3 days ago", toneCritical},
-		"in years, told as the date": {3 * 365 * day24, 1095, "in 3 years", toneQuiet},
+		"far":               {36*day24 + time.Hour, 36, "in 36 days", toneQuiet},
+		"a week":            {7*day24 + time.Hour, 7, "in 7 days", toneWarning},
+		"more than a week":  {8 * day24, 8, "in 8 days", toneQuiet},
+		"within the day":    {5 * time.Hour, 0, "in 5 hours", toneWarning},
+		"this instant":      {0, 0, "just now", toneWarning},
+		"past, by a second": {-time.Second, -1, "just now", toneCritical},
+		"past, by days":     {-75 * time.Hour, -4, "3 days ago", toneCritical},
+		"in years":          {3 * 365 * day24, 1095, "in 3 years", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
 			at := now.Add(tt.away)
 			got := expiryOf(row{Status: &estate.Status{Expiry: &at, ExpiryDays: &stale}}, now)
 			if got.Days != tt.days || got.Word != tt.word || got.Tone != tt.tone {
-				t.Errorf("it is %d days, %q, %s", got.Days, got.Word, got.Tone)
+				t.Errorf("got %d days, %q, %s", got.Days, got.Word, got.Tone)
 			}
 		})
 	}
@@ -118,7 +118,7 @@ func TestDaysUntilExpiryAreCountedNow(t *testing.T) {
 	}
 }
 
-func TestTheGuard(t *testing.T) {
+func TestGuardOf(t *testing.T) {
 	two, five := 2, 5
 	later, past := now.Add(time.Hour), now.Add(-time.Hour)
 	for name, tt := range map[string]struct {
@@ -126,20 +126,20 @@ func TestTheGuard(t *testing.T) {
 		word, detail string
 		tone         tone
 	}{
-		"free":                      {estate.Status{AttemptsLeft: &five}, "no hold", "", toneQuiet},
-		"waits for an operator":     {estate.Status{Held: true, Refused: 2, AttemptsLeft: &five}, "waits for an operator", "2 failed logins, 5 left before lockout", toneCritical},
-		"holds back until a time":   {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, "holds logins", "1 failed login", toneWarning},
-		"a hold that is over":       {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
-		"an end without a hold":     {estate.Status{HeldUntil: &later}, "no hold", "", toneQuiet},
-		"others are refused":        {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
-		"over, and nothing counted": {estate.Status{Held: true, HeldUntil: &past}, "no hold", "", toneQuiet},
+		"free":                   {estate.Status{AttemptsLeft: &five}, "no hold", "", toneQuiet},
+		"waits for an operator":  {estate.Status{Held: true, Refused: 2, AttemptsLeft: &five}, "waits for an operator", "2 failed logins, 5 left before lockout", toneCritical},
+		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, "holds logins", "1 failed login", toneWarning},
+		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
+		"an end without a hold":  {estate.Status{HeldUntil: &later}, "no hold", "", toneQuiet},
+		"other clients failed":   {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
+		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "no hold", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := guardOf(row{Status: &tt.status}, now)
 			if got.Word != tt.word || got.Detail != tt.detail || got.Tone != tt.tone {
 				t.Errorf("it %q, %q, %s", got.Word, got.Detail, got.Tone)
 			}
-			if got.Until.Known != (name == "holds back until a time") {
+			if got.Until.Known != (name == "timed hold") {
 				t.Errorf("until %+v", got.Until)
 			}
 		})

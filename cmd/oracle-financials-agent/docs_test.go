@@ -9,14 +9,13 @@ import (
 )
 
 var (
-	// typed is a command of the agent on a page, in a block or between backticks.
-	typed = regexp.MustCompile("(?m)(?:^ *|`|bin/|&& )oracle-financials-agent ([a-z][^`\n]*)")
-	// shell is where the command ends, and what a shell replaces.
-	shell = regexp.MustCompile(` *([|>&;#)]| 2>).*|\$\{[^}]*\}`)
+	// documentedCommand matches a command of the agent in a code block or between backticks.
+	documentedCommand = regexp.MustCompile("(?m)(?:^ *|`|bin/|&& )oracle-financials-agent ([a-z][^`\n]*)")
+	// shellSyntax matches variables, and everything after the end of the command.
+	shellSyntax = regexp.MustCompile(` *([|>&;#)]| 2>).*|\$\{[^}]*\}`)
 )
 
-// What the pages have people type is what the program takes.
-func TestPagesShowCommandsThatExist(t *testing.T) {
+func TestDocumentedCommandsParse(t *testing.T) {
 	t.Parallel()
 	found := 0
 	for _, pattern := range []string{"README.md", "deploy/README.md", "docs/*.md", "docs/runbook/*.md"} {
@@ -29,9 +28,9 @@ func TestPagesShowCommandsThatExist(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, match := range typed.FindAllStringSubmatch(string(text), -1) {
+			for _, match := range documentedCommand.FindAllStringSubmatch(string(text), -1) {
 				found++
-				if err := takes(strings.Fields(shell.ReplaceAllString(match[1], ""))); err != nil {
+				if err := parseCommandLine(strings.Fields(shellSyntax.ReplaceAllString(match[1], ""))); err != nil {
 					t.Errorf("%s: oracle-financials-agent %s: %v", page, match[1], err)
 				}
 			}
@@ -42,8 +41,8 @@ func TestPagesShowCommandsThatExist(t *testing.T) {
 	}
 }
 
-// takes reads a command line as the program does, and runs nothing.
-func takes(args []string) error {
+// parseCommandLine parses args as the program does, without running the command.
+func parseCommandLine(args []string) error {
 	command, rest, err := rootCommand(&settings{}).Find(args)
 	if err != nil {
 		return err
