@@ -35,7 +35,8 @@ func TestReportTooLargeForAuditDeviceIsExplained(t *testing.T) {
 		for n := range integrations {
 			integrations[n] = map[string]any{"name": "gl-prod", "state": "ok"}
 		}
-		if _, err := client.Logical().WriteWithContext(t.Context(), mount+"/report", map[string]any{"revision": "A-1", "integrations": integrations}); err != nil {
+		report := map[string]any{"revision": "A-1", "integrations": integrations}
+		if _, err := client.Logical().WriteWithContext(t.Context(), mount+"/report", report); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -80,7 +80,8 @@ func client(t *testing.T, server *httptest.Server) *api.Client {
 	handler := server.Config.Handler
 	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"data":{"ttl":3600}}`) })
 	defer func() { server.Config.Handler = handler }()
-	login, err := login.New(config.Vault{Address: server.URL, CACert: authority, Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: sink}}, hclog.NewNullLogger())
+	auth := config.Auth{Method: config.MethodTokenFile, TokenFile: sink}
+	login, err := login.New(config.Vault{Address: server.URL, CACert: authority, Auth: auth}, hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +106,8 @@ func respond(status int, body string) http.HandlerFunc {
 const statusAnswer = `{"data":{"state":"ok","severity":"ok","event_seq":9007199254740993,"days_until_expiry":31},"warnings":["held: no login"]}`
 
 func TestRequestsAndResponses(t *testing.T) {
-	report := respond(200, `{"data":{"revision":"A-1","full":true,"integrations":[{"name":"gl-prod","state":"ok","event_seq":9007199254740993}],"counts":{"ok":1}}}`)
+	report := respond(200, `{"data":{"revision":"A-1","full":true,`+
+		`"integrations":[{"name":"gl-prod","state":"ok","event_seq":9007199254740993}],"counts":{"ok":1}}}`)
 	progress := respond(200, `{"data":{"due":7,"remaining":2,"results":[{"name":"gl-prod","action":"check"}]}}`)
 	cases := map[string]struct {
 		answer http.HandlerFunc
@@ -207,8 +209,14 @@ func TestUnansweredRequestTimesOut(t *testing.T) {
 		}
 		e := engine.New(&fakeSession{client: client})
 		for _, ask := range []func(context.Context) error{
-			func(ctx context.Context) error { _, err := e.Report(ctx, "m", "", ""); return err },
-			func(ctx context.Context) error { _, _, err := e.Rotate(ctx, "m", "x"); return err },
+			func(ctx context.Context) error {
+				_, err := e.Report(ctx, "m", "", "")
+				return err
+			},
+			func(ctx context.Context) error {
+				_, _, err := e.Rotate(ctx, "m", "x")
+				return err
+			},
 		} {
 			began := time.Now()
 			var fault *engine.Fault
@@ -252,7 +260,8 @@ func TestEndlessResponseIsCutOff(t *testing.T) {
 			}
 		})
 		var fault *engine.Fault
-		if _, err := e.Report(t.Context(), "m", "", ""); !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "larger than 32 MiB") {
+		_, err := e.Report(t.Context(), "m", "", "")
+		if !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "larger than 32 MiB") {
 			t.Errorf("%d: %v", status, err)
 		}
 	}

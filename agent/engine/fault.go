@@ -133,14 +133,16 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: the daemon logs in again by itself; if you ran a command, run it again")
 	case response.StatusCode == http.StatusForbidden:
-		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
+		return fail(Denied, "Vault denied the agent's token the capability %s on %s: "+
+			"give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
 			c.capability, c.fullPath(), c.policy())
 	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
 		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
 	case response.StatusCode == http.StatusNotFound && c.name != "" && message != "":
 		return fail(NotFound, "%s (mount %s)", message, c.mount)
 	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
-		return fail(NotFound, "%s answered, but not like this engine: check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
+		return fail(NotFound, "%s answered, but not like this engine: "+
+			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
 		return fail(Refused, "%s", login.RefusalText(response))
 	case login.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):

@@ -17,7 +17,10 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		_, err := e.List(t.Context(), "oracle-financials", "policies")
 		return err
 	}
-	report := func(e *engine.Engine) error { _, err := e.Report(t.Context(), "oracle-financials", "", ""); return err }
+	report := func(e *engine.Engine) error {
+		_, err := e.Report(t.Context(), "oracle-financials", "", "")
+		return err
+	}
 	sweep := func(e *engine.Engine) error {
 		_, err := e.Sweep(t.Context(), "oracle-financials", engine.SweepRequest{})
 		return err
@@ -40,16 +43,36 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		kind     engine.Kind
 		wantText string
 	}{
-		"Vault is sealed":                {respond(503, `{"errors":["Vault is sealed"]}`), report, engine.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
-		"standby without an active node": {respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby, "check the cluster"},
+		"Vault is sealed": {
+			respond(503, `{"errors":["Vault is sealed"]}`), report, engine.Sealed,
+			"Vault is sealed: unseal it, and the agent continues by itself",
+		},
+		"standby without an active node": {
+			respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby,
+			"check the cluster",
+		},
 		"denied report": {
 			respond(403, `{"errors":["1 error occurred:\n\t* permission denied\n\n"]}`), report, engine.Denied,
-			"Vault denied the agent's token the capability read on oracle-financials/report: give the token the policy deploy/policies/agent.hcl with the path of this mount; if the engine was moved, correct mounts",
+			"Vault denied the agent's token the capability read on oracle-financials/report: " +
+				"give the token the policy deploy/policies/agent.hcl with the path of this mount; " +
+				"if the engine was moved, correct mounts",
 		},
-		"expired token":               {respond(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report, engine.Denied, "the agent's Vault token is no longer valid"},
-		"denied check":                {respond(403, `{"errors":["permission denied"]}`), check, engine.Denied, "update on oracle-financials/check/gl-prod: give the token the policy deploy/policies/agent.hcl"},
-		"denied rotation":             {respond(403, `{"errors":["permission denied"]}`), rotate, engine.Denied, "deploy/policies/operator.hcl, which allows rotate/"},
-		"a mount that was moved":      {respond(404, noRoute), report, engine.NotFound, "no engine is mounted at oracle-financials: if it was moved, correct mounts (vault secrets list shows where it is)"},
+		"expired token": {
+			respond(403, `{"errors":["2 errors occurred:\n\t* permission denied\n\t* invalid token\n\n"]}`), report,
+			engine.Denied, "the agent's Vault token is no longer valid",
+		},
+		"denied check": {
+			respond(403, `{"errors":["permission denied"]}`), check, engine.Denied,
+			"update on oracle-financials/check/gl-prod: give the token the policy deploy/policies/agent.hcl",
+		},
+		"denied rotation": {
+			respond(403, `{"errors":["permission denied"]}`), rotate, engine.Denied,
+			"deploy/policies/operator.hcl, which allows rotate/",
+		},
+		"a mount that was moved": {
+			respond(404, noRoute), report, engine.NotFound,
+			"no engine is mounted at oracle-financials: if it was moved, correct mounts (vault secrets list shows where it is)",
+		},
 		"a write to a moved mount":    {respond(404, noRoute), check, engine.NotFound, "no engine is mounted at oracle-financials"},
 		"a plugin that did not start": {respond(404, noPlugin), report, engine.Unreachable, "the plugin's file"},
 		"a write without a plugin":    {respond(404, noPlugin), check, engine.Unreachable, "checksum"},
@@ -57,29 +80,74 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"write to a stopped plugin":   {respond(500, `{"errors":["internal error"]}`), check, engine.Broken, "the plugin's file and its checksum"},
 		"a gateway's 403":             {respond(403, `{"message":"canary"}`), report, engine.Unreachable, "is not Vault"},
 		"a gateway's 404 for a list":  {respond(404, `{"message":"canary"}`), list, engine.Unreachable, "is not Vault"},
-		"another engine's mount":      {respond(404, `{"errors":[]}`), report, engine.NotFound, "oracle-financials answered, but not like this engine: check the mount, and check that the engine's version supports report"},
-		"another engine's warning":    {respond(404, `{"data":null,"warnings":["Invalid path for a versioned K/V secrets engine."]}`), report, engine.NotFound, "check the mount"},
-		"read-only path":              {respond(405, `{"errors":["1 error occurred:\n\t* unsupported operation\n\n"]}`), sweep, engine.NotFound, "the engine's version supports sweep"},
+		"another engine's mount": {
+			respond(404, `{"errors":[]}`), report, engine.NotFound,
+			"oracle-financials answered, but not like this engine: " +
+				"check the mount, and check that the engine's version supports report",
+		},
+		"another engine's warning": {
+			respond(404, `{"data":null,"warnings":["Invalid path for a versioned K/V secrets engine."]}`), report,
+			engine.NotFound, "check the mount",
+		},
+		"read-only path": {
+			respond(405, `{"errors":["1 error occurred:\n\t* unsupported operation\n\n"]}`), sweep, engine.NotFound,
+			"the engine's version supports sweep",
+		},
 		"unknown integration": {
 			respond(404, `{"errors":["no integration is named \"gl-prod\": list integrations/ shows the names"]}`), status, engine.NotFound,
 			`no integration is named "gl-prod": list integrations/ shows the names (mount oracle-financials)`,
 		},
-		"status from another engine":       {respond(404, `{"errors":[]}`), status, engine.NotFound, "the engine's version supports status"},
-		"400 with a message":               {respond(400, `{"errors":["the rotation is unresolved: use reconcile/gl-prod"]}`), rotate, engine.Refused, "the rotation is unresolved: use reconcile/gl-prod"},
-		"400 without a message":            {respond(400, `{"errors":[]}`), rotate, engine.Broken, "answered 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log"},
-		"audit failure":                    {respond(500, `{"errors":["internal error"]}`), sweep, engine.Broken, "writes to syslog, which rejects large entries: check Vault's log"},
-		"storage error":                    {respond(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken, "answered 500 for oracle-financials/report (storage is gone): check Vault's log"},
-		"the engine ran out of time":       {respond(503, `{"errors":["the engine could not finish in time: read it"]}`), check, engine.Unreachable, "the engine could not finish in time"},
-		"a quota":                          {respond(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable, "increase the quota, or the agent's interval"},
-		"proxy's error page":               {respond(502, "<html>canary</html>"), report, engine.Unreachable, "answered 502: check that Vault is running"},
-		"proxy's login page":               {respond(200, "<html>canary</html>"), report, engine.Broken, "the server that answered is not Vault: check vault.address (or VAULT_ADDR)"},
-		"proxy's login page for a write":   {respond(200, "<html>canary</html>"), sweep, engine.Broken, "the server that answered is not Vault"},
-		"empty body":                       {respond(200, ""), report, engine.Broken, "the server that answered is not Vault"},
-		"empty body for a write":           {respond(204, ""), check, engine.Broken, "read what oracle-financials/check/gl-prod answered: it has no data; check the mount"},
-		"report with other fields":         {respond(200, `{"data":{"keys":["a"]}}`), report, engine.Broken, "the report of oracle-financials: it has no revision"},
-		"status with other fields":         {respond(200, `{"data":{"keys":["a"]}}`), status, engine.Broken, "the status of oracle-financials/gl-prod: it has no state"},
-		"status with a wrong type":         {respond(200, `{"data":{"state":{}}}`), check, engine.Broken, "check that the agent and the engine have the same version"},
-		"sweep with a wrong type":          {respond(200, `{"data":{"due":"many"}}`), sweep, engine.Broken, "check that the agent and the engine have the same version"},
+		"status from another engine": {respond(404, `{"errors":[]}`), status, engine.NotFound, "the engine's version supports status"},
+		"400 with a message": {
+			respond(400, `{"errors":["the rotation is unresolved: use reconcile/gl-prod"]}`), rotate, engine.Refused,
+			"the rotation is unresolved: use reconcile/gl-prod",
+		},
+		"400 without a message": {
+			respond(400, `{"errors":[]}`), rotate, engine.Broken,
+			"answered 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log",
+		},
+		"audit failure": {
+			respond(500, `{"errors":["internal error"]}`), sweep, engine.Broken,
+			"writes to syslog, which rejects large entries: check Vault's log",
+		},
+		"storage error": {
+			respond(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken,
+			"answered 500 for oracle-financials/report (storage is gone): check Vault's log",
+		},
+		"the engine ran out of time": {
+			respond(503, `{"errors":["the engine could not finish in time: read it"]}`), check, engine.Unreachable,
+			"the engine could not finish in time",
+		},
+		"a quota": {
+			respond(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable,
+			"increase the quota, or the agent's interval",
+		},
+		"proxy's error page": {respond(502, "<html>canary</html>"), report, engine.Unreachable, "answered 502: check that Vault is running"},
+		"proxy's login page": {
+			respond(200, "<html>canary</html>"), report, engine.Broken,
+			"the server that answered is not Vault: check vault.address (or VAULT_ADDR)",
+		},
+		"proxy's login page for a write": {respond(200, "<html>canary</html>"), sweep, engine.Broken, "the server that answered is not Vault"},
+		"empty body":                     {respond(200, ""), report, engine.Broken, "the server that answered is not Vault"},
+		"empty body for a write": {
+			respond(204, ""), check, engine.Broken,
+			"read what oracle-financials/check/gl-prod answered: it has no data; check the mount",
+		},
+		"report with other fields": {
+			respond(200, `{"data":{"keys":["a"]}}`), report, engine.Broken, "the report of oracle-financials: it has no revision",
+		},
+		"status with other fields": {
+			respond(200, `{"data":{"keys":["a"]}}`), status, engine.Broken,
+			"the status of oracle-financials/gl-prod: it has no state",
+		},
+		"status with a wrong type": {
+			respond(200, `{"data":{"state":{}}}`), check, engine.Broken,
+			"check that the agent and the engine have the same version",
+		},
+		"sweep with a wrong type": {
+			respond(200, `{"data":{"due":"many"}}`), sweep, engine.Broken,
+			"check that the agent and the engine have the same version",
+		},
 		"no data":                          {respond(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
 		"an answer that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
 	}

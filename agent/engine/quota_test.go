@@ -12,7 +12,10 @@ import (
 func TestOnlyQuotaRefusalsAreRetried(t *testing.T) {
 	const quota = `{"errors":["request path \"m/x\": rate limit quota exceeded"]}`
 	read := func(e *engine.Engine) error { return e.Read(t.Context(), "m", "x", nil, &struct{}{}) }
-	list := func(e *engine.Engine) error { _, err := e.ListSecrets(t.Context(), "m/x"); return err }
+	list := func(e *engine.Engine) error {
+		_, err := e.ListSecrets(t.Context(), "m/x")
+		return err
+	}
 	patch := func(e *engine.Engine) error {
 		_, err := e.Patch(t.Context(), "m", "x", engine.Fields{"a": "b"}, nil)
 		return err

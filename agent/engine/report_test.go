@@ -77,7 +77,8 @@ func TestPageSizeIsKeptAfterUnrelatedError(t *testing.T) {
 		for range 2 { // a smaller size that did not help is not remembered
 			*requests = nil
 			var fault *engine.Fault
-			if _, err := e.Report(t.Context(), "m", "", ""); !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "check Vault's log") {
+			_, err := e.Report(t.Context(), "m", "", "")
+			if !errors.As(err, &fault) || fault.Kind != engine.Broken || !strings.Contains(fault.Text, "check Vault's log") {
 				t.Errorf("%q: %v", words, err)
 			}
 			if got := limits(*requests); !slices.Equal(got, want) {

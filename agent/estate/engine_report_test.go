@@ -34,30 +34,37 @@ func TestEngineReportIsParsedAtEachMigrationStep(t *testing.T) {
 	if step != estate.StepSigner || known.Access[account.AccessPassword] != 1 || known.PasswordEnd == nil || !signer.Permits(known.Statuses[0]) {
 		t.Errorf("with a password only: %s, %+v", step, known)
 	}
-	if ends := signer.CertificateEnds(); signer.Standing(time.Now()) != account.SignerOK || ends == nil || signer.Standing(*ends) != estate.SignerCertificateExpired {
+	ends := signer.CertificateEnds()
+	if signer.Standing(time.Now()) != account.SignerOK || ends == nil || signer.Standing(*ends) != estate.SignerCertificateExpired {
 		t.Errorf("the signer is %+v", signer)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-	if _, step = report(0); step != estate.StepWait {
+	_, step = report(0)
+	if step != estate.StepWait {
 		t.Errorf("with a token, and nobody who reads the password: %s", step)
 	}
 	m.Ok(logical.ReadOperation, "creds/gl", nil)
-	if known, step = report(0); step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
+	known, step = report(0)
+	if step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
-	if _, step = report(account.UsageWindow + time.Hour); step != estate.StepRemove {
+	_, step = report(account.UsageWindow + time.Hour)
+	if step != estate.StepRemove {
 		t.Errorf("35 days later: %s", step)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-	if known, step = report(0); step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
+	known, step = report(0)
+	if step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": true})
-	if known, step = report(0); step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
+	known, step = report(0)
+	if step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
 		t.Errorf("with a disabled signer: %s, %+v", step, known)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
-	if known, step = report(0); step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
+	known, step = report(0)
+	if step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
 		t.Errorf("disabled: %s, %+v", step, known)
 	}
 }

@@ -49,8 +49,14 @@ func (m Mount) With(pages ...Report) Mount {
 		}
 	}
 	m.Statuses = slices.SortedFunc(maps.Values(known), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
-	m.Directories, m.Counts, m.Sweep, m.Version, m.Generated = last.Directories, last.Counts, last.Sweep, last.Version, last.Generated
-	m.Signers, m.Access, m.PasswordEnd = last.Signers, last.Access, last.PasswordEnd
+	m.Directories = last.Directories
+	m.Counts = last.Counts
+	m.Sweep = last.Sweep
+	m.Version = last.Version
+	m.Generated = last.Generated
+	m.Signers = last.Signers
+	m.Access = last.Access
+	m.PasswordEnd = last.PasswordEnd
 	m.Revision, m.Up, m.Fault = first.Revision, true, ""
 	return m
 }

@@ -13,7 +13,10 @@ import (
 func TestNextStep(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
-	ago := func(d time.Duration) *time.Time { then := now.Add(-d); return &then }
+	ago := func(d time.Duration) *time.Time {
+		then := now.Add(-d)
+		return &then
+	}
 	works := &estate.Token{Signer: "fin", Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, LastSuccess: ago(time.Hour)}
 	read := func(last time.Duration) estate.Usage {
 		return estate.Usage{Since: ago(time.Hour), LastRead: ago(last), Readers: []estate.Reader{{Name: "approle-gl", Time: *ago(last)}}}
@@ -23,21 +26,43 @@ func TestNextStep(t *testing.T) {
 		status estate.Status
 		want   estate.Step
 	}{
-		"an engine without tokens":      {estate.Status{}, estate.StepUnknown},
-		"no signer":                     {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
-		"a token that was never tried":  {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
-		"a token that is refused":       {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)}}, estate.StepToken},
-		"a signer in trouble":           {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSigner, LastSuccess: ago(time.Hour)}}, estate.StepToken},
-		"read a moment ago":             {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(time.Minute)}, estate.StepReaders},
-		"read within 35 days":           {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow - 1)}, estate.StepReaders},
-		"not read for 35 days":          {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
-		"never read, counted for long":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}}, estate.StepRemove},
-		"never read, counted for a day": {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}}, estate.StepWait},
-		"never read, restarted today":   {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: &now, ReadsSince: ago(account.UsageWindow)}}, estate.StepRemove},
-		"no usage data":                 {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
-		"read by a monthly job":         {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
-		"disabled":                      {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
-		"no password":                   {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
+		"an engine without tokens":     {estate.Status{}, estate.StepUnknown},
+		"no signer":                    {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
+		"a token that was never tried": {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
+		"a token that is refused": {
+			estate.Status{
+				Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)},
+			},
+			estate.StepToken,
+		},
+		"a signer in trouble": {
+			estate.Status{
+				Access: account.AccessBoth,
+				Token:  &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSigner, LastSuccess: ago(time.Hour)},
+			},
+			estate.StepToken,
+		},
+		"read a moment ago":    {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(time.Minute)}, estate.StepReaders},
+		"read within 35 days":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow - 1)}, estate.StepReaders},
+		"not read for 35 days": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
+		"never read, counted for long": {
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}},
+			estate.StepRemove,
+		},
+		"never read, counted for a day": {
+			estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}},
+			estate.StepWait,
+		},
+		"never read, restarted today": {
+			estate.Status{
+				Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: &now, ReadsSince: ago(account.UsageWindow)},
+			},
+			estate.StepRemove,
+		},
+		"no usage data":         {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
+		"read by a monthly job": {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
+		"disabled":              {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
+		"no password":           {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
 	} {
 		got := row.status.NextStep(now)
 		reached[got] = true
@@ -55,7 +80,8 @@ func TestNextStep(t *testing.T) {
 func TestRecentReadersOmitsOldReads(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
-	late, old := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}, estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
+	late := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}
+	old := estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
 	if diff := cmp.Diff([]estate.Reader{late}, estate.Usage{Readers: []estate.Reader{late, old}}.RecentReaders(now)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -67,7 +93,9 @@ func TestSignerStanding(t *testing.T) {
 	signer := func(state account.SignerState, left time.Duration) estate.Signer {
 		ends := now.Add(left)
 		return estate.Signer{State: state, RenewBefore: 30 * 86400, Certificates: []estate.Certificate{
-			{Phase: account.KeyRetired, NotAfter: &now}, {Phase: account.KeyCurrent, NotAfter: &ends}, {Phase: account.KeyNext, NotAfter: at("2027-12-01T00:00:00Z")},
+			{Phase: account.KeyRetired, NotAfter: &now},
+			{Phase: account.KeyCurrent, NotAfter: &ends},
+			{Phase: account.KeyNext, NotAfter: at("2027-12-01T00:00:00Z")},
 		}}
 	}
 	for name, row := range map[string]struct {
@@ -75,7 +103,12 @@ func TestSignerStanding(t *testing.T) {
 		want     account.SignerState
 		severity account.Severity
 	}{
-		"not trusted yet":                    {estate.Signer{State: account.SignerUnproven, Certificates: []estate.Certificate{{Phase: account.KeyNext, NotAfter: &now}}}, account.SignerUnproven, account.SeverityUnknown},
+		"not trusted yet": {
+			estate.Signer{
+				State: account.SignerUnproven, Certificates: []estate.Certificate{{Phase: account.KeyNext, NotAfter: &now}},
+			},
+			account.SignerUnproven, account.SeverityUnknown,
+		},
 		"healthy":                            {signer(account.SignerOK, 300*account.Day), account.SignerOK, account.SeverityOK},
 		"next certificate created today":     {signer(account.SignerOK, 29*account.Day+1), account.SignerOK, account.SeverityOK},
 		"next certificate still not trusted": {signer(account.SignerOK, 29*account.Day), estate.SignerCertificateExpiring, account.SeverityWarning},

@@ -22,13 +22,18 @@ const page = `{
      "password_expiry_time": "2027-01-01T00:00:00Z", "days_until_expiry": 38, "last_check_time": "2026-11-23T07:59:00Z",
      "held": true, "refused_logins": 1, "attempts_left": 4, "consecutive_failures": 2,
      "rotation_phase": "idle", "warnings": ["mind the gap"], "of_a_newer_engine": {"x": [1, 2]}, "access": "both",
-     "token": {"signer": "fin", "state": "ok", "severity": "ok", "reason": "logged_in", "message": "Works.", "last_success_time": "2026-11-23T07:59:00Z", "certificate_expiry_time": "2027-11-01T00:00:00Z"},
-     "usage": {"reads_24h": 7, "since": "2026-11-20T00:00:00Z", "password_last_read_time": "2026-11-23T07:00:00Z", "password_readers": [{"display_name": "approle-gl", "entity_id": "e-1", "time": "2026-11-23T07:00:00Z"}]},
-     "modules": {"GL": {"result": "accessible", "http_status": 200, "probe": "ledgersLOV"}, "AP": {"result": "forbidden", "http_status": 403, "probe": "invoices"}}},
+     "token": {"signer": "fin", "state": "ok", "severity": "ok", "reason": "logged_in", "message": "Works.",
+       "last_success_time": "2026-11-23T07:59:00Z", "certificate_expiry_time": "2027-11-01T00:00:00Z"},
+     "usage": {"reads_24h": 7, "since": "2026-11-20T00:00:00Z", "password_last_read_time": "2026-11-23T07:00:00Z",
+       "password_readers": [{"display_name": "approle-gl", "entity_id": "e-1", "time": "2026-11-23T07:00:00Z"}]},
+     "modules": {"GL": {"result": "accessible", "http_status": 200, "probe": "ledgersLOV"},
+       "AP": {"result": "forbidden", "http_status": 403, "probe": "invoices"}}},
     {"name": "ok-one", "state": "ok", "severity": "ok"}
   ],
   "directories": [{"name": "idm", "type": "fusion", "url": "https://pod.example.com", "state": "ok", "rotation_phase": "idle", "allowed_usernames": ["API_*"]}],
-  "signers": [{"name": "fin", "url": "https://domain.example.com", "state": "ok", "state_since": "2026-11-20T08:00:00Z", "message": "Gets tokens.", "last_success_time": "2026-11-23T07:59:00Z", "renew_before": 2592000, "client_id": "0a1b2c", "allowed_usernames": ["API_*"], "allowed_server_hosts": ["pod.example.com"],
+  "signers": [{"name": "fin", "url": "https://domain.example.com", "state": "ok", "state_since": "2026-11-20T08:00:00Z",
+    "message": "Gets tokens.", "last_success_time": "2026-11-23T07:59:00Z", "renew_before": 2592000,
+    "client_id": "0a1b2c", "allowed_usernames": ["API_*"], "allowed_server_hosts": ["pod.example.com"],
     "certificates": [{"alias": "fin-1", "sha256": "ab", "not_after": "2027-11-01T00:00:00Z", "phase": "current"}]}],
   "access": {"password": 1, "both": 1, "token": 0}, "password_end_time": "2027-03-31T00:00:00Z",
   "deleted": ["gone"],
@@ -56,10 +61,19 @@ func TestDirectoryStanding(t *testing.T) {
 		"it works":                         {estate.Directory{State: account.DirectoryOK}, account.DirectoryOK},
 		"it works, and a rotation failed":  {estate.Directory{State: account.DirectoryOK, RotationError: refused}, estate.DirectoryRotationFailed},
 		"unchecked, and a rotation failed": {estate.Directory{State: account.DirectoryUnchecked, RotationError: refused}, estate.DirectoryRotationFailed},
-		"a person ended the rotation":      {estate.Directory{State: account.DirectoryOK, RotationError: "stopped_by_person: a person ended it"}, account.DirectoryOK},
-		"rejected, and a rotation failed":  {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
-		"held by an open rotation":         {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseSent, RotationError: "answer_lost: soon"}, account.DirectoryHeld},
-		"unresolved rotation":              {estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"}, estate.DirectoryUnresolved},
+		"a person ended the rotation": {
+			estate.Directory{State: account.DirectoryOK, RotationError: "stopped_by_person: a person ended it"},
+			account.DirectoryOK,
+		},
+		"rejected, and a rotation failed": {estate.Directory{State: account.DirectoryRejected, RotationError: refused}, account.DirectoryRejected},
+		"held by an open rotation": {
+			estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseSent, RotationError: "answer_lost: soon"},
+			account.DirectoryHeld,
+		},
+		"unresolved rotation": {
+			estate.Directory{State: account.DirectoryHeld, Phase: account.PhaseUnresolved, RotationError: "outcome_unknown: read"},
+			estate.DirectoryUnresolved,
+		},
 	} {
 		if got := row.directory.Standing(); got != row.want {
 			t.Errorf("%s: got %s, want %s", name, got, row.want)
@@ -119,7 +133,8 @@ func TestReadReport(t *testing.T) {
 		t.Errorf("directories (-want +got):\n%s", diff)
 	}
 	signer := estate.Signer{
-		Mount: "team/oracle-financials", Name: "fin", URL: "https://domain.example.com", State: account.SignerOK, StateSince: at("2026-11-20T08:00:00Z"), Message: "Gets tokens.",
+		Mount: "team/oracle-financials", Name: "fin", URL: "https://domain.example.com", State: account.SignerOK,
+		StateSince: at("2026-11-20T08:00:00Z"), Message: "Gets tokens.",
 		LastSuccess: at("2026-11-23T07:59:00Z"), RenewBefore: 2592000, Raw: got.Signers[0].Raw,
 		AllowedUsernames: []string{"API_*"}, AllowedServerHosts: []string{"pod.example.com"},
 		Certificates: []estate.Certificate{{Alias: "fin-1", Phase: account.KeyCurrent, NotAfter: at("2027-11-01T00:00:00Z")}},
@@ -186,7 +201,8 @@ func TestReadStatusDefaultsToRequestedName(t *testing.T) {
 func TestReadProgress(t *testing.T) {
 	t.Parallel()
 	got, err := estate.ReadProgress("m", []byte(`{"due": 5, "checked": 1, "rotated": 1, "skipped": 2, "failed": 1, "remaining": 3,
-		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"}, {"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
+		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"},
+			{"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
 	want := estate.Progress{
 		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
 		Results: []estate.SweepResult{

@@ -137,7 +137,8 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 			} else {
 				inventory.addLater(e)
 			}
-			if e.Mount = mount.Path; period.contains(e.Time) {
+			e.Mount = mount.Path
+			if period.contains(e.Time) {
 				s.Events++
 				if err := events.write(e); err != nil {
 					return Summary{}, nil, err
@@ -157,7 +158,8 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	}
 	inventory.damaged = s.Damaged > 0
 	users, err := inventory.finish(mount, now)
-	s.Gaps, s.Complete = inventory.gaps, !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
+	s.Gaps = inventory.gaps
+	s.Complete = !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
 	counts := map[Verdict]int{}
 	for _, u := range users {
 		counts[u.Compliance]++

@@ -104,7 +104,10 @@ func TestCompliance(t *testing.T) {
 		before := &account.PasswordFacts{MaxAgeSeconds: earlierDays * daySeconds, RotationSchedule: earlier}
 		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Before: before}
 	}
-	created, failed, bare, corrected := event("create", 150, 0), rotated(180, 150), rotated(180, 150), event("change", 160, 150, "password_set_time")
+	created := event("create", 150, 0)
+	failed := rotated(180, 150)
+	bare := rotated(180, 150)
+	corrected := event("change", 160, 150, "password_set_time")
 	failed.Result, bare.Before, corrected.Before.SetSource = account.ResultFailed, nil, "assumed"
 	invalidated := event("change", 81, 0, "password_invalidated")
 	invalidated.Before.SetTime = time.Time{}
@@ -134,26 +137,43 @@ func TestCompliance(t *testing.T) {
 		"corrected age":                     {events: []Event{created, corrected}, want: WithinPolicy},
 		"corrected age was too old":         {events: []Event{created, corrected, rotated(170, 60)}, to: 155, want: PasswordTooOld},
 		"replaced before its age was known": {events: []Event{created, replaced}, want: AgeAssumed},
-		"old standby":                       {events: inTime, status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},"password_set_time":"2026-03-12T00:00:00Z"}`, want: PasswordTooOld},
-		"standby of assumed age":            {events: inTime, status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`, want: AgeAssumed},
-		"stated age was wrong":              {events: []Event{created, event("change", 160, 150, "directory"), rotated(170, 60)}, to: 155, want: PasswordTooOld},
-		"new date for the same password":    {events: []Event{event("create", 50, 0), event("change", 130, 50, "password_set_time")}, from: 140, want: PasswordTooOld},
-		"retired and not invalidated":       {events: []Event{event("change", 80, 0, "password")}, status: `,"access":"token"`, want: NotInvalidated},
-		"retired and invalidated":           {events: []Event{event("change", 80, 0, "password"), invalidated}, from: 90, status: `,"access":"token"`, want: NoPassword},
-		"never expires":                     {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
-		"only tokens":                       {status: `,"access":"token"`, want: NoPassword},
-		"retired too late":                  {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},
-		"limit raised in time":              {events: []Event{created, policy(160, 30, schedule{})}, want: WithinPolicy},
-		"limit raised too late":             {events: []Event{created, policy(190, 30, schedule{})}, want: PasswordTooOld},
-		"limit of a directory":              {events: []Event{created, policy(190, 30, schedule{})}, status: `,"rules":{"source":"directory"}`, want: WithinPolicy},
-		"limit lowered after the period":    {events: []Event{policy(120, 180, schedule{}), late[0]}, to: 100, want: WithinPolicy},
-		"schedule removed too late":         {events: []Event{created, policy(190, 90, monthly)}, want: RotationOverdue},
-		"slots before a new schedule":       {events: []Event{created, policy(195, 90, schedule{})}, schedule: schedule{Cron: "0 2 1 * *"}, want: WithinPolicy},
-		"on schedule":                       {events: []Event{created, rotated(181, 150)}, schedule: monthly, want: WithinPolicy},
-		"failed rotation":                   {events: []Event{created, failed}, schedule: monthly, want: RotationOverdue},
-		"missed slot":                       {events: []Event{created}, schedule: schedule{Cron: "0 2 1 * *"}, want: RotationOverdue},
-		"schedule added later":              {events: []Event{created, policy(195, 90, schedule{})}, to: 190, schedule: monthly, want: WithinPolicy},
-		"last rotation before the record":   {events: inTime, to: 25, schedule: monthly, want: RecordIncomplete},
+		"old standby": {
+			events: inTime,
+			status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},"password_set_time":"2026-03-12T00:00:00Z"}`,
+			want:   PasswordTooOld,
+		},
+		"standby of assumed age": {
+			events: inTime,
+			status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},` +
+				`"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`,
+			want: AgeAssumed,
+		},
+		"stated age was wrong": {events: []Event{created, event("change", 160, 150, "directory"), rotated(170, 60)}, to: 155, want: PasswordTooOld},
+		"new date for the same password": {
+			events: []Event{event("create", 50, 0), event("change", 130, 50, "password_set_time")}, from: 140,
+			want: PasswordTooOld,
+		},
+		"retired and not invalidated": {events: []Event{event("change", 80, 0, "password")}, status: `,"access":"token"`, want: NotInvalidated},
+		"retired and invalidated": {
+			events: []Event{event("change", 80, 0, "password"), invalidated}, from: 90, status: `,"access":"token"`,
+			want: NoPassword,
+		},
+		"never expires":         {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
+		"only tokens":           {status: `,"access":"token"`, want: NoPassword},
+		"retired too late":      {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},
+		"limit raised in time":  {events: []Event{created, policy(160, 30, schedule{})}, want: WithinPolicy},
+		"limit raised too late": {events: []Event{created, policy(190, 30, schedule{})}, want: PasswordTooOld},
+		"limit of a directory": {
+			events: []Event{created, policy(190, 30, schedule{})}, status: `,"rules":{"source":"directory"}`, want: WithinPolicy,
+		},
+		"limit lowered after the period":  {events: []Event{policy(120, 180, schedule{}), late[0]}, to: 100, want: WithinPolicy},
+		"schedule removed too late":       {events: []Event{created, policy(190, 90, monthly)}, want: RotationOverdue},
+		"slots before a new schedule":     {events: []Event{created, policy(195, 90, schedule{})}, schedule: schedule{Cron: "0 2 1 * *"}, want: WithinPolicy},
+		"on schedule":                     {events: []Event{created, rotated(181, 150)}, schedule: monthly, want: WithinPolicy},
+		"failed rotation":                 {events: []Event{created, failed}, schedule: monthly, want: RotationOverdue},
+		"missed slot":                     {events: []Event{created}, schedule: schedule{Cron: "0 2 1 * *"}, want: RotationOverdue},
+		"schedule added later":            {events: []Event{created, policy(195, 90, schedule{})}, to: 190, schedule: monthly, want: WithinPolicy},
+		"last rotation before the record": {events: inTime, to: 25, schedule: monthly, want: RecordIncomplete},
 	} {
 		t.Run(name, func(t *testing.T) {
 			for _, e := range c.events {

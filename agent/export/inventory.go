@@ -121,7 +121,12 @@ func (v *inventory) checkVersion(t *timeline, version, step int64, at time.Time)
 func (v *inventory) addTo(t *timeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
-		t.created, t.judged, t.current, t.held, t.username, t.serverURL = e.Time, e.Time, e.Time, e.Time, e.Account, e.ServerURL
+		t.created = e.Time
+		t.judged = e.Time
+		t.current = e.Time
+		t.held = e.Time
+		t.username = e.Account
+		t.serverURL = e.ServerURL
 		t.version, _ = e.Version.Int64()
 		t.versionTime = e.Time
 	case account.AuditChange, account.AuditRotation, account.AuditDelete:
@@ -206,7 +211,8 @@ const ownLimit = -1
 
 // judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
 func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time.Time) {
-	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
+	start := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince))
+	end := clock.Earlier(until, v.period.To)
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule, t.scheduleStart = limits.RotationSchedule, t.judged
 	}
@@ -261,7 +267,8 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) ([]User, error) {
 		}
 		first := len(users)
 		for _, r := range t.rows {
-			if r.Mount = mount.Path; v.complete(t, r) {
+			r.Mount = mount.Path
+			if v.complete(t, r) {
 				users = append(users, r.User)
 			}
 		}
@@ -294,7 +301,8 @@ func includeStandby(rows []User) {
 // complete gives a row its verdict, and reports whether the integration had the user during the period.
 func (v *inventory) complete(t *timeline, r *row) bool {
 	r.Created, r.Deleted, r.CompleteSince = t.created, t.deleted, v.completeSince
-	r.JudgedFrom, r.JudgedTo = clock.Later(r.joined, v.period.From), clock.Earlier(cmp.Or(r.Removed, t.deleted, v.period.To), v.period.To)
+	r.JudgedFrom = clock.Later(r.joined, v.period.From)
+	r.JudgedTo = clock.Earlier(cmp.Or(r.Removed, t.deleted, v.period.To), v.period.To)
 	vanished := !t.exists && t.deleted.IsZero()
 	if r.JudgedFrom.Before(v.completeSince) || v.damaged || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
 		r.Reason = graver(r.Reason, RecordIncomplete)
@@ -353,7 +361,8 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 	for i, a := range accounts {
 		t.active[i].describe(status, a)
 	}
-	if t.active[0].Invalidated = current.Invalidated; current.Standby != nil {
+	t.active[0].Invalidated = current.Invalidated
+	if current.Standby != nil {
 		t.active[0].StandbyUsername = current.Standby.Username
 	}
 	return nil
@@ -361,7 +370,10 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 
 // describe copies the present status of an integration, and of one of its accounts, into u.
 func (u *User) describe(status estate.Status, a accountStatus) {
-	u.Username, u.State, u.Access, u.AutoRotate = a.Username, status.State, status.Access, !status.RotationOff()
+	u.Username = a.Username
+	u.State = status.State
+	u.Access = status.Access
+	u.AutoRotate = !status.RotationOff()
 	u.Directory, u.Roles = status.Directory, a.Directory.Roles
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation

@@ -39,7 +39,8 @@ func (t *table[Row]) write(row Row) error {
 	if err != nil {
 		return err
 	}
-	if t.rows++; t.rows > 1 {
+	t.rows++
+	if t.rows > 1 {
 		fmt.Fprint(t.json, ",")
 	}
 	fmt.Fprintf(t.json, "\n%s", data)

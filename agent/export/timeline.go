@@ -139,7 +139,8 @@ func (t *timeline) apply(e Event) {
 }
 
 func (r *row) setInvalidated(invalidated bool) {
-	if r.Invalidated = invalidated; invalidated {
+	r.Invalidated = invalidated
+	if invalidated {
 		r.lastSet = time.Time{}
 	}
 }
@@ -192,7 +193,8 @@ func (r *row) judgeAge() {
 
 // endPassword judges the password, and stops tracking it.
 func (r *row) endPassword() {
-	if r.judgeAge(); !r.password.to.IsZero() {
+	r.judgeAge()
+	if !r.password.to.IsZero() {
 		r.Reason = graver(r.Reason, r.password.reason(r.verifiedSet))
 	}
 	if p := r.password; !p.Unverified && !p.SetTime.IsZero() {

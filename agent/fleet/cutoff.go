@@ -64,7 +64,8 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 	}
 	count := 0
 	for _, kind := range newPasswords(history, cutoff) {
-		if count++; kind != account.EventRotation {
+		count++
+		if kind != account.EventRotation {
 			count = 0
 		}
 	}

@@ -101,7 +101,9 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 		}
 		warnings, err := e.Write(ctx, m.Mount, "move/"+m.Name, fields, &page)
 		if err != nil {
-			add("moves/"+m.Name, Failure(fmt.Errorf("the move is not complete, and more entries may have moved than are listed, so run the command again: %w", err)))
+			err = fmt.Errorf("the move is not complete, and more entries may have moved than are listed, "+
+				"so run the command again: %w", err)
+			add("moves/"+m.Name, Failure(err))
 			return report
 		}
 		report.Notes = slices.Compact(append(report.Notes, warnings...))

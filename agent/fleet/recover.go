@@ -74,7 +74,8 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
 		// An earlier run did the work. Test whether its passwords still log in, and replace them again if they do not.
-		if s, result = r.check(ctx, s); result.Outcome.Succeeded() {
+		s, result = r.check(ctx, s)
+		if result.Outcome.Succeeded() {
 			result = r.replacePasswords(ctx, s, settings, dryRun)
 		}
 	}

@@ -72,7 +72,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	case s.RotationOpen():
 		// Resume through reconcile/, not rotate/. The rotation may have finished in the meantime, and rotate/ would then start another.
 		side, _ := rotatingAccount(s)
-		if s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side}); result.Outcome != Done {
+		s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side})
+		if result.Outcome != Done {
 			return result
 		}
 	}
@@ -89,7 +90,8 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	}
 	for range missing {
 		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
-		if s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version}); result.Outcome != Done {
+		s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version})
+		if result.Outcome != Done {
 			return result
 		}
 	}

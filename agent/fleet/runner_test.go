@@ -71,7 +71,8 @@ func TestRunnerRetriesOnlyAfterRateLimit(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			start, attempts := time.Now(), 0
 			results := Runner{}.Run(t.Context(), []Task{{Run: func(context.Context, bool) Result {
-				if attempts++; time.Since(start) < test.lasts {
+				attempts++
+				if time.Since(start) < test.lasts {
 					return Failure(&test.fault)
 				}
 				return Result{Outcome: Done}

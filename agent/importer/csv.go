@@ -76,7 +76,8 @@ func (o Options) findHeader(text string) sheet {
 				s.above = append(s.above, s.header)
 			}
 			start := len(text) - len(s.text)
-			if s.header, _ = s.next(); inCell(start) {
+			s.header, _ = s.next()
+			if inCell(start) {
 				continue
 			}
 			s.format = findFormat(s.header)
@@ -185,7 +186,8 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
 		}
-		if count++; count > MaxUsers {
+		count++
+		if count > MaxUsers {
 			return Source{}, errTooMany
 		}
 		where := fmt.Sprintf("row %d", s.row)

@@ -84,7 +84,8 @@ func fold(label string) string {
 func (o Options) match(labels []string) map[string][]int {
 	indexes := map[string][]int{}
 	for i, label := range labels {
-		if label = fold(label); label != "" {
+		label = fold(label)
+		if label != "" {
 			indexes[label] = append(indexes[label], i)
 		}
 	}
@@ -99,7 +100,8 @@ func (o Options) match(labels []string) map[string][]int {
 		if _, mapped := o.Map[f.name]; mapped {
 			continue
 		}
-		if found[f.name] = indexes[fold(f.name)]; len(found[f.name]) == 0 {
+		found[f.name] = indexes[fold(f.name)]
+		if len(found[f.name]) == 0 {
 			for alias := range strings.FieldsSeq(f.aliases) {
 				found[f.name] = append(found[f.name], indexes[alias]...)
 			}

@@ -117,7 +117,8 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 		return nil, nil
 	}
 	keys, _ := listed.Data["keys"].([]any)
-	if r.entries += len(keys); r.entries > MaxUsers {
+	r.entries += len(keys)
+	if r.entries > MaxUsers {
 		return nil, errTooMany
 	}
 	var secrets []string

@@ -111,7 +111,9 @@ var (
 
 // resemblesRow reports whether cells have a user name and a password in the columns of the sheet.
 func (s *sheet) resemblesRow(cells []string) bool {
-	username, password, address := trim(s.value(cells, fieldUsername)), trim(s.value(cells, fieldPassword)), s.value(cells, fieldURL)
+	username := trim(s.value(cells, fieldUsername))
+	password := trim(s.value(cells, fieldPassword))
+	address := s.value(cells, fieldURL)
 	if username == "" || password == "" || strings.Contains(username+password, " ") || strings.Contains(username+password, "://") {
 		return false
 	}

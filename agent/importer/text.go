@@ -88,7 +88,8 @@ func (s *scanner) next() (cells []string, broken int) {
 		if len(cells) <= maxColumns {
 			cells = append(cells, cell)
 		}
-		if s.text, more = strings.CutPrefix(s.text, s.separator); more && s.padded {
+		s.text, more = strings.CutPrefix(s.text, s.separator)
+		if more && s.padded {
 			s.text = strings.TrimPrefix(s.text, " ")
 		}
 	}
@@ -140,7 +141,8 @@ func (s scanner) countBroken() (count int) {
 func (s scanner) lastOddRow() (row int) {
 	for s.text != "" {
 		before := s.text
-		if s.next(); s.countQuotes(before[:len(before)-len(s.text)])%2 == 1 {
+		s.next()
+		if s.countQuotes(before[:len(before)-len(s.text)])%2 == 1 {
 			row = s.row
 		}
 	}

@@ -159,7 +159,8 @@ func (o Options) newUser(r record) User {
 // server_url, or "" if the record has none.
 func (o Options) setAddress(u *User, r record) string {
 	c := r.fields[fieldURL]
-	if u.hasAddress = hasText(c.text); !u.hasAddress {
+	u.hasAddress = hasText(c.text)
+	if !u.hasAddress {
 		return ""
 	}
 	address, ambiguous := o.chooseAddress(c)

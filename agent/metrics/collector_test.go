@@ -109,7 +109,11 @@ func TestScrapeHasEverySeries(t *testing.T) {
 	t.Parallel()
 	mount := up("team/m", fullStatus("gl.prod"))
 	mount.Sweep.Lag = 90
-	mount.Directories = []estate.Directory{{Name: "prod", State: account.DirectoryRejected}, {Name: "test", State: account.DirectoryOK, Phase: account.PhaseUnresolved}, {Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"}}
+	mount.Directories = []estate.Directory{
+		{Name: "prod", State: account.DirectoryRejected},
+		{Name: "test", State: account.DirectoryOK, Phase: account.PhaseUnresolved},
+		{Name: "old", State: account.DirectoryOK, RotationError: "policy_refused: no"},
+	}
 	mount.Signers = []estate.Signer{signer("fin", account.SignerRefused, 2000), {Name: "new", State: account.SignerUnproven}}
 	mount.Access, mount.PasswordEnd = map[account.Access]int{account.AccessBoth: 1}, unixTime(8)
 	series := scrape(t, &fakeSource{
@@ -152,7 +156,8 @@ func TestScrapeHasEverySeries(t *testing.T) {
 		fmt.Sprintf("build_info{commit=abcdef,goversion=%s,version=v1.2.3}", runtime.Version()): "1",
 	}
 	for _, state := range account.States() {
-		want[fmt.Sprintf("credential_state{mount=team/m,name=gl.prod,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == account.StateExpiring]
+		key := fmt.Sprintf("credential_state{mount=team/m,name=gl.prod,state=%s}", state)
+		want[key] = map[bool]string{true: "1", false: "0"}[state == account.StateExpiring]
 	}
 	for _, state := range estate.DirectoryStates() {
 		want[fmt.Sprintf("directory_state{directory=prod,mount=team/m,state=%s}", state)] = map[bool]string{true: "1", false: "0"}[state == "rejected"]
@@ -208,7 +213,10 @@ func TestUnknownValuesHaveNoSeries(t *testing.T) {
 
 func TestUnreadMountIsDownWithoutLag(t *testing.T) {
 	t.Parallel()
-	series := scrape(t, &fakeSource{mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}, badReload: true, unstored: true, waiting: []metrics.Waiting{{Receiver: "a"}}})
+	series := scrape(t, &fakeSource{
+		mounts: []estate.Mount{{Path: "m", Fault: "sealed"}}, badReload: true, unstored: true,
+		waiting: []metrics.Waiting{{Receiver: "a"}},
+	})
 	expect(t, series, "notifications_stored", map[string]string{"notifications_stored{}": "0"})
 	expect(t, series, "source_up", map[string]string{"source_up{mount=m}": "0"})
 	expect(t, series, "sweep_lag", nil)
@@ -279,7 +287,14 @@ func TestUnusualLabelValuesDoNotBreakScrape(t *testing.T) {
 func TestMetricsPassPrometheusLint(t *testing.T) {
 	t.Parallel()
 	s := &fakeSource{
-		mounts: []estate.Mount{{Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{fullStatus("a")}, Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)}, Access: map[account.Access]int{}, PasswordEnd: unixTime(9)}}, expiry: time.Unix(9, 0),
+		mounts: []estate.Mount{
+			{
+				Path: "m", Revision: "r-1", Up: true, Statuses: []estate.Status{fullStatus("a")},
+				Directories: []estate.Directory{{Name: "d"}}, Signers: []estate.Signer{signer("fin", account.SignerOK, 900)},
+				Access: map[account.Access]int{}, PasswordEnd: unixTime(9),
+			},
+		},
+		expiry:        time.Unix(9, 0),
 		notifications: []metrics.Notification{{Receiver: "ops", Result: "delivered"}},
 		waiting:       []metrics.Waiting{{Receiver: "ops", Count: 1, Since: time.Unix(9, 0)}},
 	}

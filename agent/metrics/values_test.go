@@ -19,12 +19,15 @@ func TestSweepLagOfDownMountGrowsWithReportAge(t *testing.T) {
 		lag   time.Duration
 		known bool
 	}{
-		"never read":              {estate.Mount{Sweep: estate.Sweep{Lag: 5}}, 0, false},
-		"up, nothing overdue":     {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
-		"up, something overdue":   {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
-		"down for two hours":      {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
-		"down, something overdue": {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour), Sweep: estate.Sweep{Lag: 90}}, 2*time.Hour + 90*time.Second, true},
-		"the clock was set back":  {estate.Mount{Revision: "r", ReadAt: now.Add(time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
+		"never read":            {estate.Mount{Sweep: estate.Sweep{Lag: 5}}, 0, false},
+		"up, nothing overdue":   {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-40 * time.Second)}, 0, true},
+		"up, something overdue": {estate.Mount{Revision: "r", Up: true, ReadAt: now.Add(-time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
+		"down for two hours":    {estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour)}, 2 * time.Hour, true},
+		"down, something overdue": {
+			estate.Mount{Revision: "r", ReadAt: now.Add(-2 * time.Hour), Sweep: estate.Sweep{Lag: 90}},
+			2*time.Hour + 90*time.Second, true,
+		},
+		"the clock was set back": {estate.Mount{Revision: "r", ReadAt: now.Add(time.Hour), Sweep: estate.Sweep{Lag: 90}}, 90 * time.Second, true},
 	} {
 		if lag, known := metrics.SweepLag(row.mount, now); lag != row.lag || known != row.known {
 			t.Errorf("%s: got %s, %t", name, lag, known)
@@ -55,7 +58,8 @@ func TestHoldEndsAtHeldUntil(t *testing.T) {
 func TestValidLabelEscapesInvalidUTF8(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
-		"": "", "gl-prod": "gl-prod", "日本\uFFFD": "日本\uFFFD", "a\xffb": `a\xffb`, "\uFFFD\xff": "\uFFFD" + `\xff`, "\xe6\x97": `\xe6\x97`, "\xed\xa0\x80": `\xed\xa0\x80`,
+		"": "", "gl-prod": "gl-prod", "日本\uFFFD": "日本\uFFFD", "a\xffb": `a\xffb`, "\uFFFD\xff": "\uFFFD" + `\xff`,
+		"\xe6\x97": `\xe6\x97`, "\xed\xa0\x80": `\xed\xa0\x80`,
 	} {
 		if got := metrics.Valid(text); got != want {
 			t.Errorf("%q: got %q, want %q", text, got, want)

@@ -112,7 +112,8 @@ func split(mounts []string, text string) (Name, error) {
 	mount, name := strings.Trim(text[:max(at, 0)], "/"), text[at+1:]
 	switch {
 	case !engine.ValidName(name):
-		return Name{}, errors.New("NAME is not a valid integration name: use letters, digits, _, - and . and put the mount and a slash before it if several mounts are configured")
+		return Name{}, errors.New("NAME is not a valid integration name: use letters, digits, _, - and . " +
+			"and put the mount and a slash before it if several mounts are configured")
 	case at < 0:
 		return Name{Name: name}, nil
 	case !slices.Contains(mounts, mount):

@@ -35,7 +35,13 @@ func promotedAt(hour int) func(*estate.Status) {
 
 func TestRotate(t *testing.T) {
 	t.Parallel()
-	const idle, prepared, sent, unverified, unresolved = account.PhaseIdle, account.PhasePrepared, account.PhaseSent, account.PhaseUnverified, account.PhaseUnresolved
+	const (
+		idle       = account.PhaseIdle
+		prepared   = account.PhasePrepared
+		sent       = account.PhaseSent
+		unverified = account.PhaseUnverified
+		unresolved = account.PhaseUnresolved
+	)
 	type answers []any // statuses or errors: of the first read, of the rotation, and of each poll
 	for name, test := range map[string]struct {
 		answers  answers
@@ -44,14 +50,32 @@ func TestRotate(t *testing.T) {
 		reported string
 		duration time.Duration
 	}{
-		"succeeds at once":                   {answers{statusIn(idle, 3), statusIn(idle, 4)}, once.Rotated, "", "idle!", 0},
-		"succeeds later":                     {answers{statusIn(idle, 3), statusIn(prepared, 3), statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 4)}, once.Rotated, "", "prepared! sent idle", 6 * time.Second},
-		"fails at once":                      {answers{statusIn(idle, 3, promotedAt(1)), statusIn(idle, 3, promotedAt(1), failed)}, once.NotRotated, "", "idle!", 0},
-		"fails later":                        {answers{statusIn(idle, 3), statusIn(sent, 3), statusIn(idle, 3, failed)}, once.NotRotated, "", "sent! idle", 2 * time.Second},
-		"unresolved":                         {answers{statusIn(idle, 3), statusIn(sent, 3), statusIn(unresolved, 3)}, once.Unresolved, "", "sent! unresolved", 2 * time.Second},
-		"not verified in time":               {answers{statusIn(idle, 3), statusIn(unverified, 4)}, once.Running, "", "unverified!", time.Minute},
-		"resumed rotation succeeds":          {answers{statusIn(unverified, 4), statusIn(unverified, 4), statusIn(idle, 4)}, once.Rotated, "", "unverified! idle", 2 * time.Second},
-		"resumed rotation fails":             {answers{statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 3, failed)}, once.NotRotated, "", "sent! idle", 2 * time.Second},
+		"succeeds at once": {answers{statusIn(idle, 3), statusIn(idle, 4)}, once.Rotated, "", "idle!", 0},
+		"succeeds later": {
+			answers{statusIn(idle, 3), statusIn(prepared, 3), statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 4)},
+			once.Rotated, "", "prepared! sent idle", 6 * time.Second,
+		},
+		"fails at once": {
+			answers{statusIn(idle, 3, promotedAt(1)), statusIn(idle, 3, promotedAt(1), failed)},
+			once.NotRotated, "", "idle!", 0,
+		},
+		"fails later": {
+			answers{statusIn(idle, 3), statusIn(sent, 3), statusIn(idle, 3, failed)},
+			once.NotRotated, "", "sent! idle", 2 * time.Second,
+		},
+		"unresolved": {
+			answers{statusIn(idle, 3), statusIn(sent, 3), statusIn(unresolved, 3)},
+			once.Unresolved, "", "sent! unresolved", 2 * time.Second,
+		},
+		"not verified in time": {answers{statusIn(idle, 3), statusIn(unverified, 4)}, once.Running, "", "unverified!", time.Minute},
+		"resumed rotation succeeds": {
+			answers{statusIn(unverified, 4), statusIn(unverified, 4), statusIn(idle, 4)},
+			once.Rotated, "", "unverified! idle", 2 * time.Second,
+		},
+		"resumed rotation fails": {
+			answers{statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 3, failed)},
+			once.NotRotated, "", "sent! idle", 2 * time.Second,
+		},
 		"a pair's other account is promoted": {answers{statusIn(idle, 3, promotedAt(1)), statusIn(idle, 3, promotedAt(2))}, once.Rotated, "", "idle!", 0},
 		"the first promotion":                {answers{statusIn(idle, 3), statusIn(idle, 3, promotedAt(2))}, once.Rotated, "", "idle!", 0},
 		"status without a phase":             {answers{statusIn("", 3), statusIn("", 3)}, once.NotRotated, "", "!", 0},
@@ -93,7 +117,8 @@ func TestRotate(t *testing.T) {
 				if wantErr := fmt.Sprint(err); test.wantErr != "" && wantErr != test.wantErr || test.wantErr == "" && err != nil {
 					t.Errorf("error %v, want %q", err, test.wantErr)
 				}
-				if test.wantErr == "" && (result.Outcome != test.want || !slices.Contains([]once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running}, result.Outcome)) {
+				known := []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running}
+				if test.wantErr == "" && (result.Outcome != test.want || !slices.Contains(known, result.Outcome)) {
 					t.Errorf("outcome %s, want %s", result.Outcome, test.want)
 				}
 				if got := strings.Join(reported, " "); got != test.reported || time.Since(start) != test.duration {

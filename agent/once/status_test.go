@@ -91,7 +91,11 @@ func TestCheckReportsTimeout(t *testing.T) {
 		defer cancel()
 		reported := 0
 		var mu sync.Mutex
-		answers := checkAll(ctx, e, names(20), func(string) { mu.Lock(); reported++; mu.Unlock() })
+		answers := checkAll(ctx, e, names(20), func(string) {
+			mu.Lock()
+			reported++
+			mu.Unlock()
+		})
 		var faults []string
 		for _, a := range answers {
 			faults = append(faults, a.Fault)
@@ -214,20 +218,28 @@ func TestResolve(t *testing.T) {
 		want      string // the names, or the error
 		wantCalls int
 	}{
-		"one mount needs no request":     {one, []string{"gl", "xx"}, "of/gl of/xx", 0},
-		"duplicates are removed":         {one, []string{"gl", "of/gl", "gl"}, "of/gl", 0},
-		"a name of one of the mounts":    {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
-		"a name with its mount":          {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 0},
-		"a name of several mounts":       {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
-		"a name of no mount":             {two, []string{"gl", "xx"}, "there is no integration xx in of or team/og: the command status lists all integrations", 4},
+		"one mount needs no request":  {one, []string{"gl", "xx"}, "of/gl of/xx", 0},
+		"duplicates are removed":      {one, []string{"gl", "of/gl", "gl"}, "of/gl", 0},
+		"a name of one of the mounts": {two, []string{"ap", "gl"}, "team/og/ap of/gl", 4},
+		"a name with its mount":       {two, []string{"team/og/both", "/of/both"}, "team/og/both of/both", 0},
+		"a name of several mounts":    {two, []string{"both"}, "both exists in several mounts: use of/both or team/og/both", 2},
+		"a name of no mount": {
+			two,
+			[]string{"gl", "xx"},
+			"there is no integration xx in of or team/og: the command status lists all integrations", 4,
+		},
 		"a mount that is not configured": {two, []string{"oh/gl"}, "the mount before gl is not configured: use one of of, team/og", 0},
-		"an unavailable mount":           {[]string{"of", "down"}, []string{"gl"}, "cannot look for gl in down (sealed it is): put the mount before the name, as in of/gl", 2},
-		"an empty name":                  {one, []string{""}, badName, 0},
-		"a mount without a name":         {one, []string{"of/"}, badName, 0},
-		"path traversal":                 {one, []string{"of/.."}, badName, 0},
-		"an assignment":                  {one, []string{"password=x"}, badName, 0},
-		"a trailing newline":             {one, []string{"gl\n"}, badName, 0},
-		"none":                           {one, nil, "", 0},
+		"an unavailable mount": {
+			[]string{"of", "down"},
+			[]string{"gl"},
+			"cannot look for gl in down (sealed it is): put the mount before the name, as in of/gl", 2,
+		},
+		"an empty name":          {one, []string{""}, badName, 0},
+		"a mount without a name": {one, []string{"of/"}, badName, 0},
+		"path traversal":         {one, []string{"of/.."}, badName, 0},
+		"an assignment":          {one, []string{"password=x"}, badName, 0},
+		"a trailing newline":     {one, []string{"gl\n"}, badName, 0},
+		"none":                   {one, nil, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

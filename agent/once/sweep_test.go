@@ -22,7 +22,8 @@ func progress(due, remaining int, ended ...string) estate.Progress {
 	return p
 }
 
-const stillRunning = "the sweep was still running when the time limit of the command ended, which --timeout sets: it continues in Vault, and the command status shows its result"
+const stillRunning = "the sweep was still running when the time limit of the command ended, which --timeout sets: " +
+	"it continues in Vault, and the command status shows its result"
 
 func TestSweep(t *testing.T) {
 	t.Parallel()

@@ -18,7 +18,8 @@ import (
 func TestStatusDocument(t *testing.T) {
 	t.Parallel()
 	e := output.Estate{Now: now().In(time.FixedZone("east", 3600)), Statuses: []estate.Status{
-		status(t, "of", "gl", account.SeverityOK, account.StateOK, `"password_expiry_time":"2026-12-16T12:00:00Z","name":"gl","new":{"big":12345678901234567890,"list":[]}`),
+		status(t, "of", "gl", account.SeverityOK, account.StateOK,
+			`"password_expiry_time":"2026-12-16T12:00:00Z","name":"gl","new":{"big":12345678901234567890,"list":[]}`),
 	}}
 	text := render(t, e, output.JSON, output.Style{Colour: true, Width: 10})
 	want := map[string]any{
@@ -107,7 +108,8 @@ ar              skip    paused   paused     -`
 		t.Errorf("without an estate: %s", text)
 	}
 	var plan strings.Builder
-	if err := (output.Sweep{Progresses: done.Progresses[1:], DryRun: true}).Write(&plan, output.Text, output.Style{}); err != nil || plan.String() != "og: 0 due, 0 skipped; nothing was changed\n" {
+	err := (output.Sweep{Progresses: done.Progresses[1:], DryRun: true}).Write(&plan, output.Text, output.Style{})
+	if err != nil || plan.String() != "og: 0 due, 0 skipped; nothing was changed\n" {
 		t.Errorf("plan: %q, %v", &plan, err)
 	}
 }
@@ -131,7 +133,8 @@ func TestSweepAsJSON(t *testing.T) {
 			map[string]any{"mount": "og", "due": 0.0, "checked": 0.0, "rotated": 0.0, "failed": 0.0, "skipped": 0.0, "remaining": 0.0, "results": []any{}},
 		},
 	}
-	want["integrations"] = decodeJSON(t, renderWith(t, func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }, output.JSON))["integrations"]
+	writeEstate := func(w io.Writer, f output.Format) error { return s.Estate.Write(w, f, output.Style{}) }
+	want["integrations"] = decodeJSON(t, renderWith(t, writeEstate, output.JSON))["integrations"]
 	if diff := cmp.Diff(want, decodeJSON(t, text)); diff != "" {
 		t.Error(diff)
 	}
@@ -187,7 +190,8 @@ func TestPolicyOfSeveralMounts(t *testing.T) {
 	t.Parallel()
 	one := output.Policy([]string{"oracle-financials"})
 	heading, paths, _ := strings.Cut(one, "\n\n")
-	want := heading + "\n\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"team-a/of/`) + "\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"a\"b\\/`)
+	want := heading + "\n\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"team-a/of/`) +
+		"\n" + strings.ReplaceAll(paths, `"oracle-financials/`, `"a\"b\\/`)
 	if diff := cmp.Diff(want, output.Policy([]string{"team-a/of", `a"b\`})); diff != "" {
 		t.Error(diff)
 	}

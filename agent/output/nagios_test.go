@@ -24,19 +24,28 @@ func TestHeadline(t *testing.T) {
 		e    output.Estate
 		want string
 	}{
-		"nothing":               {output.Estate{}, "OK - no integrations"},
-		"all ok":                {output.Estate{Statuses: ok}, "OK - 2 of 2 ok"},
-		"critical comes first":  {output.Estate{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}}, "CRITICAL - 2 of 5 with problems: gl locked, ap expiring"},
+		"nothing": {output.Estate{}, "OK - no integrations"},
+		"all ok":  {output.Estate{Statuses: ok}, "OK - 2 of 2 ok"},
+		"critical comes first": {
+			output.Estate{Statuses: with(expiring, locked, unchecked), Mounts: []string{"of"}},
+			"CRITICAL - 2 of 5 with problems: gl locked, ap expiring",
+		},
 		"a warning":             {output.Estate{Statuses: with(expiring), Mounts: []string{"of"}}, "WARNING - 1 of 3 with problems: ap expiring"},
 		"unknown":               {output.Estate{Statuses: with(unchecked), Mounts: []string{"of"}}, "UNKNOWN - 1 of 3 in an unknown state: fa unchecked"},
 		"an unreadable mount":   {output.Estate{Statuses: ok, Faults: away}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it."},
 		"two unreadable mounts": {output.Estate{Faults: append(away[:1:1], away...)}, "UNKNOWN - cannot be read: og: Vault is sealed: unseal it.; and 1 more"},
-		"an unknown name":       {output.Estate{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}}, "UNKNOWN - cannot be read: xx: no such"},
+		"an unknown name": {
+			output.Estate{Mounts: []string{"of"}, Faults: []output.Fault{{Mount: "of", Name: "xx", Message: "no such"}}},
+			"UNKNOWN - cannot be read: xx: no such",
+		},
 		"critical and an unreadable mount": {
 			output.Estate{Statuses: with(locked), Faults: away, Mounts: []string{"of", "og"}},
 			"CRITICAL - 1 of 3 with problems: of/gl locked; cannot be read: og: Vault is sealed: unseal it.",
 		},
-		"five are named": {output.Estate{Statuses: several(t, 5, account.SeverityWarning, account.StateLimited)}, "WARNING - 5 of 5 with problems: uaa limited, uab limited, uac limited, uad limited, uae limited"},
+		"five are named": {
+			output.Estate{Statuses: several(t, 5, account.SeverityWarning, account.StateLimited)},
+			"WARNING - 5 of 5 with problems: uaa limited, uab limited, uac limited, uad limited, uae limited",
+		},
 		"the sixth is counted": {
 			output.Estate{Statuses: several(t, 6, account.SeverityWarning, account.StateLimited)},
 			"WARNING - 6 of 6 with problems: uaa limited, uab limited, uac limited, uad limited, uae limited, and 1 more",
@@ -110,10 +119,14 @@ func TestNagiosOutputFitsIn8KB(t *testing.T) {
 		message string
 		each    bool // each integration has its own performance data
 	}{
-		"a hundred with ordinary names": {100, "erp-integration-%03d", "Oracle refused the login of ERP_INTEGRATION: see why in Fusion's Security Console, and then write the password.", true},
-		"a hundred with long names":     {100, "erp-integration-of-the-general-ledger-%03d", "Oracle refused the login.", false},
-		"in another alphabet":           {90, "интеграция-%03d", strings.Repeat("Учётная запись заблокирована. ", 40), true},
-		"a very long message":           {1, "gl-%03d", strings.Repeat("x", 9000), true},
+		"a hundred with ordinary names": {
+			100, "erp-integration-%03d",
+			"Oracle refused the login of ERP_INTEGRATION: see why in Fusion's Security Console, and then write the password.",
+			true,
+		},
+		"a hundred with long names": {100, "erp-integration-of-the-general-ledger-%03d", "Oracle refused the login.", false},
+		"in another alphabet":       {90, "интеграция-%03d", strings.Repeat("Учётная запись заблокирована. ", 40), true},
+		"a very long message":       {1, "gl-%03d", strings.Repeat("x", 9000), true},
 	} {
 		e := output.Estate{Faults: []output.Fault{{Mount: "og", Message: strings.Repeat("é", 5000)}}}
 		for i := range row.n {
@@ -163,7 +176,9 @@ func TestNagiosFault(t *testing.T) {
 }
 
 // perfdata matches a first line that follows the Nagios plugin guidelines.
-var perfdata = regexp.MustCompile(`^ORACLE-FINANCIALS (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+ \| [a-z]+=\d+;;;0;\d+( [a-z]+=\d+;;;0;\d+){3}( '([^'=|\n]|'')+'=-?\d+;(-?\d+:)?;0:)*\n`)
+var perfdata = regexp.MustCompile(`^ORACLE-FINANCIALS (OK|WARNING|CRITICAL|UNKNOWN) - [^|\n]+ \| ` +
+	`[a-z]+=\d+;;;0;\d+( [a-z]+=\d+;;;0;\d+){3}` +
+	`( '([^'=|\n]|'')+'=-?\d+;(-?\d+:)?;0:)*\n`)
 
 func FuzzNagios(f *testing.F) {
 	f.Add("gl", "a message", "of", "away", 3, int64(86400))

@@ -26,7 +26,10 @@ func renderWith(t *testing.T, write func(io.Writer, output.Format) error, f outp
 func sampleEstate(t *testing.T) output.Estate {
 	t.Helper()
 	full := func(s estate.Status, expiry, login, next time.Duration) estate.Status {
-		s.Expiry, s.LastSuccess, s.NextCheck, s.Username = at(expiry), at(login), at(next), "INT_"+strings.ToUpper(s.Name)
+		s.Expiry = at(expiry)
+		s.LastSuccess = at(login)
+		s.NextCheck = at(next)
+		s.Username = "INT_" + strings.ToUpper(s.Name)
 		return s
 	}
 	return output.Estate{Now: now(), Mounts: []string{"oracle-financials"}, Statuses: []estate.Status{
@@ -127,7 +130,10 @@ func TestTableAlignsWideCharacters(t *testing.T) {
 func TestColourDoesNotChangeText(t *testing.T) {
 	t.Parallel()
 	text := render(t, sampleEstate(t), output.Text, output.Style{Colour: true})
-	for _, want := range []string{"\n\x1b[31map    expired    critical", "\n\x1b[33mar    expiring   warning", "\n\x1b[36mfa    unchecked  unknown", "\n\x1b[32mgl    ok         ok ", "INT_GL\x1b[0m\n"} {
+	for _, want := range []string{
+		"\n\x1b[31map    expired    critical", "\n\x1b[33mar    expiring   warning", "\n\x1b[36mfa    unchecked  unknown",
+		"\n\x1b[32mgl    ok         ok ", "INT_GL\x1b[0m\n",
+	} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q in %q", want, text)
 		}
@@ -163,7 +169,12 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 		Faults: []output.Fault{{Mount: evil, Message: evil}, {Mount: evil, Name: evil, Message: evil}},
 		Mounts: []string{evil, "m"},
 	}
-	swept := output.Sweep{Estate: e, Progresses: []estate.Progress{{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}}}}
+	swept := output.Sweep{
+		Estate: e,
+		Progresses: []estate.Progress{
+			{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}},
+		},
+	}
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),
@@ -191,8 +202,14 @@ func TestOutputWithoutIntegrations(t *testing.T) {
 		e    output.Estate
 		want string
 	}{
-		"one mount":        {output.Estate{Mounts: []string{"of"}}, "There are no integrations in of yet. Add the first one with: vault write of/integrations/NAME\n"},
-		"two mounts":       {output.Estate{Mounts: []string{"of", "og"}}, "There are no integrations in of, og yet. Add the first one with: vault write of/integrations/NAME\n"},
+		"one mount": {
+			output.Estate{Mounts: []string{"of"}},
+			"There are no integrations in of yet. Add the first one with: vault write of/integrations/NAME\n",
+		},
+		"two mounts": {
+			output.Estate{Mounts: []string{"of", "og"}},
+			"There are no integrations in of, og yet. Add the first one with: vault write of/integrations/NAME\n",
+		},
 		"no mount":         {output.Estate{}, "There are no integrations yet. Add the first one with: vault write oracle-financials/integrations/NAME\n"},
 		"unreadable mount": {output.Estate{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
 	} {

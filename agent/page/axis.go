@@ -96,7 +96,8 @@ func (a axis) ticks() []tick {
 			if step < account.Day {
 				layout = "15:04"
 			}
-			return a.marks(a.from.UTC().Truncate(step), func(t time.Time) time.Time { return t.Add(step) }, func(t time.Time) string { return t.Format(layout) })
+			next := func(t time.Time) time.Time { return t.Add(step) }
+			return a.marks(a.from.UTC().Truncate(step), next, func(t time.Time) string { return t.Format(layout) })
 		}
 	}
 	months := 1

@@ -136,7 +136,8 @@ func TestPasswordLifeCaption(t *testing.T) {
 func TestAxisTicksAreRoundTimes(t *testing.T) {
 	for length, want := range map[time.Duration]string{
 		10 * time.Minute: "09:45 09:50", time.Hour: "09:45 10:00 10:15 10:30", 20 * time.Hour: "12:00 18:00 00:00", 3 * day24: "24 Nov 25 Nov 26 Nov",
-		20 * day24: "30 Nov 7 Dec", 90 * day24: "Dec 2027 Feb", 400 * day24: "2027 Apr Jul Oct", 1500 * day24: "2028 2029 2030", 9000 * day24: "2030 2035 2040 2045 2050",
+		20 * day24: "30 Nov 7 Dec", 90 * day24: "Dec 2027 Feb", 400 * day24: "2027 Apr Jul Oct", 1500 * day24: "2028 2029 2030",
+		9000 * day24: "2030 2035 2040 2045 2050",
 	} {
 		var got []string
 		for _, mark := range (axis{from: now, to: now.Add(length)}).ticks() {

@@ -53,7 +53,8 @@ func TestColoursHaveEnoughContrast(t *testing.T) {
 	pairs := map[string][]string{
 		"ink": {"paper", "card", "sunk", "critical-wash", "warning-wash", "unknown-wash", "ok-wash", "paused-wash"}, "soft": {"paper", "card", "sunk"},
 		"accent": {"paper", "card", "warning-wash"}, "on-accent": {"accent"}, "critical": {"card", "paper", "critical-wash"},
-		"warning": {"card", "paper", "warning-wash"}, "unknown": {"card", "paper", "unknown-wash"}, "ok": {"card", "paper", "ok-wash"}, "paused": {"card", "paper", "paused-wash"},
+		"warning": {"card", "paper", "warning-wash"}, "unknown": {"card", "paper", "unknown-wash"},
+		"ok": {"card", "paper", "ok-wash"}, "paused": {"card", "paper", "paused-wash"},
 	}
 	for scheme, colours := range schemes(t) {
 		for ink, grounds := range pairs {
@@ -104,7 +105,8 @@ func TestEveryToneHasStyleRules(t *testing.T) {
 	}
 	for _, tone := range []tone{toneCritical, toneWarning, toneUnknown, toneOK, tonePaused} {
 		for _, rule := range []string{".%s {", ".fill.%s {"} {
-			if rule = strings.ReplaceAll(rule, "%s", string(tone)); !strings.Contains(all, rule) {
+			rule = strings.ReplaceAll(rule, "%s", string(tone))
+			if !strings.Contains(all, rule) {
 				t.Errorf("there is no %s", rule)
 			}
 		}

@@ -107,7 +107,8 @@ func rotationFacts(r row, now time.Time) panel {
 		next.Text = "none is scheduled"
 	}
 	if r.RotationOff() {
-		next.Text, next.Note = "not rotating yet", "Set auto_rotate=true once applications read the password from this engine."
+		next.Text = "not rotating yet"
+		next.Note = "Set auto_rotate=true once applications read the password from this engine."
 	}
 	phase := fact{Term: "Phase", Text: phaseWords(r.Phase)}
 	if r.Phase != "" && r.Phase != account.PhaseIdle {

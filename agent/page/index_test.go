@@ -48,7 +48,9 @@ func TestHeadline(t *testing.T) {
 func TestUnreachablePodIsOneProblem(t *testing.T) {
 	var all []fields
 	down := func(name, host, reason string) fields {
-		return pagetest.OK(name).With(fields{"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down"})
+		return pagetest.OK(name).With(fields{
+			"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down",
+		})
 	}
 	for i := range 200 {
 		all = append(all, down(fmt.Sprintf("n%03d", i), "one", "timeout"))
@@ -75,11 +77,16 @@ func TestUnreachablePodIsOneProblem(t *testing.T) {
 
 func TestProblemsAreOrderedByUrgency(t *testing.T) {
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", []fields{
-		pagetest.Directory("fine"), pagetest.Directory("asleep").With(fields{"state": "unreachable"}), pagetest.Directory("refused").With(fields{"state": "rejected"}),
+		pagetest.Directory("fine"), pagetest.Directory("asleep").With(fields{"state": "unreachable"}),
+		pagetest.Directory("refused").With(fields{"state": "rejected"}),
 		pagetest.Directory("failed").With(fields{"last_rotation_error": "x: y"}), pagetest.Directory("new").With(fields{"state": "unchecked"}),
 	},
-		pagetest.OK("fine"), pagetest.OK("later").With(fields{"reason": "login_refused", "severity": "critical", "password_expiry_time": pagetest.In(9 * day24)}),
-		pagetest.OK("sooner").With(fields{"severity": "critical", "password_expiry_time": pagetest.In(2 * day24)}), pagetest.OK("warned").With(fields{"severity": "warning"}),
+		pagetest.OK("fine"),
+		pagetest.OK("later").With(fields{
+			"reason": "login_refused", "severity": "critical", "password_expiry_time": pagetest.In(9 * day24),
+		}),
+		pagetest.OK("sooner").With(fields{"severity": "critical", "password_expiry_time": pagetest.In(2 * day24)}),
+		pagetest.OK("warned").With(fields{"severity": "warning"}),
 		pagetest.OK("unproved").With(fields{"severity": "unknown", "next_check_time": nil}), pagetest.OK("to-be-verified").With(fields{"severity": "unknown"}),
 	)))
 	var got []string
@@ -212,7 +219,8 @@ func TestExpiriesAreCountedByWeek(t *testing.T) {
 		return pagetest.OK(fmt.Sprint(d)).With(fields{"password_expiry_time": pagetest.In(d)})
 	}
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil,
-		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24), pagetest.OK("never").With(fields{"password_expiry_time": nil}))))
+		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24),
+		pagetest.OK("never").With(fields{"password_expiry_time": nil}))))
 	h := v.Expiries
 	if h.Past != 2 || h.Later != 1 || h.NoDate != 1 || h.Weeks[0].Count != 2 || h.Weeks[1].Count != 1 || h.Weeks[11].Count != 1 {
 		t.Errorf("got %+v", h)

@@ -41,13 +41,18 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 	f := mixed(t)
 	for heading, parts := range map[string][]string{
 		"Facts": {
-			"Expires 30 Dec 2026, 04:41 in 36 days at an age of 90 days, from the directory", "Set 1 Oct 2026, 04:41 53 days ago by the engine", "Policy default",
+			"Expires 30 Dec 2026, 04:41 in 36 days at an age of 90 days, from the directory",
+			"Set 1 Oct 2026, 04:41 53 days ago by the engine", "Policy default",
 			"Lockout guard waits for an operator", "Hold since 23 Nov 2026, 08:54", "Failed in a row 1 login", "Failed from other clients 4 logins",
-			"Left before lockout 0 failed logins", "Phase Idle", "Next rotation 15 Dec 2026, 09:41", "1,312 reads by 4 readers", "Last accepted login 23 Nov 2026, 07:41",
+			"Left before lockout 0 failed logins", "Phase Idle", "Next rotation 15 Dec 2026, 09:41", "1,312 reads by 4 readers",
+			"Last accepted login 23 Nov 2026, 07:41",
 		},
-		"Modules":                      {"GL General Ledger available HTTP 200 11.13.18.05/ledgersLOV?limit=1", "AR Receivables available, but without data"},
-		"Checklist":                    {"The account is active fail", "A role is assigned pass", "Every selected module is available unknown"},
-		"Last data from the directory": {"Locked yes", "Expired no", "Login attempts 5", "Lock reason failed_logins", "Locked since 23 Nov 2026, 08:54", "Observed 23 Nov 2026, 09:19"},
+		"Modules":   {"GL General Ledger available HTTP 200 11.13.18.05/ledgersLOV?limit=1", "AR Receivables available, but without data"},
+		"Checklist": {"The account is active fail", "A role is assigned pass", "Every selected module is available unknown"},
+		"Last data from the directory": {
+			"Locked yes", "Expired no", "Login attempts 5", "Lock reason failed_logins", "Locked since 23 Nov 2026, 08:54",
+			"Observed 23 Nov 2026, 09:19",
+		},
 	} {
 		got := text(section(t, f.page(t, lockedPage), heading))
 		for _, part := range parts {
@@ -57,12 +62,17 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 		}
 	}
 	pair := text(section(t, f.page(t, "/integrations/oracle-financials/gl-pair"), "The standby account"))
-	for _, part := range []string{"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", "waits for an operator", "The REST API was called fail", "Rejected (critical)"} {
+	for _, part := range []string{
+		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", "waits for an operator", "The REST API was called fail",
+		"Rejected (critical)",
+	} {
 		if !strings.Contains(pair, part) {
 			t.Errorf("%q lacks %q", pair, part)
 		}
 	}
-	if failed := text(section(t, f.page(t, "/integrations/oracle-financials/gl-reports"), "Facts")); !strings.Contains(failed, "Last rotation failed Oracle refused the new password by its password policy: raise password_length in the policy. refused_by_policy") {
+	failed := text(section(t, f.page(t, "/integrations/oracle-financials/gl-reports"), "Facts"))
+	if !strings.Contains(failed, "Last rotation failed Oracle refused the new password by its password policy: "+
+		"raise password_length in the policy. refused_by_policy") {
 		t.Errorf("of a rotation that failed it says %q", failed)
 	}
 }
@@ -90,7 +100,8 @@ func TestHistoryErrorLeavesOtherSections(t *testing.T) {
 	whole := f.page(t, lockedPage)
 	f.Events, f.HistoryErr = nil, pagetest.ErrTimeout
 	page := f.page(t, lockedPage)
-	if got := text(section(t, page, "History")); !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, pagetest.ErrTimeout.Error()) {
+	got := text(section(t, page, "History"))
+	if !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, pagetest.ErrTimeout.Error()) {
 		t.Errorf("got %q", got)
 	}
 	for _, heading := range []string{"The account is locked.", "Facts", "Modules", "Checklist", "Last data from the directory"} {
@@ -131,7 +142,10 @@ func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 }
 
 func TestNoChartWithoutDates(t *testing.T) {
-	bare := estate.Mount{Path: "m", Up: true, Revision: "r", Generated: now, Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}}}
+	bare := estate.Mount{
+		Path: "m", Up: true, Revision: "r", Generated: now,
+		Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}},
+	}
 	page := fixtureOf(bare).page(t, "/integrations/m/bare")
 	part := section(t, page, "Expiry and schedule")
 	if len(elements(part, "figure")) != 0 || !strings.Contains(text(part), "not known") {
@@ -145,7 +159,10 @@ func TestNoChartWithoutDates(t *testing.T) {
 }
 
 func TestLongHistoryIsCollapsed(t *testing.T) {
-	for events, open := range map[int]int{0: 0, 1: 1, recentEvents: recentEvents, recentEvents + fewMore: recentEvents + fewMore, recentEvents + fewMore + 1: recentEvents, 100: recentEvents} {
+	for events, open := range map[int]int{
+		0: 0, 1: 1, recentEvents: recentEvents, recentEvents + fewMore: recentEvents + fewMore,
+		recentEvents + fewMore + 1: recentEvents, 100: recentEvents,
+	} {
 		f := mixed(t)
 		f.Events = nil
 		for i := range events {

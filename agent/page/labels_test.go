@@ -126,8 +126,11 @@ func TestGuardOf(t *testing.T) {
 		word, detail string
 		tone         tone
 	}{
-		"free":                   {estate.Status{AttemptsLeft: &five}, "no hold", "", toneQuiet},
-		"waits for an operator":  {estate.Status{Held: true, Refused: 2, AttemptsLeft: &five}, "waits for an operator", "2 failed logins, 5 left before lockout", toneCritical},
+		"free": {estate.Status{AttemptsLeft: &five}, "no hold", "", toneQuiet},
+		"waits for an operator": {
+			estate.Status{Held: true, Refused: 2, AttemptsLeft: &five},
+			"waits for an operator", "2 failed logins, 5 left before lockout", toneCritical,
+		},
 		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, "holds logins", "1 failed login", toneWarning},
 		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
 		"an end without a hold":  {estate.Status{HeldUntil: &later}, "no hold", "", toneQuiet},

@@ -189,7 +189,8 @@ func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 		m.End, m.EndTone = "The reported deadline for password logins is within a day, on "+date+".", toneCritical
 	default:
 		m.End = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
-		if m.EndTone = toneQuiet; end.Sub(now) < soonEnd {
+		m.EndTone = toneQuiet
+		if end.Sub(now) < soonEnd {
 			m.EndTone = toneWarning
 		}
 	}

@@ -17,10 +17,18 @@ func moving(t testing.TB) fixture {
 	},
 		pagetest.OK("a-signer").With(fields{"access": "password"}).With(pagetest.ReadBy("approle", "kubernetes-erp")),
 		pagetest.OK("a-stranger").With(fields{"access": "password", "username": "O'Hara", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com:8443"}),
-		pagetest.OK("b-token").With(pagetest.Signed("both")).With(fields{"reason": "token_trouble", "severity": "warning", "token": fields{"signer": "fin", "severity": "critical", "reason": "token_denied", "message": "The identity domain gives no token."}}),
+		pagetest.OK("b-token").With(pagetest.Signed("both")).With(fields{
+			"reason": "token_trouble", "severity": "warning",
+			"token": fields{
+				"signer": "fin", "severity": "critical", "reason": "token_denied",
+				"message": "The identity domain gives no token.",
+			},
+		}),
 		pagetest.OK("c-readers").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle", "ldap-jo", "oidc-ann", "cron")),
 		pagetest.OK("d-wait").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-day24)}}),
-		pagetest.OK("e-remove").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-9 * day24), "password_last_read_time": pagetest.In(-36 * day24)}}),
+		pagetest.OK("e-remove").With(pagetest.Signed("both")).With(fields{
+			"usage": fields{"since": pagetest.In(-9 * day24), "password_last_read_time": pagetest.In(-36 * day24)},
+		}),
 		pagetest.OK("f-done").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil}),
 	))
 }
@@ -33,12 +41,15 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 		got[text(elements(row, "th")[0])] = text(cells[len(cells)-1])
 	}
 	for name, parts := range map[string][]string{
-		"a-signer":   {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
-		"a-stranger": {"Needs a signer", "no signer can get tokens for its user", `allowed_usernames='O'\''Hara' allowed_server_hosts=fa-us2.fa.ocs.oraclecloud.com`},
-		"b-token":    {"Token does not work", "The identity domain gives no token.", "vault read oracle-financials/status/b-token"},
-		"c-readers":  {"Password still read", "vault read oracle-financials/token/c-readers"},
-		"d-wait":     {"Wait 35 days", `vault write -f oracle-financials/retire/d-wait`},
-		"e-remove":   {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
+		"a-signer": {"Needs a signer", "The signer fin can get tokens for its user", "vault patch oracle-financials/integrations/a-signer signer=fin"},
+		"a-stranger": {
+			"Needs a signer", "no signer can get tokens for its user",
+			`allowed_usernames='O'\''Hara' allowed_server_hosts=fa-us2.fa.ocs.oraclecloud.com`,
+		},
+		"b-token":   {"Token does not work", "The identity domain gives no token.", "vault read oracle-financials/status/b-token"},
+		"c-readers": {"Password still read", "vault read oracle-financials/token/c-readers"},
+		"d-wait":    {"Wait 35 days", `vault write -f oracle-financials/retire/d-wait`},
+		"e-remove":  {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(got[name], part) {
@@ -94,20 +105,30 @@ func TestMoveProgress(t *testing.T) {
 }
 
 func TestPasswordDeadlineTextAndTone(t *testing.T) {
-	read, unread := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x")), pagetest.OK("a").With(fields{"access": "password"})
+	read := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x"))
+	unread := pagetest.OK("a").With(fields{"access": "password"})
 	for name, row := range map[string]struct {
 		end  any
 		one  fields
 		want string
 		tone tone
 	}{
-		"far":                    {pagetest.In(90*day24 + time.Hour), read, "90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet},
-		"near":                   {pagetest.In(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
-		"tomorrow":               {pagetest.In(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.", toneCritical},
+		"far": {
+			pagetest.In(90*day24 + time.Hour), read,
+			"90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet,
+		},
+		"near": {pagetest.In(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
+		"tomorrow": {
+			pagetest.In(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.",
+			toneCritical,
+		},
 		"past":                   {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
 		"past, and nobody reads": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneWarning},
-		"past, and all is done":  {pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")), "The reported deadline for password logins passed on 20 November 2026.", toneOK},
-		"no day":                 {nil, read, "No deadline for password logins is set.", toneQuiet},
+		"past, and all is done": {
+			pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")),
+			"The reported deadline for password logins passed on 20 November 2026.", toneOK,
+		},
+		"no day": {nil, read, "No deadline for password logins is set.", toneQuiet},
 	} {
 		m := indexViewOf(snapshotOf(pagetest.MountWith(t, "m", fields{"password_end_time": row.end}, row.one))).Move
 		if m.End != row.want || m.EndTone != row.tone || m.NoEnd != (row.end == nil) {
@@ -150,7 +171,8 @@ func TestFailingSignerIsOneProblem(t *testing.T) {
 func TestEndedPasswordLoginsAreOneProblemPerPod(t *testing.T) {
 	ended := fields{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a").With(ended), pagetest.OK("b").With(ended))))
-	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations" {
+	const want = "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations"
+	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != want {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
 }

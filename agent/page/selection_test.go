@@ -32,12 +32,51 @@ func sampleRows() []row {
 	a, b := &estate.Mount{Path: "a", Up: true}, &estate.Mount{Path: "b/c", Up: true}
 	two := 2
 	return []row{
-		{mount: b, Status: &estate.Status{Name: "well", State: account.StateOK, Severity: account.SeverityOK, Username: "svc_W", ServerURL: "https://one", Expiry: ago(-90 * day24), LastCheck: ago(3 * time.Hour), NextCheck: ago(-time.Hour), NextRotation: ago(-9 * day24)}},
-		{mount: a, Status: &estate.Status{Name: "locked", State: account.StateLocked, Severity: account.SeverityCritical, Reason: account.ReasonLocked, Username: "svc_l", ServerURL: "https://two", Expiry: ago(-5 * day24), Held: true, LastCheck: ago(time.Hour)}},
-		{mount: a, Status: &estate.Status{Name: "limited", State: account.StateLimited, Severity: account.SeverityWarning, Username: "svc_m", ServerURL: "https://one", Expiry: ago(-70 * day24), Foreign: &two, NextCheck: ago(-2 * time.Hour), RotationError: "x"}},
-		{mount: a, Status: &estate.Status{Name: "soon", State: account.StateExpiring, Severity: account.SeverityWarning, Username: "svc_s", ServerURL: "https://two", Expiry: ago(-3 * day24), LastCheck: ago(2 * time.Hour), NextCheck: ago(-3 * time.Hour), Phase: account.PhaseSent}},
-		{mount: b, Status: &estate.Status{Name: "new", State: account.StateUnchecked, Severity: account.SeverityUnknown, ServerURL: "https://one", NextCheck: ago(-4 * time.Hour)}},
-		{mount: b, Status: &estate.Status{Name: "stuck", State: account.StateUnchecked, Severity: account.SeverityUnknown, ServerURL: "https://three", Held: true, HeldUntil: ago(-time.Hour)}},
+		{
+			mount: b,
+			Status: &estate.Status{
+				Name: "well", State: account.StateOK, Severity: account.SeverityOK, Username: "svc_W", ServerURL: "https://one",
+				Expiry: ago(-90 * day24), LastCheck: ago(3 * time.Hour), NextCheck: ago(-time.Hour),
+				NextRotation: ago(-9 * day24),
+			},
+		},
+		{
+			mount: a,
+			Status: &estate.Status{
+				Name: "locked", State: account.StateLocked, Severity: account.SeverityCritical, Reason: account.ReasonLocked,
+				Username: "svc_l", ServerURL: "https://two", Expiry: ago(-5 * day24), Held: true, LastCheck: ago(time.Hour),
+			},
+		},
+		{
+			mount: a,
+			Status: &estate.Status{
+				Name: "limited", State: account.StateLimited, Severity: account.SeverityWarning, Username: "svc_m",
+				ServerURL: "https://one", Expiry: ago(-70 * day24), Foreign: &two, NextCheck: ago(-2 * time.Hour),
+				RotationError: "x",
+			},
+		},
+		{
+			mount: a,
+			Status: &estate.Status{
+				Name: "soon", State: account.StateExpiring, Severity: account.SeverityWarning, Username: "svc_s",
+				ServerURL: "https://two", Expiry: ago(-3 * day24), LastCheck: ago(2 * time.Hour), NextCheck: ago(-3 * time.Hour),
+				Phase: account.PhaseSent,
+			},
+		},
+		{
+			mount: b,
+			Status: &estate.Status{
+				Name: "new", State: account.StateUnchecked, Severity: account.SeverityUnknown, ServerURL: "https://one",
+				NextCheck: ago(-4 * time.Hour),
+			},
+		},
+		{
+			mount: b,
+			Status: &estate.Status{
+				Name: "stuck", State: account.StateUnchecked, Severity: account.SeverityUnknown, ServerURL: "https://three",
+				Held: true, HeldUntil: ago(-time.Hour),
+			},
+		},
 	}
 }
 

@@ -43,13 +43,16 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		n.More = len(still) - len(n.Readers)
 	}
 	path := func(kind string) string { return shellQuote(r.mount.Path) + "/" + kind + "/" + shellQuote(r.Name) }
-	retire, command := "remove it, and reset it in Fusion so that old copies stop working:", "vault write -f "+path("retire")
+	retire := "remove it, and reset it in Fusion so that old copies stop working:"
+	command := "vault write -f " + path("retire")
 	if r.Directory != "" {
-		retire, command = "remove it. The directory sets a password that nobody knows, so old copies stop working:", "vault write "+path("retire")+" invalidate=true"
+		retire = "remove it. The directory sets a password that nobody knows, so old copies stop working:"
+		command = "vault write " + path("retire") + " invalidate=true"
 	}
 	switch n.Step {
 	case estate.StepEnable:
-		n.Text, n.Command = "The integration is disabled in Vault. When it is safe again, enable it:", "vault patch "+path("integrations")+" disabled=false"
+		n.Text = "The integration is disabled in Vault. When it is safe again, enable it:"
+		n.Command = "vault patch " + path("integrations") + " disabled=false"
 	case estate.StepSigner:
 		n.Text, n.Command = signerStep(r)
 	case estate.StepToken:
@@ -57,7 +60,8 @@ func adviceOf(r row, now time.Time, readers int) advice {
 	case estate.StepVerify:
 		n.Text, n.Command = r.Token.Message, "vault write -f "+path("check")
 	case estate.StepReaders:
-		n.Text, n.Command = "The token works, but clients still read the password. Change them to read the token instead:", "vault read "+path("token")
+		n.Text = "The token works, but clients still read the password. Change them to read the token instead:"
+		n.Command = "vault read " + path("token")
 	case estate.StepWait:
 		n.Text = "The token works, and no read of the password is known, but a monthly job may still need it. After 35 days without a read, " + retire
 		n.Command = command
@@ -70,7 +74,8 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		case r.Invalidated:
 			n.Text += "The old password no longer works in Oracle."
 		case r.Directory != "":
-			n.Text, n.Command = n.Text+"An old password may still work in Oracle. To replace it with one that nobody knows:", command
+			n.Text += "An old password may still work in Oracle. To replace it with one that nobody knows:"
+			n.Command = command
 		default:
 			n.Text += "An old password works in Oracle until it expires or you reset it in Fusion."
 		}

@@ -33,7 +33,10 @@ type fakeAgent struct {
 func (a *fakeAgent) Snapshot() estate.Snapshot { return a.snapshot }
 func (a *fakeAgent) Healthy() bool             { return a.healthy }
 func (a *fakeAgent) Ready() bool               { return a.ready }
-func (a *fakeAgent) Reload() error             { a.reloads++; return a.reloadErr }
+func (a *fakeAgent) Reload() error {
+	a.reloads++
+	return a.reloadErr
+}
 
 // handler returns the agent's HTTP handler, with one metric.
 func handler(a *fakeAgent) http.Handler {
@@ -59,7 +62,9 @@ func TestRoutes(t *testing.T) {
 	t.Parallel()
 	healthy := &fakeAgent{healthy: true, ready: true}
 	unhealthy := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{
-		{Path: "m", Fault: "Vault is sealed: unseal it."}, {Path: "n", Revision: "r", Fault: "it hangs"}, {Path: "team/o", Fault: "the mount has not been read yet"},
+		{Path: "m", Fault: "Vault is sealed: unseal it."},
+		{Path: "n", Revision: "r", Fault: "it hangs"},
+		{Path: "team/o", Fault: "the mount has not been read yet"},
 	}}}
 	starting := &fakeAgent{snapshot: estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r"}}}}
 	for name, row := range map[string]struct {
@@ -68,18 +73,21 @@ func TestRoutes(t *testing.T) {
 		status       int
 		wantText     string
 	}{
-		"the page":                      {healthy, "GET", "/", 200, "the page"},
-		"the page of an integration":    {healthy, "GET", "/integrations/m/gl", 200, "the page"},
-		"an asset":                      {healthy, "GET", "/assets/page.css", 200, "the page"},
-		"HEAD of the page":              {healthy, "HEAD", "/", 200, ""},
-		"metrics":                       {healthy, "GET", "/metrics", 200, "answer 42"},
-		"healthy":                       {healthy, "GET", "/-/healthy", 200, "is running"},
-		"healthy, Kubernetes path":      {healthy, "GET", "/healthz", 200, "is running"},
-		"ready":                         {healthy, "GET", "/-/ready", 200, "Every mount has been read"},
-		"ready, Kubernetes path":        {healthy, "GET", "/readyz", 200, "Every mount has been read"},
-		"not healthy":                   {unhealthy, "GET", "/-/healthy", 503, "restart the agent"},
-		"not healthy, Kubernetes path":  {unhealthy, "GET", "/healthz", 503, "restart the agent"},
-		"not ready":                     {unhealthy, "GET", "/-/ready", 503, "not been read since the start. m: Vault is sealed: unseal it.; team/o: the mount has not been read yet"},
+		"the page":                     {healthy, "GET", "/", 200, "the page"},
+		"the page of an integration":   {healthy, "GET", "/integrations/m/gl", 200, "the page"},
+		"an asset":                     {healthy, "GET", "/assets/page.css", 200, "the page"},
+		"HEAD of the page":             {healthy, "HEAD", "/", 200, ""},
+		"metrics":                      {healthy, "GET", "/metrics", 200, "answer 42"},
+		"healthy":                      {healthy, "GET", "/-/healthy", 200, "is running"},
+		"healthy, Kubernetes path":     {healthy, "GET", "/healthz", 200, "is running"},
+		"ready":                        {healthy, "GET", "/-/ready", 200, "Every mount has been read"},
+		"ready, Kubernetes path":       {healthy, "GET", "/readyz", 200, "Every mount has been read"},
+		"not healthy":                  {unhealthy, "GET", "/-/healthy", 503, "restart the agent"},
+		"not healthy, Kubernetes path": {unhealthy, "GET", "/healthz", 503, "restart the agent"},
+		"not ready": {
+			unhealthy, "GET", "/-/ready", 503,
+			"not been read since the start. m: Vault is sealed: unseal it.; team/o: the mount has not been read yet",
+		},
 		"not ready, Kubernetes path":    {unhealthy, "GET", "/readyz", 503, "m: Vault is sealed"},
 		"not ready, without a fault":    {starting, "GET", "/-/ready", 503, "Not ready yet"},
 		"metrics of an unhealthy agent": {unhealthy, "GET", "/metrics", 200, "answer 42"},

@@ -74,7 +74,10 @@ func start(t *testing.T, webConfig string, h http.Handler) server {
 	go func() {
 		ended <- serve(ctx, "127.0.0.1:0", webConfig, h, hclog.New(&hclog.LoggerOptions{Output: log, Level: hclog.Debug}))
 	}()
-	s := server{log: log, stop: sync.OnceValue(func() error { cancel(); return <-ended })}
+	s := server{log: log, stop: sync.OnceValue(func() error {
+		cancel()
+		return <-ended
+	})}
 	t.Cleanup(func() { _ = s.stop() })
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
 		if found := listening.FindStringSubmatch(log.String()); found != nil {
@@ -239,8 +242,11 @@ func TestStartFailureIsExplained(t *testing.T) {
 		"an invalid address":             {"nowhere", "", "listen for HTTP"},
 		"a missing web config file":      {"127.0.0.1:0", filepath.Join(folder, "none.yml"), "read the web config file"},
 		"unknown keys in the web config": {"127.0.0.1:0", write(t, folder, "keys.yml", "tls: {}\n"), "read the web config file"},
-		"a missing certificate":          {"127.0.0.1:0", write(t, folder, "cert.yml", "tls_server_config: {cert_file: none.pem, key_file: key.pem}\n"), "read the web config file"},
-		"a password that is not hashed":  {"127.0.0.1:0", write(t, folder, "user.yml", "basic_auth_users: {a: plain}\n"), "read the web config file"},
+		"a missing certificate": {
+			"127.0.0.1:0", write(t, folder, "cert.yml", "tls_server_config: {cert_file: none.pem, key_file: key.pem}\n"),
+			"read the web config file",
+		},
+		"a password that is not hashed": {"127.0.0.1:0", write(t, folder, "user.yml", "basic_auth_users: {a: plain}\n"), "read the web config file"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := serve(t.Context(), row.listen, row.webConfig, http.NotFoundHandler(), hclog.NewNullLogger())

@@ -39,7 +39,8 @@ func (u *Users) Hash(name string) string {
 
 // Verify reports whether the password is the user's, and returns the hash that it matches.
 func (u *Users) Verify(ctx context.Context, name, password string) (hash string, ok bool) {
-	if hash = u.Hash(name); hash == "" {
+	hash = u.Hash(name)
+	if hash == "" {
 		return "", false
 	}
 	sum := sha256.Sum256([]byte(hash + "\x00" + password))

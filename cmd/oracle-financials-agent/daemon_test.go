@@ -17,7 +17,10 @@ import (
 func TestRunAllStopsWhenOnePartEnds(t *testing.T) {
 	t.Parallel()
 	broken := errors.New("the address is taken")
-	blocking := func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+	blocking := func(ctx context.Context) error {
+		<-ctx.Done()
+		return ctx.Err()
+	}
 	for name, test := range map[string]struct {
 		parts       []func(context.Context) error
 		signalAfter time.Duration // when a signal arrives; 0 means never
@@ -28,7 +31,11 @@ func TestRunAllStopsWhenOnePartEnds(t *testing.T) {
 		"one fails at once":         {[]func(context.Context) error{blocking, func(context.Context) error { return broken }}, 0, broken, 0},
 		"one ends without an error": {[]func(context.Context) error{func(context.Context) error { return nil }, blocking}, 0, nil, 0},
 		"one is slow to stop": {
-			[]func(context.Context) error{blocking, func(ctx context.Context) error { <-ctx.Done(); time.Sleep(time.Second); return broken }},
+			[]func(context.Context) error{blocking, func(ctx context.Context) error {
+				<-ctx.Done()
+				time.Sleep(time.Second)
+				return broken
+			}},
 			time.Minute, nil, time.Minute + time.Second,
 		},
 	} {
@@ -58,7 +65,10 @@ func TestReloadsContinueAfterBadConfiguration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
 		signals, reloads := make(chan os.Signal, 1), 0
-		go systemd{log: hclog.NewNullLogger()}.reloadOn(ctx, signals, func() error { reloads++; return errors.New("bad") })
+		go systemd{log: hclog.NewNullLogger()}.reloadOn(ctx, signals, func() error {
+			reloads++
+			return errors.New("bad")
+		})
 		for range 3 {
 			signals <- syscall.SIGHUP
 			synctest.Wait()

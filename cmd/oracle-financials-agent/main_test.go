@@ -175,7 +175,10 @@ func systemdSocket() (socket *net.UnixConn, end func(), err error) {
 		return nil, nil, err
 	}
 	socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: filepath.Join(folder, "notify"), Net: "unixgram"})
-	return socket, func() { socket.Close(); _ = os.RemoveAll(folder) }, err
+	return socket, func() {
+		socket.Close()
+		_ = os.RemoveAll(folder)
+	}, err
 }
 
 // listenAsSystemd gives the script a notification socket at $SYSTEMD. The command "notified" reads from it.

@@ -116,7 +116,8 @@ func explainLostResponse(name once.Name, err error) error {
 	status := engine.FaultOf(err).Status
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
 	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) && !notRouted {
-		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)
+		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again",
+			err, program, name.Mount, name.Name)
 	}
 	return err
 }

@@ -45,7 +45,8 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 	time.Sleep(time.Until(time.Date(2026, 6, 1, 9, 0, 0, 0, time.UTC)))
 	simulated, err := pod.New(time.Now, oraclesim.Switches{})
 	must(t, err)
-	fusion, domain := memnet.Serve(simulated.Handler(false, t.Context().Done())), memnet.Serve(simulated.Handler(true, t.Context().Done()))
+	fusion := memnet.Serve(simulated.Handler(false, t.Context().Done()))
+	domain := memnet.Serve(simulated.Handler(true, t.Context().Done()))
 	var closed atomic.Bool
 	dial := func(ctx context.Context, network, address string) (net.Conn, error) {
 		switch {

@@ -54,7 +54,8 @@ func onTerminal(t *testing.T, width uint16, environ map[string]string, args ...s
 }
 
 const twoIntegrations = `{"data":{"generated_time":"@now@","revision":"A-1","full":true,"counts":{"ok":1,"locked":1},"integrations":[
-{"name":"ap-prod","state":"locked","severity":"critical","reason":"locked","message":"The directory shows the account as locked: unlock it.","username":"INT_AP","next_check_time":"@now-1m@"},
+{"name":"ap-prod","state":"locked","severity":"critical","reason":"locked",
+ "message":"The directory shows the account as locked: unlock it.","username":"INT_AP","next_check_time":"@now-1m@"},
 {"name":"gl-prod","state":"ok","severity":"ok","reason":"logged_in","message":"Logs in.","username":"INT_GL","next_check_time":"@now+50m30s@"}]}}`
 
 func TestTerminal(t *testing.T) {

@@ -60,7 +60,8 @@ func fleet(t testing.TB) pagetest.Agent {
 				user = user.With(fields{
 					"state": "rejected", "severity": "critical", "reason": "password_set_elsewhere", "state_since": pagetest.In(-47 * time.Minute),
 					"message": fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, by somebody else. "+
-						"To let the directory set a new password, write rotate/%s.", pagetest.In(-47*time.Minute), user["username"], pagetest.In(-3*time.Hour), name),
+						"To let the directory set a new password, write rotate/%s.",
+						pagetest.In(-47*time.Minute), user["username"], pagetest.In(-3*time.Hour), name),
 				})
 			case pod.name == "dev":
 				user = user.With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil, "next_rotation_time": nil})
@@ -75,8 +76,9 @@ func fleet(t testing.TB) pagetest.Agent {
 	roles := []string{"General Accounting Manager"}
 	all[0]["roles_change"] = fields{"time": pagetest.In(-2 * day), "added": roles}
 	all[1] = all[1].With(fields{
-		"state": "expiring", "severity": "warning", "reason": "password_expiring", "state_since": pagetest.In(-9 * day), "password_expiry_time": pagetest.In(5 * day),
-		"message": "The login works, but by its age the password expires on " + pagetest.In(5*day) + ".",
+		"state": "expiring", "severity": "warning", "reason": "password_expiring", "state_since": pagetest.In(-9 * day),
+		"password_expiry_time": pagetest.In(5 * day),
+		"message":              "The login works, but by its age the password expires on " + pagetest.In(5*day) + ".",
 	})
 	events := []estate.Event{
 		{Time: pagetest.Now().Add(-54 * day), Kind: account.EventRotation, Result: "failed"},
@@ -85,7 +87,10 @@ func fleet(t testing.TB) pagetest.Agent {
 	}
 	for i := range events {
 		e := &events[i]
-		e.Seq, e.CredentialVersion, e.Account, e.Actor = int64(i+1), int64(min(i+2, 3)), "svc_gl_us_prod", account.ActorEngine
+		e.Seq = int64(i + 1)
+		e.CredentialVersion = int64(min(i+2, 3))
+		e.Account = "svc_gl_us_prod"
+		e.Actor = account.ActorEngine
 		e.FromState, e.ToState, e.Reason = account.StateOK, account.StateOK, account.ReasonLoggedIn
 	}
 	return pagetest.Agent{Events: events, Mounts: []estate.Mount{pagetest.MountWith(t, "oracle-financials", fields{
@@ -100,12 +105,21 @@ func moving(t testing.TB) pagetest.Agent {
 		pagetest.OK("ap-prod").With(fields{"access": "password"}).With(pagetest.ReadBy("approle-ap", "kubernetes-erp-payables")),
 		pagetest.OK("ar-billing").With(fields{"access": "password", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com"}).With(pagetest.ReadBy("approle-ar")),
 		pagetest.OK("cm-treasury").With(pagetest.Signed("both")).With(fields{
-			"reason": "token_trouble", "severity": "warning", "message": "The login works by password, but not by token: the identity domain issues no token for svc_cm_treasury, although it does for other users.",
-			"token": fields{"signer": "fin", "state": "rejected", "severity": "critical", "reason": "token_denied", "message": "The identity domain issues no token for svc_cm_treasury, although it does for other users. Check that the user is in that domain with the same spelling, active and not locked."},
+			"reason": "token_trouble", "severity": "warning",
+			"message": "The login works by password, but not by token: " +
+				"the identity domain issues no token for svc_cm_treasury, although it does for other users.",
+			"token": fields{
+				"signer": "fin", "state": "rejected", "severity": "critical", "reason": "token_denied",
+				"message": "The identity domain issues no token for svc_cm_treasury, although it does for other users. " +
+					"Check that the user is in that domain with the same spelling, active and not locked.",
+			},
 		}),
-		pagetest.OK("fa-assets").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle-fa", "ldap-jo", "oidc-ann@example.com", "cron-month-end", "jwt-gitlab")),
+		pagetest.OK("fa-assets").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle-fa",
+			"ldap-jo", "oidc-ann@example.com", "cron-month-end", "jwt-gitlab")),
 		pagetest.OK("gl-apac").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-day)}}),
-		pagetest.OK("gl-emea").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-40 * day), "password_last_read_time": pagetest.In(-38 * day)}}),
+		pagetest.OK("gl-emea").With(pagetest.Signed("both")).With(fields{
+			"usage": fields{"since": pagetest.In(-40 * day), "password_last_read_time": pagetest.In(-38 * day)},
+		}),
 		pagetest.OK("gl-prod").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil, "password_set_time": nil}),
 	}
 	for i := range 12 {
@@ -115,8 +129,18 @@ func moving(t testing.TB) pagetest.Agent {
 		"password_end_time": "2027-01-15T00:00:00Z", "directories": []fields{pagetest.Directory("domain-prod")},
 		"signers": []fields{
 			pagetest.Signer("fin"),
-			pagetest.Signer("hr").With(fields{"state": "refused", "message": "The identity domain has issued no tokens since 2026-11-23T07:12:00Z: it refuses the application; check that client_id is right, that the application is active, and that the certificate hr-1 (signers/hr/certificate shows it) is imported under its alias both in the application and in the trusted partner certificates."}),
-			pagetest.Signer("new").With(fields{"state": "unproven", "last_success_time": nil, "certificates": []fields{}, "message": "The identity domain must trust its certificate: follow the steps in signers/new/certificate, then write client_id and scope."}),
+			pagetest.Signer("hr").With(fields{
+				"state": "refused",
+				"message": "The identity domain has issued no tokens since 2026-11-23T07:12:00Z: " +
+					"it refuses the application; check that client_id is right, that the application is active, " +
+					"and that the certificate hr-1 (signers/hr/certificate shows it) is imported " +
+					"under its alias both in the application and in the trusted partner certificates.",
+			}),
+			pagetest.Signer("new").With(fields{
+				"state": "unproven", "last_success_time": nil, "certificates": []fields{},
+				"message": "The identity domain must trust its certificate: " +
+					"follow the steps in signers/new/certificate, then write client_id and scope.",
+			}),
 		},
 	}, all...)}}
 }

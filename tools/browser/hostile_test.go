@@ -11,7 +11,8 @@ import (
 
 // nasty is hostile text for a name or message: markup, control characters, and marks that reverse the writing direction. Its
 // slash is U+2215, so that it does not separate the segments of a path.
-const nasty = "<img src=x onerror=alert(1)><script>alert('x')<\u2215script>\x1b[31m\x00\u202egnp.exe\u202c \u05e9\u05dc\u05d5\u05dd \"quoted\" & {{.}} javascript:1"
+const nasty = "<img src=x onerror=alert(1)><script>alert('x')<\u2215script>\x1b[31m\x00\u202egnp.exe\u202c " +
+	"\u05e9\u05dc\u05d5\u05dd \"quoted\" & {{.}} javascript:1"
 
 var errNasty = errors.New(nasty)
 
@@ -38,7 +39,9 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			show(tt.agent)
 			b.visit(t, tt.path, desktop)
-			if made := evaluate[[]string](t, b, "[...document.querySelectorAll('script, img, iframe, object, embed, style, base, [onerror], [style]')].map(e => e.outerHTML)"); len(made) > 0 {
+			const markup = "script, img, iframe, object, embed, style, base, [onerror], [style]"
+			made := evaluate[[]string](t, b, "[...document.querySelectorAll('"+markup+"')].map(e => e.outerHTML)")
+			if len(made) > 0 {
 				t.Errorf("it has become %q", made)
 			}
 			found := evaluate[struct {
@@ -54,7 +57,8 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 					const at = n.parentElement.closest('bdi, option, title')
 					if (!at || at.tagName === 'BDI' && getComputedStyle(at).unicodeBidi !== 'isolate') turning.push(n.parentElement.outerHTML)
 				}
-				return {shown, turning, hidden: /[\u0000-\u0008\u000e-\u001f\u007f\u200e\u200f\u202a-\u202e\u2066-\u2069]/.test(document.documentElement.outerHTML)}
+				const controls = /[\u0000-\u0008\u000e-\u001f\u007f\u200e\u200f\u202a-\u202e\u2066-\u2069]/
+				return {shown, turning, hidden: controls.test(document.documentElement.outerHTML)}
 			})()`)
 			if found.Shown == 0 {
 				t.Error("the hostile text is not on the page, so this test proves nothing")
@@ -66,7 +70,8 @@ func TestHostileTextIsEscapedAndIsolated(t *testing.T) {
 				b.checkClean(t)
 				return
 			}
-			if shown := evaluate[string](t, b, "document.querySelector('h1').innerText"); !strings.HasPrefix(shown, "<img src=x onerror=alert(1)><script>alert('x')") {
+			shown := evaluate[string](t, b, "document.querySelector('h1').innerText")
+			if !strings.HasPrefix(shown, "<img src=x onerror=alert(1)><script>alert('x')") {
 				t.Errorf("the heading is %q", shown)
 			}
 			b.checkClean(t)

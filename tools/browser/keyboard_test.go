@@ -20,7 +20,8 @@ type focused struct {
 }
 
 const describeFocus = `new Promise(r => requestAnimationFrame(() => requestAnimationFrame(r))).then(() => {
-	const all = [...document.querySelectorAll('a[href], button, input:not([type=hidden]), select, summary, pre[tabindex="0"]')].filter(e => e.checkVisibility({contentVisibilityAuto: true}))
+	const all = [...document.querySelectorAll('a[href], button, input:not([type=hidden]), select, summary, pre[tabindex="0"]')]
+		.filter(e => e.checkVisibility({contentVisibilityAuto: true}))
 	const e = document.activeElement, r = e.getClientRects()[0] || e.getBoundingClientRect(), s = getComputedStyle(e)
 	const top = document.elementFromPoint((r.left + r.right) / 2, (r.top + r.bottom) / 2)
 	return {
@@ -46,8 +47,14 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 		device display
 		want   []string
 	}{
-		"index": {"/?size=25", desktop, []string{"ap-prod", "2 critical", "gl-prod", "See them by date", "q", "state", "Show", "State", "Rotation", "gl-reports", "Next", "Metrics"}},
-		"one":   {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
+		"index": {
+			"/?size=25", desktop,
+			[]string{
+				"ap-prod", "2 critical", "gl-prod", "See them by date", "q", "state", "Show", "State", "Rotation", "gl-reports",
+				"Next", "Metrics",
+			},
+		},
+		"one": {"/integrations/oracle-financials/gl-prod", phone, []string{"All integrations", "80 older events", "Readiness"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := open(t, root, tt.path, tt.device)

@@ -78,7 +78,8 @@ func TestEveryPageInBrowser(t *testing.T) {
 		t.Run(k.name, func(t *testing.T) {
 			displays, widths := k.displays, []int64{1273, 320} // the narrowest windows with tables and with cards
 			if soak() {
-				displays, widths = []display{desktop, desktop.withDark(true), phone.withDark(true), paper.withDark(true)}, append(widths, 360, 768, 1272, 1920)
+				displays = []display{desktop, desktop.withDark(true), phone.withDark(true), paper.withDark(true)}
+				widths = append(widths, 360, 768, 1272, 1920)
 			}
 			show(k.agent(t))
 			b.visit(t, k.path, desktop)

@@ -28,7 +28,11 @@ func TestPaper(t *testing.T) {
 		shown, hidden []string
 	}{
 		"estate": {"/", 9, true, []string{".troubles", ".integrations", ".weeks"}, []string{".filter", ".skip", ".colophon nav", ".asof a", ".more"}},
-		"one":    {"/integrations/oracle-financials/gl-prod", 8, false, []string{".verdict", ".timeline li:first-child", ".older li:last-child"}, []string{".skip", ".colophon nav"}},
+		"one": {
+			"/integrations/oracle-financials/gl-prod", 8, false,
+			[]string{".verdict", ".timeline li:first-child", ".older li:last-child"},
+			[]string{".skip", ".colophon nav"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := open(t, root, tt.path, paper.withDark(true))

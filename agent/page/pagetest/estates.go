@@ -62,7 +62,9 @@ func Mixed(t testing.TB) Agent {
 		}),
 		OK(LongName).With(Fields{"username": "svc_" + LongName, "server_url": "https://fa-" + LongName[:50] + ".fa.ocs.oraclecloud.com"}),
 		OK("pa-projects").With(Fields{
-			"state": "paused", "reason": "paused", "message": "Paused until 2026-11-30T00:00:00Z: pod refresh. To end the pause, patch paused_until to null.", "next_check_time": In(7 * day),
+			"state": "paused", "reason": "paused",
+			"message":         "Paused until 2026-11-30T00:00:00Z: pod refresh. To end the pause, patch paused_until to null.",
+			"next_check_time": In(7 * day),
 		}),
 		OK("new-entity").With(Fields{
 			"state": "unchecked", "severity": "unknown", "reason": "never_checked", "confidence": "none", "modules": Fields{}, "usage": nil,
@@ -77,7 +79,9 @@ func Mixed(t testing.TB) Agent {
 				"that uses another password before it locks the account. Failed logins left before the account locks: 3.",
 		}),
 		OK("gl-pair").With(Fields{
-			"severity": "warning", "reason": "standby_trouble", "message": "The login works, but the standby account of the pair has a problem that stops the next rotation: read standby in status/gl-pair.",
+			"severity": "warning", "reason": "standby_trouble",
+			"message": "The login works, but the standby account of the pair has a problem that stops the next rotation: " +
+				"read standby in status/gl-pair.",
 			"standby": Fields{
 				"username": "svc_gl_pair_b", "state": "rejected", "severity": "critical", "reason": "login_refused", "confidence": "confirmed",
 				"message": "Oracle refused the login on 2026-11-23T06:41:00Z and gave no reason.", "held": true, "held_since": In(-time.Hour),
@@ -89,7 +93,10 @@ func Mixed(t testing.TB) Agent {
 		all = append(all, OK(fmt.Sprintf("emea-%02d", i+1)).With(unreachable("fa-emea")).With(Fields{"password_expiry_time": In(time.Duration(30+i) * day)}))
 	}
 	for i, name := range []string{"ap-emea", "ap-us", "ar-emea", "ar-us", "cm-us", "gl-emea", "gl-us", "gl-apac", "pa-us", "fa-us"} {
-		all = append(all, OK(name).With(Fields{"password_expiry_time": In(time.Duration(10+i*9)*day + 3*time.Hour), "server_url": "https://fa-us2.fa.ocs.oraclecloud.com"}))
+		all = append(all, OK(name).With(Fields{
+			"password_expiry_time": In(time.Duration(10+i*9)*day + 3*time.Hour),
+			"server_url":           "https://fa-us2.fa.ocs.oraclecloud.com",
+		}))
 	}
 	prod := Mount(t, "oracle-financials", manyDirectories(), all...)
 	prod.Sweep.Due, prod.Sweep.Lag = 3, 130
@@ -137,7 +144,10 @@ func Many(t testing.TB, n int) Agent {
 				"message": "The login works, but by its age the password expires soon. The engine rotates it before.",
 			})
 		case i%500 == 3:
-			one = one.With(Fields{"state": "unchecked", "severity": "unknown", "reason": "never_checked", "message": "This password has not been verified yet. The next scheduled check does it."})
+			one = one.With(Fields{
+				"state": "unchecked", "severity": "unknown", "reason": "never_checked",
+				"message": "This password has not been verified yet. The next scheduled check does it.",
+			})
 		}
 		switch i % 3 {
 		case 0:
@@ -174,7 +184,12 @@ func History() []estate.Event {
 		{account.EventHold, account.StateRejected, account.ReasonRefused, "engine"},
 		{account.EventRelease, account.StateOK, account.ReasonLoggedIn, "ldap-hannah"},
 	}
-	events := []estate.Event{{Time: Now().Add(-47 * time.Minute), Kind: account.EventHold, ToState: account.StateLocked, Reason: account.ReasonLocked, Actor: "engine"}}
+	events := []estate.Event{
+		{
+			Time: Now().Add(-47 * time.Minute), Kind: account.EventHold, ToState: account.StateLocked,
+			Reason: account.ReasonLocked, Actor: "engine",
+		},
+	}
 	for at, i := Now().Add(-2*day), kept-2; i >= 0; at, i = at.Add(-time.Duration(1+i%7)*37*time.Hour), i-1 {
 		s := steps[i%len(steps)]
 		events = append(events, estate.Event{Time: at, Kind: s.kind, ToState: s.to, Reason: s.reason, Actor: s.actor})
@@ -222,7 +237,10 @@ func Hostile(t testing.TB, text string) Agent {
 	for i := range events {
 		e := &events[i]
 		e.Reason, e.Kind, e.ToState = account.Reason(text), account.EventKind(text), account.State(text)
-		e.Actor, e.Result, e.Account, e.RolesAdded = text, text, text, []string{text}
+		e.Actor = text
+		e.Result = text
+		e.Account = text
+		e.RolesAdded = []string{text}
 	}
 	return Agent{Mounts: []estate.Mount{m, Mount(t, "other", nil)}, Events: events}
 }

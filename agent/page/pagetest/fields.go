@@ -25,7 +25,8 @@ type Fields map[string]any
 func (s Fields) With(over Fields) Fields {
 	all := maps.Clone(s)
 	for key, value := range over {
-		if all[key] = value; value == nil {
+		all[key] = value
+		if value == nil {
 			delete(all, key)
 		}
 	}
@@ -105,7 +106,10 @@ func Signed(access string) Fields {
 func ReadBy(names ...string) Fields {
 	var readers []Fields
 	for i, name := range names {
-		readers = append(readers, Fields{"display_name": name, "entity_id": "7d2f1c9e-0b57-4f4a-9d1e-3a5c0e6b8f21", "time": In(-time.Hour - time.Duration(i)*day)})
+		readers = append(readers, Fields{
+			"display_name": name, "entity_id": "7d2f1c9e-0b57-4f4a-9d1e-3a5c0e6b8f21",
+			"time": In(-time.Hour - time.Duration(i)*day),
+		})
 	}
 	return Fields{"usage": Fields{"since": In(-9 * day), "password_last_read_time": In(-time.Hour), "password_readers": readers}}
 }
