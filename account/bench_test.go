@@ -14,7 +14,11 @@ import (
 
 func BenchmarkGuardDecision(b *testing.B) {
 	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
-	for name, ledger := range map[string]account.Ledger{"clean": {}, "refused once": accounttest.Spent(refused), "refused three times": accounttest.Spent(refused, refused, refused)} {
+	for name, ledger := range map[string]account.Ledger{
+		"clean":               {},
+		"refused once":        accounttest.Spent(refused),
+		"refused three times": accounttest.Spent(refused, refused, refused),
+	} {
 		b.Run(name, func(b *testing.B) {
 			policy := account.DefaultPolicy()
 			b.ReportAllocs()
@@ -27,8 +31,11 @@ func BenchmarkGuardDecision(b *testing.B) {
 
 func BenchmarkAdvance(b *testing.B) {
 	snapshot := account.Snapshot{
-		Integration: account.Integration{Name: "gl", ID: "id", ServerURL: "https://pod", Username: "API_GL", CredentialVersion: 1, Modified: accounttest.Start, BecameCurrent: accounttest.Start},
-		Policy:      account.DefaultPolicy(), HostAllowed: true,
+		Integration: account.Integration{
+			Name: "gl", ID: "id", ServerURL: "https://pod", Username: "API_GL", CredentialVersion: 1, Modified: accounttest.Start,
+			BecameCurrent: accounttest.Start,
+		},
+		Policy: account.DefaultPolicy(), HostAllowed: true,
 	}
 	b.ReportAllocs()
 	for b.Loop() {

@@ -28,40 +28,64 @@ func TestPermits(t *testing.T) {
 		user, url string
 		want      error
 	}{
-		"a glob":                                   {fusion, "API_GL", pod, nil},
-		"a glob, in another case":                  {fusion, "api_gl", pod, nil},
-		"an exact name":                            {fusion, "EXACT", pod, nil},
-		"a glob in the middle":                     {fusion, "a_int_b", pod, nil},
-		"an exact name and more":                   {fusion, "exactly", pod, account.ErrUserNotAllowed},
-		"an exact name after more":                 {fusion, "inexact", pod, account.ErrUserNotAllowed},
-		"a glob after more":                        {fusion, "X_API_GL", pod, account.ErrUserNotAllowed},
-		"a name that is not listed":                {fusion, "SYSADMIN", pod, account.ErrUserNotAllowed},
-		"no name":                                  {fusion, "", pod, account.ErrUserNotAllowed},
-		"an allowed name with white space":         {fusion, " API_GL", pod, account.ErrUserUnaskable},
-		"nobody is listed":                         {nobody, "API_GL", pod, account.ErrUserNotAllowed},
-		"everybody is listed":                      {everybody, "SYSADMIN", pod, nil},
-		"its own user":                             {everybody, "Admin.One", pod, account.ErrOwnUser},
-		"its own user in another case":             {everybody, "ADMIN.ONE", pod, account.ErrOwnUser},
-		"its own user with white space":            {everybody, " admin.one\u00a0", pod, account.ErrUserUnaskable},
-		"its own user with a long s":               {account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "sys", AllowedUsernames: []string{"*"}}, "ſys", pod, account.ErrOwnUser},
-		"a client's id":                            {domain, "CLIENT-ID", pod, account.ErrOwnUser},
-		"its own user, written with white space":   {account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: " Admin.One ", AllowedUsernames: []string{"*"}}, "admin.one", pod, account.ErrOwnUser},
-		"a glob, and a Kelvin sign":                {account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"k*"}}, "\u212aing", pod, nil},
-		"a quotation mark":                         {everybody, `API_GL" or userName sw "`, pod, account.ErrUserUnaskable},
-		"a backslash":                              {everybody, `API\GL`, pod, account.ErrUserUnaskable},
-		"a line break":                             {everybody, "API_GL\n", pod, account.ErrUserUnaskable},
-		"a control character":                      {everybody, "API\x7f", pod, account.ErrUserUnaskable},
-		"a fusion directory on another host":       {fusion, "API_GL", other, account.ErrHostNotServed},
-		"a fusion directory on another port":       {fusion, "API_GL", pod + ":8443", account.ErrHostNotServed},
-		"a fusion directory and a listed host":     {account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"other.example"}}, "API_GL", other, account.ErrHostNotServed},
+		"a glob":                           {fusion, "API_GL", pod, nil},
+		"a glob, in another case":          {fusion, "api_gl", pod, nil},
+		"an exact name":                    {fusion, "EXACT", pod, nil},
+		"a glob in the middle":             {fusion, "a_int_b", pod, nil},
+		"an exact name and more":           {fusion, "exactly", pod, account.ErrUserNotAllowed},
+		"an exact name after more":         {fusion, "inexact", pod, account.ErrUserNotAllowed},
+		"a glob after more":                {fusion, "X_API_GL", pod, account.ErrUserNotAllowed},
+		"a name that is not listed":        {fusion, "SYSADMIN", pod, account.ErrUserNotAllowed},
+		"no name":                          {fusion, "", pod, account.ErrUserNotAllowed},
+		"an allowed name with white space": {fusion, " API_GL", pod, account.ErrUserUnaskable},
+		"nobody is listed":                 {nobody, "API_GL", pod, account.ErrUserNotAllowed},
+		"everybody is listed":              {everybody, "SYSADMIN", pod, nil},
+		"its own user":                     {everybody, "Admin.One", pod, account.ErrOwnUser},
+		"its own user in another case":     {everybody, "ADMIN.ONE", pod, account.ErrOwnUser},
+		"its own user with white space":    {everybody, " admin.one\u00a0", pod, account.ErrUserUnaskable},
+		"its own user with a long s": {
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "sys", AllowedUsernames: []string{"*"}},
+			"ſys", pod,
+			account.ErrOwnUser,
+		},
+		"a client's id": {domain, "CLIENT-ID", pod, account.ErrOwnUser},
+		"its own user, written with white space": {
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: " Admin.One ", AllowedUsernames: []string{"*"}},
+			"admin.one", pod, account.ErrOwnUser,
+		},
+		"a glob, and a Kelvin sign": {
+			account.Directory{Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"k*"}},
+			"\u212aing", pod, nil,
+		},
+		"a quotation mark":                   {everybody, `API_GL" or userName sw "`, pod, account.ErrUserUnaskable},
+		"a backslash":                        {everybody, `API\GL`, pod, account.ErrUserUnaskable},
+		"a line break":                       {everybody, "API_GL\n", pod, account.ErrUserUnaskable},
+		"a control character":                {everybody, "API\x7f", pod, account.ErrUserUnaskable},
+		"a fusion directory on another host": {fusion, "API_GL", other, account.ErrHostNotServed},
+		"a fusion directory on another port": {fusion, "API_GL", pod + ":8443", account.ErrHostNotServed},
+		"a fusion directory and a listed host": {
+			account.Directory{
+				Kind: oracle.FusionDirectory, URL: pod, User: "x", AllowedUsernames: []string{"*"},
+				AllowedServerHosts: []string{"other.example"},
+			},
+			"API_GL", other, account.ErrHostNotServed,
+		},
 		"a domain and a listed host":               {domain, "API_GL", pod, nil},
 		"a domain and a listed host with port":     {domain, "API_GL", pod + ":8443", nil},
 		"a domain and a host of a pattern":         {domain, "API_GL", "https://abc.fa.example", nil},
 		"a domain and its own host":                {domain, "API_GL", "https://idcs.example", account.ErrHostNotServed},
 		"a domain and a host with the same suffix": {domain, "API_GL", "https://notpod.example", account.ErrHostNotServed},
-		"a domain without hosts":                   {account.Directory{Kind: oracle.IdentityDomain, URL: pod, User: "x", AllowedUsernames: []string{"*"}}, "API_GL", pod, account.ErrHostNotServed},
-		"a directory of no kind":                   {account.Directory{URL: pod, User: "x", AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}}, "API_GL", pod, account.ErrHostNotServed},
-		"its own user goes before what is listed":  {fusion, "admin.one", pod, account.ErrOwnUser},
+		"a domain without hosts": {
+			account.Directory{Kind: oracle.IdentityDomain, URL: pod, User: "x", AllowedUsernames: []string{"*"}},
+			"API_GL", pod,
+			account.ErrHostNotServed,
+		},
+		"a directory of no kind": {
+			account.Directory{URL: pod, User: "x", AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"}},
+			"API_GL",
+			pod, account.ErrHostNotServed,
+		},
+		"its own user goes before what is listed": {fusion, "admin.one", pod, account.ErrOwnUser},
 	}
 	for name, tt := range tests {
 		if got := tt.directory.Permits(tt.user, tt.url); !errors.Is(got, tt.want) {
@@ -85,23 +109,99 @@ func TestHealthAfter(t *testing.T) {
 		want   account.Health
 		worth  bool
 	}{
-		"the first answer":              {account.Health{}, accounttest.LookUpOf(accounttest.Counted(0)), later, account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later}, true},
-		"no such user is an answer":     {account.Health{}, noUser, later, account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later}, true},
-		"again, soon after":             {ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5*time.Minute - 1), account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start.Add(5*time.Minute - 1)}, false},
-		"again, some time after":        {ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5 * time.Minute), account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start.Add(5 * time.Minute)}, true},
-		"again, the clock went back":    {ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(-time.Hour), account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start.Add(-time.Hour)}, true},
-		"refused":                       {ok, accounttest.LookUpRefused, later, account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: later, LastSuccess: accounttest.Start, Detail: "HTTP 401"}, true},
-		"refused again":                 {rejected, accounttest.LookUpRefused, later, rejected, false},
-		"forbidden":                     {ok, accounttest.LookUpForbidden, later, account.Health{LoginRevision: 1, State: account.DirectoryForbidden, Since: later, LastSuccess: accounttest.Start, Detail: "HTTP 403"}, true},
-		"not reached":                   {ok, down, later, account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start, Detail: "no such host"}, true},
-		"not answered":                  {ok, accounttest.LookUpUnanswered, later, account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start}, true},
-		"health of the previous secret": {account.Health{LoginRevision: 0, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start}, accounttest.LookUpRefused, later, account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: later, Detail: "HTTP 401"}, true},
-		"not reached, another detail":   {account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "x"}, down, later, account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "no such host"}, true},
-		"recovery clears the detail":    {rejected, accounttest.LookUpOf(accounttest.Counted(0)), later, account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later}, true},
+		"the first answer": {
+			account.Health{},
+			accounttest.LookUpOf(accounttest.Counted(0)), later,
+			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			true,
+		},
+		"no such user is an answer": {
+			account.Health{},
+			noUser, later,
+			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			true,
+		},
+		"again, soon after": {
+			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5*time.Minute - 1),
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
+				LastSuccess: accounttest.Start.Add(5*time.Minute - 1),
+			},
+			false,
+		},
+		"again, some time after": {
+			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(5 * time.Minute),
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
+				LastSuccess: accounttest.Start.Add(5 * time.Minute),
+			},
+			true,
+		},
+		"again, the clock went back": {
+			ok, accounttest.LookUpOf(accounttest.Counted(0)), accounttest.Start.Add(-time.Hour),
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryOK, Since: accounttest.Start,
+				LastSuccess: accounttest.Start.Add(-time.Hour),
+			},
+			true,
+		},
+		"refused": {
+			ok, accounttest.LookUpRefused, later,
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryRejected, Since: later, LastSuccess: accounttest.Start,
+				Detail: "HTTP 401",
+			},
+			true,
+		},
+		"refused again": {rejected, accounttest.LookUpRefused, later, rejected, false},
+		"forbidden": {
+			ok, accounttest.LookUpForbidden, later,
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryForbidden, Since: later, LastSuccess: accounttest.Start,
+				Detail: "HTTP 403",
+			},
+			true,
+		},
+		"not reached": {
+			ok, down, later,
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start,
+				Detail: "no such host",
+			},
+			true,
+		},
+		"not answered": {
+			ok, accounttest.LookUpUnanswered, later,
+			account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start},
+			true,
+		},
+		"health of the previous secret": {
+			account.Health{
+				LoginRevision: 0, State: account.DirectoryOK, Since: accounttest.Start, LastSuccess: accounttest.Start,
+			},
+			accounttest.LookUpRefused, later,
+			account.Health{LoginRevision: 1, State: account.DirectoryRejected, Since: later, Detail: "HTTP 401"},
+			true,
+		},
+		"not reached, another detail": {
+			account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "x"},
+			down,
+			later,
+			account.Health{
+				LoginRevision: 1, State: account.DirectoryUnreachable, Since: accounttest.Start, Detail: "no such host",
+			},
+			true,
+		},
+		"recovery clears the detail": {
+			rejected, accounttest.LookUpOf(accounttest.Counted(0)), later,
+			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
+			true,
+		},
 	}
 	for name, tt := range tests {
 		got, worth := tt.before.After(d, tt.answer, tt.at)
-		if tt.want.Checked = tt.at; got != tt.want || worth != tt.worth {
+		tt.want.Checked = tt.at
+		if got != tt.want || worth != tt.worth {
 			t.Errorf("%s: %+v, worth storing: %v", name, got, worth)
 		}
 	}
@@ -126,14 +226,41 @@ func TestDirectoryStatusOf(t *testing.T) {
 		state     account.DirectoryState
 		says      string
 	}{
-		"never asked":             {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
-		"asked of another secret": {fusion, account.Health{LoginRevision: 0, State: account.DirectoryOK}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
-		"answers":                 {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
-		"refused, and held":       {fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld, "before 2026-03-03T06:00:00Z"},
-		"held for a person":       {fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), noSecondTry, account.DirectoryHeld, "by itself"},
-		"held, and never asked":   {fusion, account.Health{}, accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, account.DirectoryHeld, "by itself"},
-		"refused, and not held":   {fusion, of(account.DirectoryRejected), account.Ledger{}, byDefault, account.DirectoryRejected, "Oracle refused the login of ADMIN (HTTP 401)"},
-		"forbidden by Fusion":     {fusion, of(account.DirectoryForbidden), account.Ledger{}, byDefault, account.DirectoryForbidden, "ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV"},
+		"never asked": {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
+		"asked of another secret": {
+			fusion,
+			account.Health{LoginRevision: 0, State: account.DirectoryOK},
+			account.Ledger{},
+			byDefault,
+			account.DirectoryUnchecked, "Not queried yet",
+		},
+		"answers": {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
+		"refused, and held": {
+			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld,
+			"before 2026-03-03T06:00:00Z",
+		},
+		"held for a person": {
+			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), noSecondTry,
+			account.DirectoryHeld, "by itself",
+		},
+		"held, and never asked": {
+			fusion,
+			account.Health{},
+			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault,
+			account.DirectoryHeld, "by itself",
+		},
+		"refused, and not held": {
+			fusion, of(account.DirectoryRejected),
+			account.Ledger{},
+			byDefault, account.DirectoryRejected,
+			"Oracle refused the login of ADMIN (HTTP 401)",
+		},
+		"forbidden by Fusion": {
+			fusion, of(account.DirectoryForbidden),
+			account.Ledger{},
+			byDefault, account.DirectoryForbidden,
+			"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV",
+		},
 		"forbidden by the domain": {domain, of(account.DirectoryForbidden), account.Ledger{}, byDefault, account.DirectoryForbidden, "User Administrator"},
 		"not reached":             {domain, of(account.DirectoryUnreachable), account.Ledger{}, byDefault, account.DirectoryUnreachable, "pod.example"},
 	}

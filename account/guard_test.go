@@ -98,11 +98,14 @@ func TestAllow(t *testing.T) {
 			want: account.Decision{Denial: account.DenyUnanswered},
 		},
 		"a new password may be tried once, on a person's budget": {
-			ledger: accounttest.Spent(engineRefused, engineRefused).PasswordWritten("", byDefault, accounttest.Start), policy: byDefault, by: account.ByEngine, after: time.Minute,
+			ledger: accounttest.Spent(engineRefused, engineRefused).PasswordWritten("", byDefault, accounttest.Start),
+			policy: byDefault, by: account.ByEngine, after: time.Minute,
 			want: account.Decision{By: account.ByPerson},
 		},
 		"a new password is not tried beyond that budget": {
-			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).PasswordWritten("", longWindow, accounttest.Start), policy: longWindow, by: account.ByEngine, after: time.Minute,
+			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).
+				PasswordWritten("", longWindow, accounttest.Start),
+			policy: longWindow, by: account.ByEngine, after: time.Minute,
 			want: account.Decision{Denial: account.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
 		"a refusal of another password does not hold the stored one": {
@@ -122,12 +125,14 @@ func TestAllow(t *testing.T) {
 			want: account.Decision{Denial: account.DenyInARow},
 		},
 		"four refusals in a row deny the engine": {
-			ledger: accounttest.Spent(engineRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: account.BySettling, after: 1000 * time.Hour,
+			ledger: accounttest.Spent(engineRefused, otherRefused, otherRefused, otherRefused), policy: byDefault,
+			by: account.BySettling, after: 1000 * time.Hour,
 			want: account.Decision{Denial: account.DenyInARow},
 		},
 		"a charge of a clock that was years ahead bars nobody": {
 			ledger: account.Ledger{Charges: []account.Charge{{
-				By: account.ByEngine, State: account.ChargePending, Time: accounttest.Start.Add(5 * 8760 * time.Hour), Deadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
+				By: account.ByEngine, State: account.ChargePending, Time: accounttest.Start.Add(5 * 8760 * time.Hour),
+				Deadline: accounttest.Start.Add(5*8760*time.Hour + time.Minute),
 			}}},
 			policy: byDefault, by: account.ByPerson, want: account.Decision{By: account.ByPerson, Ping: true},
 		},
@@ -278,42 +283,74 @@ func TestAllowByEvidence(t *testing.T) {
 		after  time.Duration // since start
 		want   [2]account.Decision
 	}{
-		"nothing wrong":              {after(accounttest.Counted(0)), byDefault, time.Minute, both},
-		"locked":                     {after(accounttest.LockedView()), byDefault, time.Minute, nobody(account.DenyLocked)},
-		"locked, whatever it counts": {after(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.LoginAttempts = nil })), byDefault, time.Minute, nobody(account.DenyLocked)},
-		"locked, and another password was written": {written(after(accounttest.LockedView(), accounttest.EngineRefused)), byDefault, time.Minute, [2]account.Decision{byPerson, byPerson}},
-		"locked, and a login was accepted":         {after(accounttest.LockedView()).Accepted(), byDefault, time.Minute, both},
-		"locked for years":                         {after(accounttest.LockedView()), byDefault, 50000 * time.Hour, nobody(account.DenyLocked)},
-		"whether it is locked is not known":        {after(accounttest.Uncounted(oracle.Yes)), byDefault, time.Minute, both},
-		"one more refusal would lock":              {after(accounttest.Counted(4)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
-		"two more refusals would lock":             {after(accounttest.Counted(3)), byDefault, time.Minute, both},
-		"more than would lock":                     {after(accounttest.Counted(7)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
-		"one more would, and the hold runs":        {after(accounttest.Counted(4), accounttest.EngineRefused), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
+		"nothing wrong": {after(accounttest.Counted(0)), byDefault, time.Minute, both},
+		"locked":        {after(accounttest.LockedView()), byDefault, time.Minute, nobody(account.DenyLocked)},
+		"locked, whatever it counts": {
+			after(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.LoginAttempts = nil })), byDefault,
+			time.Minute, nobody(account.DenyLocked),
+		},
+		"locked, and another password was written": {
+			written(after(accounttest.LockedView(), accounttest.EngineRefused)), byDefault, time.Minute,
+			[2]account.Decision{byPerson, byPerson},
+		},
+		"locked, and a login was accepted":  {after(accounttest.LockedView()).Accepted(), byDefault, time.Minute, both},
+		"locked for years":                  {after(accounttest.LockedView()), byDefault, 50000 * time.Hour, nobody(account.DenyLocked)},
+		"whether it is locked is not known": {after(accounttest.Uncounted(oracle.Yes)), byDefault, time.Minute, both},
+		"one more refusal would lock":       {after(accounttest.Counted(4)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
+		"two more refusals would lock":      {after(accounttest.Counted(3)), byDefault, time.Minute, both},
+		"more than would lock":              {after(accounttest.Counted(7)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
+		"one more would, and the hold runs": {
+			after(accounttest.Counted(4), accounttest.EngineRefused), byDefault, time.Minute, nobody(account.DenyLastAttempt),
+		},
 		"one more would, and a password was written": {
 			written(after(accounttest.Counted(4), accounttest.EngineRefused)), byDefault, time.Minute, [2]account.Decision{byPerson, byPerson},
 		},
-		"inactive, and nothing was refused":    {after(inactive), byDefault, time.Minute, onlyPeople(account.DenyUnable, 0)},
-		"inactive, and a password was written": {accounttest.See(written(after(inactive, accounttest.EngineRefused)), inactive, soon), byDefault, time.Minute, onlyPeople(account.DenyUnable, 0)},
-		"expired, and logins are accepted":     {after(accounttest.ExpiredView), byDefault, time.Minute, both},
-		"expired, and refused":                 {after(accounttest.ExpiredView, accounttest.EngineRefused), byDefault, 48 * time.Hour, onlyPeople(account.DenyUnable, 0)},
-		"must change, and refused":             {after(accounttest.MustChangeView, accounttest.EngineRefused), byDefault, 48 * time.Hour, onlyPeople(account.DenyUnable, 0)},
-		"no such user, and refused":            {after(accounttest.NoUserView, accounttest.EngineRefused), byDefault, 48 * time.Hour, onlyPeople(account.DenyUnable, 0)},
-		"no such user, and nothing refused":    {after(accounttest.NoUserView), byDefault, time.Minute, both},
-		"no such user, and not answered":       {after(accounttest.NoUserView, accounttest.EngineUnanswered), byDefault, time.Minute, [2]account.Decision{{By: account.ByEngine, Ping: true}, {By: account.ByPerson, Ping: true}}},
-		"unlocked":                             {unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(account.DenyUnlocked, 2*time.Hour)},
-		"unlocked, the delay is over":          {unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
-		"unlocked, and no delay":               {unlocked(accounttest.EngineRefused), noDelay, time.Hour, both},
-		"unlocked, and nothing was charged":    {unlocked(), byDefault, 2*time.Hour - 1, onlyPeople(account.DenyUnlocked, 2*time.Hour)},
-		"unlocked, and no second try by time":  {unlocked(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
-		"active again":                         {active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(account.DenyUnlocked, 2*time.Hour)},
-		"active again, the delay is over":      {active(accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
-		"active again, no second try by time":  {active(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
-		"active again, the budget is spent":    {active(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour, onlyPeople(account.DenyWaits, 0)},
+		"inactive, and nothing was refused": {after(inactive), byDefault, time.Minute, onlyPeople(account.DenyUnable, 0)},
+		"inactive, and a password was written": {
+			accounttest.See(written(after(inactive, accounttest.EngineRefused)), inactive, soon), byDefault, time.Minute,
+			onlyPeople(account.DenyUnable, 0),
+		},
+		"expired, and logins are accepted": {after(accounttest.ExpiredView), byDefault, time.Minute, both},
+		"expired, and refused": {
+			after(accounttest.ExpiredView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
+			onlyPeople(account.DenyUnable, 0),
+		},
+		"must change, and refused": {
+			after(accounttest.MustChangeView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
+			onlyPeople(account.DenyUnable, 0),
+		},
+		"no such user, and refused": {
+			after(accounttest.NoUserView, accounttest.EngineRefused), byDefault, 48 * time.Hour,
+			onlyPeople(account.DenyUnable, 0),
+		},
+		"no such user, and nothing refused": {after(accounttest.NoUserView), byDefault, time.Minute, both},
+		"no such user, and not answered": {
+			after(accounttest.NoUserView, accounttest.EngineUnanswered), byDefault, time.Minute,
+			[2]account.Decision{{By: account.ByEngine, Ping: true}, {By: account.ByPerson, Ping: true}},
+		},
+		"unlocked": {
+			unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2*time.Hour - 1,
+			onlyPeople(account.DenyUnlocked, 2*time.Hour),
+		},
+		"unlocked, the delay is over":         {unlocked(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
+		"unlocked, and no delay":              {unlocked(accounttest.EngineRefused), noDelay, time.Hour, both},
+		"unlocked, and nothing was charged":   {unlocked(), byDefault, 2*time.Hour - 1, onlyPeople(account.DenyUnlocked, 2*time.Hour)},
+		"unlocked, and no second try by time": {unlocked(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
+		"active again":                        {active(accounttest.EngineRefused), byDefault, 2*time.Hour - 1, onlyPeople(account.DenyUnlocked, 2*time.Hour)},
+		"active again, the delay is over":     {active(accounttest.EngineRefused), byDefault, 2 * time.Hour, both},
+		"active again, no second try by time": {active(accounttest.EngineRefused), noSecondTry, 2 * time.Hour, both},
+		"active again, the budget is spent": {
+			active(accounttest.EngineRefused, accounttest.EngineRefused), byDefault, 2 * time.Hour,
+			onlyPeople(account.DenyWaits, 0),
+		},
 		"active again, spent on no answer": {
 			active(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, 2 * time.Hour,
 			[2]account.Decision{{Denial: account.DenyUnanswered}, {By: account.ByPerson, Ping: true}},
 		},
-		"no evidence: the hold runs": {after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute, onlyPeople(account.DenyHeld, 24*time.Hour)},
+		"no evidence: the hold runs": {
+			after(accounttest.Counted(1), accounttest.EngineRefused), byDefault, time.Minute,
+			onlyPeople(account.DenyHeld, 24*time.Hour),
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -378,10 +415,12 @@ func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start.Add(time.Minute)
-	if hold := account.HoldOf(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), p, now); !hold.Held || !hold.Until.IsZero() || !hold.Since.IsZero() {
+	hold := account.HoldOf(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), p, now)
+	if !hold.Held || !hold.Until.IsZero() || !hold.Since.IsZero() {
 		t.Errorf("locked: %+v", hold)
 	}
-	l := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), now)
+	locked := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
+	l := accounttest.See(locked, accounttest.Counted(1), now)
 	if hold := account.HoldOf(l, p, now); !hold.Held || !hold.Until.Equal(now.Add(p.UnlockDelay)) || !hold.Since.Equal(accounttest.Start) || hold.Refused != 1 {
 		t.Errorf("unlocked: %+v", hold)
 	}
@@ -394,10 +433,12 @@ func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 func TestUnlockAllowsOneLogin(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start.Add(3*time.Hour)
-	active := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), accounttest.Start), accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
+	inactive := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), accounttest.Start)
+	active := accounttest.See(inactive, accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
 	c := account.Charge{ID: "x", By: account.ByEngine, Time: now, Deadline: now.Add(time.Second)}
 	for _, state := range []account.ChargeState{account.ChargeRefused, account.ChargeUnanswered} {
-		if l := active.Charged(c).Kept(c, state, now); !l.Lifted.IsZero() || account.Allow(l, p, account.ByEngine, now.Add(time.Hour)).Denial == account.Allowed {
+		l := active.Charged(c).Kept(c, state, now)
+		if !l.Lifted.IsZero() || account.Allow(l, p, account.ByEngine, now.Add(time.Hour)).Denial == account.Allowed {
 			t.Errorf("%s: %+v", state, l)
 		}
 	}

@@ -14,7 +14,8 @@ import (
 
 // brief formats an event as one line.
 func brief(e account.Event) string {
-	return fmt.Sprintf("%d day %d %s %s>%s %s v%d %s", e.Seq, e.Time.Sub(accounttest.Start)/account.Day, e.Kind, e.From, e.To, e.Reason, e.CredentialVersion, e.Actor)
+	return fmt.Sprintf("%d day %d %s %s>%s %s v%d %s",
+		e.Seq, e.Time.Sub(accounttest.Start)/account.Day, e.Kind, e.From, e.To, e.Reason, e.CredentialVersion, e.Actor)
 }
 
 type eventCase struct {
@@ -38,14 +39,34 @@ func refusedNow(day int) accounttest.Change {
 func newPassword(s *account.Snapshot) { s.Integration.CredentialVersion = 2 }
 
 var eventCases = map[string]eventCase{
-	"a check finds nothing new":   {nil, nil, 1, account.EventCheck, false, nil},
-	"a check finds a module gone": {nil, []accounttest.Change{withModules("forbidden", "accessible")}, 1, account.EventCheck, false, []string{"2 day 1 check ok>limited module_forbidden v1 someone"}},
-	"only the reason changes":     {nil, []accounttest.Change{withModules("empty", "empty")}, 1, account.EventCheck, false, []string{"2 day 1 check ok>ok no_rows v1 someone"}},
-	"a check begins a hold":       {nil, []accounttest.Change{refusedNow(1)}, 1, account.EventCheck, false, []string{"2 day 1 hold ok>rejected login_refused v1 someone"}},
+	"a check finds nothing new": {nil, nil, 1, account.EventCheck, false, nil},
+	"a check finds a module gone": {
+		nil,
+		[]accounttest.Change{withModules("forbidden", "accessible")},
+		1, account.EventCheck, false,
+		[]string{"2 day 1 check ok>limited module_forbidden v1 someone"},
+	},
+	"only the reason changes": {
+		nil,
+		[]accounttest.Change{withModules("empty", "empty")},
+		1, account.EventCheck, false,
+		[]string{"2 day 1 check ok>ok no_rows v1 someone"},
+	},
+	"a check begins a hold": {
+		nil,
+		[]accounttest.Change{refusedNow(1)},
+		1, account.EventCheck, false,
+		[]string{"2 day 1 hold ok>rejected login_refused v1 someone"},
+	},
 	"a release": {[]accounttest.Change{refusedNow(1)}, []accounttest.Change{accounttest.WithLogin(account.LoginAccepted), func(s *account.Snapshot) {
 		s.Ledger, s.Record.LastCheck = s.Ledger.Accepted(), accounttest.Start.Add(2*account.Day)
 	}}, 2, account.EventRelease, true, []string{"3 day 2 release rejected>ok logged_in v1 someone"}},
-	"a release that is refused":     {[]accounttest.Change{refusedNow(1)}, []accounttest.Change{refusedNow(2)}, 2, account.EventRelease, true, []string{"3 day 2 release rejected>rejected login_refused v1 someone"}},
+	"a release that is refused": {
+		[]accounttest.Change{refusedNow(1)},
+		[]accounttest.Change{refusedNow(2)},
+		2, account.EventRelease, true,
+		[]string{"3 day 2 release rejected>rejected login_refused v1 someone"},
+	},
 	"a check of a refused password": {[]accounttest.Change{refusedNow(1)}, []accounttest.Change{refusedNow(2)}, 2, account.EventCheck, false, nil},
 	"a check while the hold runs": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Policy.HoldPeriod = 3 * account.Day }, refusedNow(1)},
@@ -55,9 +76,17 @@ var eventCases = map[string]eventCase{
 	},
 	"a write": {nil, []accounttest.Change{newPassword}, 1, account.EventWrite, true, []string{"2 day 1 write ok>ok logged_in v2 someone"}},
 	"a write that changes what is shown": {
-		nil, []accounttest.Change{newPassword, accounttest.WithLogin(account.LoginNever)}, 1, account.EventWrite, true, []string{"2 day 1 write ok>unchecked never_checked v2 someone"},
+		nil,
+		[]accounttest.Change{newPassword, accounttest.WithLogin(account.LoginNever)},
+		1, account.EventWrite, true,
+		[]string{"2 day 1 write ok>unchecked never_checked v2 someone"},
 	},
-	"a write that pauses": {nil, []accounttest.Change{accounttest.WithPause(3 * account.Day)}, 1, account.EventWrite, true, []string{"2 day 1 pause ok>paused paused v1 someone"}},
+	"a write that pauses": {
+		nil,
+		[]accounttest.Change{accounttest.WithPause(3 * account.Day)},
+		1, account.EventWrite, true,
+		[]string{"2 day 1 pause ok>paused paused v1 someone"},
+	},
 	"a write that ends a pause": {
 		[]accounttest.Change{accounttest.WithPause(3 * account.Day)},
 		[]accounttest.Change{func(s *account.Snapshot) { s.Integration.PausedUntil = time.Time{} }},
@@ -79,11 +108,26 @@ var eventCases = map[string]eventCase{
 			"5 day 90 check expiring>expiring password_past_expiry v1 engine", "6 day 120 hold expiring>expired login_refused_past_age v1 someone",
 		},
 	},
-	"a rotation was promoted":                   {nil, []accounttest.Change{newPassword}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v2 someone"}},
-	"a rotation changed nothing":                {nil, nil, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v1 someone"}},
-	"a step of a rotation on the way":           {nil, nil, 1, account.EventRotation, false, nil},
-	"a rotation is not settled":                 {nil, []accounttest.Change{inPhase(account.PhaseUnresolved)}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>unresolved rotation_unresolved v1 someone"}},
-	"a rotation is refused in its verification": {nil, []accounttest.Change{inPhase(account.PhaseUnverified), refusedNow(1)}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>rejected login_refused v1 someone"}},
+	"a rotation was promoted": {
+		nil,
+		[]accounttest.Change{newPassword},
+		1, account.EventRotation, true,
+		[]string{"2 day 1 rotation ok>ok logged_in v2 someone"},
+	},
+	"a rotation changed nothing":      {nil, nil, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v1 someone"}},
+	"a step of a rotation on the way": {nil, nil, 1, account.EventRotation, false, nil},
+	"a rotation is not settled": {
+		nil,
+		[]accounttest.Change{inPhase(account.PhaseUnresolved)},
+		1, account.EventRotation, true,
+		[]string{"2 day 1 rotation ok>unresolved rotation_unresolved v1 someone"},
+	},
+	"a rotation is refused in its verification": {
+		nil,
+		[]accounttest.Change{inPhase(account.PhaseUnverified), refusedNow(1)},
+		1, account.EventRotation, true,
+		[]string{"2 day 1 rotation ok>rejected login_refused v1 someone"},
+	},
 	"a person settles a rotation": {
 		[]accounttest.Change{inPhase(account.PhaseUnresolved)},
 		[]accounttest.Change{inPhase(account.PhaseIdle), newPassword},
@@ -95,7 +139,10 @@ var eventCases = map[string]eventCase{
 		nil,
 		[]accounttest.Change{newPassword, func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(91 * account.Day) }},
 		91, account.EventWrite, true,
-		[]string{"2 day 76 check ok>expiring password_expiring v1 engine", "3 day 90 check expiring>expiring password_past_expiry v1 engine", "4 day 91 write expiring>ok logged_in v2 someone"},
+		[]string{
+			"2 day 76 check ok>expiring password_expiring v1 engine",
+			"3 day 90 check expiring>expiring password_past_expiry v1 engine", "4 day 91 write expiring>ok logged_in v2 someone",
+		},
 	},
 	"a policy was changed, and a check comes": {
 		[]accounttest.Change{func(s *account.Snapshot) {
@@ -196,7 +243,9 @@ func TestCreationEmitsOneEvent(t *testing.T) {
 	created, at := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
 	change := account.Change{At: at, Kind: account.EventWrite, Actor: "someone"}
 	predecessor := accounttest.Snapshot()
-	predecessor.Integration.ID, predecessor.Record.Of.IntegrationID, predecessor.Record.Reported.Seq = "older", "older", 40
+	predecessor.Integration.ID = "older"
+	predecessor.Record.Of.IntegrationID = "older"
+	predecessor.Record.Reported.Seq = 40
 	for name, before := range map[string]account.Snapshot{"none before": {}, "one of the same name": predecessor} {
 		events := account.EventsOf(before, created, account.FirstState(created, at), change)
 		if len(events) != 1 || brief(events[0]) != "1 day 0 write >ok logged_in v1 someone" {

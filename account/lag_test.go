@@ -93,7 +93,8 @@ func TestRefusalAfterReleaseIsHeldWithoutUnlockDelay(t *testing.T) {
 		t.Errorf("while it may lag: %q", got.Denial)
 	}
 	p.UnlockDelay = 0
-	if got, until := account.Allow(ledger, p, account.ByEngine, now), accounttest.Start.Add(p.HoldPeriod); got.Denial != account.DenyHeld || !got.Until.Equal(until) {
+	got, until := account.Allow(ledger, p, account.ByEngine, now), accounttest.Start.Add(p.HoldPeriod)
+	if got.Denial != account.DenyHeld || !got.Until.Equal(until) {
 		t.Errorf("without a lag: %q until %v, want it held until %v", got.Denial, got.Until, until)
 	}
 }

@@ -34,7 +34,8 @@ func TestKeptShortensDeadline(t *testing.T) {
 			t.Errorf("%s: afterwards: %+v", name, got)
 		}
 	}
-	if l := (account.Ledger{}).Charged(c).Kept(c, account.ChargeRefused, accounttest.Start); account.Allow(l, account.DefaultPolicy(), account.ByPerson, accounttest.Start).Denial != account.Allowed {
+	refused := account.Ledger{}.Charged(c).Kept(c, account.ChargeRefused, accounttest.Start)
+	if account.Allow(refused, account.DefaultPolicy(), account.ByPerson, accounttest.Start).Denial != account.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
 	}
 }
@@ -46,7 +47,8 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	short.Deadline = accounttest.Start.Add(time.Second)
 	l := account.Ledger{}.Charged(long)
 	l = l.Charged(short)
-	if got := account.Allow(l, account.DefaultPolicy(), account.ByPerson, accounttest.Start.Add(10*time.Second)); got.Denial != account.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
+	got := account.Allow(l, account.DefaultPolicy(), account.ByPerson, accounttest.Start.Add(10*time.Second))
+	if got.Denial != account.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
 		t.Errorf("got %+v", got)
 	}
 	if l.Charges[0].State != account.ChargeUnanswered || l.Charges[1].State != account.ChargePending || !l.Ping {
@@ -66,20 +68,23 @@ func TestKnowsRejected(t *testing.T) {
 		after  time.Duration
 		until  time.Duration // 0: not known
 	}{
-		"at once":                        {l, "p", account.DefaultPolicy(), 0, time.Hour},
-		"at least an hour":               {l, "p", short, time.Hour - 1, time.Hour},
-		"no longer than an hour":         {l, "p", short, time.Hour, 0},
-		"as long as a longer window":     {l, "p", long, 3*time.Hour - 1, 3 * time.Hour},
-		"no longer than that":            {l, "p", long, 3 * time.Hour, 0},
-		"another password":               {l, "q", long, time.Minute, 0},
-		"no password":                    {l, "", long, time.Minute, 0},
-		"no password, noted":             {account.Ledger{}.Rejected("", accounttest.Start), "", long, time.Minute, 0},
-		"cleared by an accepted login":   {l.Accepted(), "p", long, time.Minute, 0},
-		"not by another password":        {l.PasswordWritten("q", long, accounttest.Start), "p", long, time.Minute, 3 * time.Hour},
-		"refused again":                  {l.Rejected("p", accounttest.Start.Add(time.Hour)), "p", long, 3 * time.Hour, 4 * time.Hour},
-		"refused before another was":     {l.Rejected("q", accounttest.Start.Add(time.Hour)), "p", long, time.Minute, 3 * time.Hour},
-		"the one refused after it":       {l.Rejected("q", accounttest.Start.Add(time.Hour)), "q", long, time.Minute, 4 * time.Hour},
-		"refused before, and once again": {l.Rejected("q", accounttest.Start).Rejected("p", accounttest.Start.Add(time.Hour)), "q", long, time.Minute, 3 * time.Hour},
+		"at once":                      {l, "p", account.DefaultPolicy(), 0, time.Hour},
+		"at least an hour":             {l, "p", short, time.Hour - 1, time.Hour},
+		"no longer than an hour":       {l, "p", short, time.Hour, 0},
+		"as long as a longer window":   {l, "p", long, 3*time.Hour - 1, 3 * time.Hour},
+		"no longer than that":          {l, "p", long, 3 * time.Hour, 0},
+		"another password":             {l, "q", long, time.Minute, 0},
+		"no password":                  {l, "", long, time.Minute, 0},
+		"no password, noted":           {account.Ledger{}.Rejected("", accounttest.Start), "", long, time.Minute, 0},
+		"cleared by an accepted login": {l.Accepted(), "p", long, time.Minute, 0},
+		"not by another password":      {l.PasswordWritten("q", long, accounttest.Start), "p", long, time.Minute, 3 * time.Hour},
+		"refused again":                {l.Rejected("p", accounttest.Start.Add(time.Hour)), "p", long, 3 * time.Hour, 4 * time.Hour},
+		"refused before another was":   {l.Rejected("q", accounttest.Start.Add(time.Hour)), "p", long, time.Minute, 3 * time.Hour},
+		"the one refused after it":     {l.Rejected("q", accounttest.Start.Add(time.Hour)), "q", long, time.Minute, 4 * time.Hour},
+		"refused before, and once again": {
+			l.Rejected("q", accounttest.Start).Rejected("p", accounttest.Start.Add(time.Hour)), "q", long, time.Minute,
+			3 * time.Hour,
+		},
 	}
 	for name, tt := range tests {
 		until, known := tt.ledger.KnowsRejected(tt.print, tt.policy, accounttest.Start.Add(tt.after))
@@ -155,20 +160,26 @@ func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	p := account.DefaultPolicy()
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
 	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).PasswordWritten("new", p, accounttest.Start)
-	if got := account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute)); got.Denial != account.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
+	got := account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute))
+	if got.Denial != account.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
 		t.Errorf("the hold ends first: %+v", got)
 	}
 	p.OperatorLoginWindow = 12 * time.Hour
-	if got := account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute)); got.Denial != account.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
+	got = account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute))
+	if got.Denial != account.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
 		t.Errorf("the window moves first: %+v", got)
 	}
 }
 
 func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	t.Parallel()
-	full := accounttest.See(accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start), accounttest.Counted(1), accounttest.Start)
+	full := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
+	full = accounttest.See(full, accounttest.LockedView(), accounttest.Start)
+	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
+	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 	l := full.PasswordWritten("new", account.DefaultPolicy(), accounttest.Start).Accepted()
-	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked || l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
+	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked ||
+		l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
 		t.Errorf("left %+v", l)
 	}
 	clean := accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start)
@@ -186,7 +197,8 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 			return accounttest.See(account.Ledger{}, accounttest.ExpiredView, accounttest.Start)
 		},
 		"one from before": func() account.Ledger {
-			return accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start).PasswordWritten("new", account.DefaultPolicy(), accounttest.Start)
+			return accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start).PasswordWritten("new",
+				account.DefaultPolicy(), accounttest.Start)
 		},
 	} {
 		if _, known := (account.Snapshot{Ledger: view().Accepted()}).AttemptsLeft(); known {

@@ -42,40 +42,164 @@ func TestMessagesNameNextStep(t *testing.T) {
 	t.Parallel()
 	never := accounttest.WithLogin(account.LoginNever)
 	lockedBy := func(why oracle.LockReason) accounttest.Change {
-		return accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.LockReason, v.LockedSince = why, accounttest.Start.Add(time.Minute) }))
+		return accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) {
+			v.LockReason, v.LockedSince = why, accounttest.Start.Add(time.Minute)
+		}))
 	}
 	const spends = "The engine does not log in again"
 	checkMessages(t, map[string]messageCase{
-		"locked after failed logins":   {[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)}, []string{"The directory idm reported on 2026-03-02T08:00:00Z", "API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)", "unlock", "1h later"}, ""},
-		"locked, none of ours":         {[]accounttest.Change{lockedBy(oracle.LockedByPassword)}, []string{"after failed logins. Stop"}, "by the engine)"},
-		"locked by an administrator":   {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, []string{"by an administrator. Find out why, then unlock"}, "wrong password"},
-		"locked by a reset":            {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
-		"inactive":                     {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
-		"must change":                  {[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)}, []string{"must change the password", "integrations/gl"}, ""},
-		"expired":                      {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "integrations/gl"}, ""},
-		"unlocked":                     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, []string{"2026-03-02T09:00:00Z", "reconcile/gl action=release"}, ""},
-		"no such user":                 {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, []string{"does not know the user API_GL", "Correct username"}, ""},
-		"set elsewhere":                {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, []string{"was set on 2026-03-02T07:00:00Z", "Write the new one to integrations/gl"}, ""},
-		"refused":                      {[]accounttest.Change{withRefusals(1)}, []string{"gave no reason", "a sign-on policy may ask for a second factor (MFA)"}, "points to such a policy"},
-		"refused, and not counted":     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, []string{"The directory idm shows no problem and counted no failed login, which points to such a policy."}, ""},
-		"wrong password":               {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, []string{"so the password is probably wrong", "possible that a sign-on policy asks for a second factor (MFA)", "before 2026-03-03T07:00:00Z", "Failed logins left before the account locks: 4"}, ""},
-		"wrong password, spent":        {[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Counted(2))}, []string{spends + " by itself", "Failed logins left before the account locks: 3"}, ""},
-		"refused past its age":         {[]accounttest.Change{withRefusals(2), aged}, []string{"by its age the password expired", "If the stored one is right again, write reconcile/gl action=release"}, ""},
-		"the standby, past its age":    {[]accounttest.Change{withRefusals(2), aged, asStandby}, []string{"If the stored one is right again, write reconcile/gl account=standby action=release", "write it to integrations/gl as standby_password."}, ""},
-		"somebody else's failures":     {[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))}, []string{"refused 1 login with the user API_GL that the engine did not send", "Failed logins left before the account locks: 4"}, ""},
-		"one more would lock":          {[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))}, []string{"no login is allowed now", "remove it from the integration"}, "The login works, but"},
-		"one more, by a lost login":    {[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)}, []string{"no login is allowed now", "sign in once with the right password"}, "The login works, but"},
-		"many of somebody else's":      {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"refused 3 logins"}, "before the account locks"},
-		"active again, budget spent":   {[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, []string{"action=release", spends + " by itself"}, "logs in at"},
-		"never verified":               {[]accounttest.Change{never}, []string{"The next scheduled check does it, or write check/gl"}, ""},
-		"never verified, held":         {[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword}, []string{"The next scheduled check does it"}, ""},
-		"never verified, spent":        {[]accounttest.Change{withRefusals(2), never, accounttest.WithDirectory, refusalsOfOtherPassword}, []string{"reconcile/gl action=release"}, "scheduled"},
-		"not reached, and spent":       {[]accounttest.Change{withRefusals(2), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time", "write reconcile/gl action=release"}, ""},
-		"not reached, and held":        {[]accounttest.Change{withRefusals(1), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time"}, "action=release"},
-		"not reached, last attempt":    {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.Counted(4))}, []string{"did not answer in time", "No login is allowed now", "sign in once with the right password"}, ""},
-		"limited, last attempt":        {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(accounttest.Counted(4))}, []string{"has no privilege", "No login is allowed now"}, ""},
-		"never verified, last attempt": {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(4))}, []string{"one more failed login locks the account", "remove it from the integration"}, "scheduled"},
-		"never verified, no such user": {[]accounttest.Change{withRefusals(1), never, accounttest.WithView(accounttest.NoUserView), refusalsOfOtherPassword}, []string{"does not know the user API_GL", "Correct username"}, "scheduled"},
+		"locked after failed logins": {
+			[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)},
+			[]string{
+				"The directory idm reported on 2026-03-02T08:00:00Z",
+				"API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)",
+				"unlock", "1h later",
+			},
+			"",
+		},
+		"locked, none of ours": {[]accounttest.Change{lockedBy(oracle.LockedByPassword)}, []string{"after failed logins. Stop"}, "by the engine)"},
+		"locked by an administrator": {
+			[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)},
+			[]string{"by an administrator. Find out why, then unlock"},
+			"wrong password",
+		},
+		"locked by a reset": {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
+		"inactive":          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
+		"must change": {
+			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
+			[]string{"must change the password", "integrations/gl"},
+			"",
+		},
+		"expired": {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "integrations/gl"}, ""},
+		"unlocked": {
+			[]accounttest.Change{
+				withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
+			},
+			[]string{"2026-03-02T09:00:00Z", "reconcile/gl action=release"},
+			"",
+		},
+		"no such user": {
+			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)},
+			[]string{"does not know the user API_GL", "Correct username"},
+			"",
+		},
+		"set elsewhere": {
+			[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
+			[]string{"was set on 2026-03-02T07:00:00Z", "Write the new one to integrations/gl"},
+			"",
+		},
+		"refused": {
+			[]accounttest.Change{withRefusals(1)},
+			[]string{"gave no reason", "a sign-on policy may ask for a second factor (MFA)"},
+			"points to such a policy",
+		},
+		"refused, and not counted": {
+			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
+			[]string{"The directory idm shows no problem and counted no failed login, which points to such a policy."},
+			"",
+		},
+		"wrong password": {
+			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))},
+			[]string{
+				"so the password is probably wrong", "possible that a sign-on policy asks for a second factor (MFA)",
+				"before 2026-03-03T07:00:00Z", "Failed logins left before the account locks: 4",
+			},
+			"",
+		},
+		"wrong password, spent": {
+			[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Counted(2))},
+			[]string{spends + " by itself", "Failed logins left before the account locks: 3"},
+			"",
+		},
+		"refused past its age": {
+			[]accounttest.Change{withRefusals(2), aged},
+			[]string{"by its age the password expired", "If the stored one is right again, write reconcile/gl action=release"},
+			"",
+		},
+		"the standby, past its age": {
+			[]accounttest.Change{withRefusals(2), aged, asStandby},
+			[]string{
+				"If the stored one is right again, write reconcile/gl account=standby action=release",
+				"write it to integrations/gl as standby_password.",
+			},
+			"",
+		},
+		"somebody else's failures": {
+			[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))},
+			[]string{
+				"refused 1 login with the user API_GL that the engine did not send",
+				"Failed logins left before the account locks: 4",
+			},
+			"",
+		},
+		"one more would lock": {
+			[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))},
+			[]string{"no login is allowed now", "remove it from the integration"},
+			"The login works, but",
+		},
+		"one more, by a lost login": {
+			[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)},
+			[]string{"no login is allowed now", "sign in once with the right password"},
+			"The login works, but",
+		},
+		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"refused 3 logins"}, "before the account locks"},
+		"active again, budget spent": {
+			[]accounttest.Change{
+				withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)),
+				accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
+			},
+			[]string{"action=release", spends + " by itself"},
+			"logs in at",
+		},
+		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check does it, or write check/gl"}, ""},
+		"never verified, held": {
+			[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword},
+			[]string{"The next scheduled check does it"},
+			"",
+		},
+		"never verified, spent": {
+			[]accounttest.Change{withRefusals(2), never, accounttest.WithDirectory, refusalsOfOtherPassword},
+			[]string{"reconcile/gl action=release"},
+			"scheduled",
+		},
+		"not reached, and spent": {
+			[]accounttest.Change{
+				withRefusals(2), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout),
+			},
+			[]string{"did not answer in time", "write reconcile/gl action=release"},
+			"",
+		},
+		"not reached, and held": {
+			[]accounttest.Change{
+				withRefusals(1), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout),
+			},
+			[]string{"did not answer in time"},
+			"action=release",
+		},
+		"not reached, last attempt": {
+			[]accounttest.Change{
+				accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.Counted(4)),
+			},
+			[]string{"did not answer in time", "No login is allowed now", "sign in once with the right password"},
+			"",
+		},
+		"limited, last attempt": {
+			[]accounttest.Change{
+				withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(accounttest.Counted(4)),
+			},
+			[]string{"has no privilege", "No login is allowed now"},
+			"",
+		},
+		"never verified, last attempt": {
+			[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(4))},
+			[]string{"one more failed login locks the account", "remove it from the integration"},
+			"scheduled",
+		},
+		"never verified, no such user": {
+			[]accounttest.Change{withRefusals(1), never, accounttest.WithView(accounttest.NoUserView), refusalsOfOtherPassword},
+			[]string{"does not know the user API_GL", "Correct username"},
+			"scheduled",
+		},
 	})
 }
 
@@ -126,7 +250,10 @@ func withRotation(alter func(*account.RotationStatus)) accounttest.Change {
 
 // stoppedBy returns the changes for an integration whose rotations stopped after ten failures with the given cause.
 func stoppedBy(why account.Failure, detail string) []accounttest.Change {
-	return []accounttest.Change{accounttest.WithDirectory, rotatesMonthly, afterTenFailures, withRotation(func(r *account.RotationStatus) { r.Error, r.Detail = why, detail })}
+	return []accounttest.Change{
+		accounttest.WithDirectory, rotatesMonthly, afterTenFailures,
+		withRotation(func(r *account.RotationStatus) { r.Error, r.Detail = why, detail }),
+	}
 }
 
 func standbyHasPrevious(s *account.Snapshot) { s.Standby.Integration.Rotation.Previous = true }
@@ -143,31 +270,110 @@ func TestRotationMessages(t *testing.T) {
 	checkMessages(t, map[string]messageCase{
 		"not settled": {
 			[]accounttest.Change{unresolved},
-			[]string{"after a rotation of API_GL that began on 2026-03-02T07:00:00Z", "neither the new password nor the one before works", "The engine keeps every one that may be", "reconcile/gl action=use_pending", "use_current", "action=adopt", "Each of these logs in once"},
+			[]string{
+				"after a rotation of API_GL that began on 2026-03-02T07:00:00Z",
+				"neither the new password nor the one before works", "The engine keeps every one that may be",
+				"reconcile/gl action=use_pending", "use_current", "action=adopt", "Each of these logs in once",
+			},
 			"use_previous",
 		},
-		"not settled, and one before that":   {[]accounttest.Change{unresolved, previous}, []string{"use_previous (the one that worked before that), or set one by hand"}, ""},
-		"not settled, the budget is spent":   {[]accounttest.Change{unresolved, withRefusals(2)}, []string{"login_failure_budget is used up"}, "neither"},
-		"not settled, spent without a 401":   {[]accounttest.Change{unresolved, accounttest.WithLedger(accounttest.LostTwice)}, []string{"login_failure_budget is used up"}, "neither"},
-		"not settled, and locked":            {[]accounttest.Change{unresolved, accounttest.WithView(accounttest.LockedView())}, []string{"the account is locked"}, "neither"},
-		"not settled, one more would lock":   {[]accounttest.Change{unresolved, accounttest.WithView(accounttest.Counted(4))}, []string{"one more failed login locks"}, "neither"},
+		"not settled, and one before that": {
+			[]accounttest.Change{unresolved, previous},
+			[]string{"use_previous (the one that worked before that), or set one by hand"},
+			"",
+		},
+		"not settled, the budget is spent": {[]accounttest.Change{unresolved, withRefusals(2)}, []string{"login_failure_budget is used up"}, "neither"},
+		"not settled, spent without a 401": {
+			[]accounttest.Change{unresolved, accounttest.WithLedger(accounttest.LostTwice)},
+			[]string{"login_failure_budget is used up"},
+			"neither",
+		},
+		"not settled, and locked": {
+			[]accounttest.Change{unresolved, accounttest.WithView(accounttest.LockedView())},
+			[]string{"the account is locked"},
+			"neither",
+		},
+		"not settled, one more would lock": {
+			[]accounttest.Change{unresolved, accounttest.WithView(accounttest.Counted(4))},
+			[]string{"one more failed login locks"},
+			"neither",
+		},
 		"not settled, and unlocked recently": {[]accounttest.Change{unresolved, unlockedNow}, []string{"no login is allowed now"}, "neither"},
-		"not settled, of a pair":             {[]accounttest.Change{pairInPhase(account.PhaseUnresolved), previous}, []string{"after a rotation of API_GL_2 that began", "reconcile/gl account=standby action=use_pending"}, "use_previous"},
-		"not settled, of a pair, and more":   {[]accounttest.Change{pairInPhase(account.PhaseUnresolved), standbyHasPrevious}, []string{"use_previous (the one that worked before that), or set one by hand"}, ""},
-		"not verified":                       {[]accounttest.Change{unverified}, []string{"Oracle reported that it set a new password for API_GL", "applications still read the one before", "The engine tries it now", "reconcile/gl action=release"}, "account="},
-		"not verified, and served":           {[]accounttest.Change{unverified, served}, []string{"applications already read the new one"}, "the one before"},
-		"not verified, refused once":         {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine tries it at 2026-03-02T09:30:00Z"}, ""},
-		"not verified, the budget is spent":  {[]accounttest.Change{unverified, accounttest.WithLedger(accounttest.HeldTwice), accounttest.WithLogin(account.LoginAccepted)}, []string{"The engine does not log in by itself", "action=release to try now"}, ""},
-		"not verified, of a pair":            {[]accounttest.Change{pairInPhase(account.PhaseUnverified)}, []string{"set a new password for API_GL_2", "reconcile/gl account=standby action=release"}, ""},
-		"the standby has a problem":          {[]accounttest.Change{accounttest.BesideStandby(refused)}, []string{"The login works, but the standby account of the pair has a problem", "read standby in status/gl"}, ""},
-		"stopped":                            {stoppedBy(account.DirectorySilent, ""), []string{"The login works, but the engine stopped rotating after 10 failed rotations in a row", "the directory idm did not answer: read directories/idm. Solve that, then write rotate/gl."}, ""},
-		"stopped, with Oracle's words":       {stoppedBy(account.PolicyRefused, "HTTP 400: too short."), []string{"adjust password_policy or password_length in the policy (HTTP 400: too short). Solve that, then write rotate/gl."}, ".."},
-		"stopped, without a directory":       {[]accounttest.Change{rotatesMonthly, afterTenFailures}, []string{"the pod did not answer the query about the user"}, "directories/"},
-		"refused, and nothing else is kept":  {[]accounttest.Change{refused}, []string{"write the right password to integrations/gl"}, "use_"},
-		"refused, and one is kept":           {[]accounttest.Change{refused, kept}, []string{"reconcile/gl", "action=use_pending (the last one that was sent to Oracle)."}, "use_previous"},
-		"refused, and one before":            {[]accounttest.Change{refused, previous}, []string{"reconcile/gl", "action=use_previous (the last other one that worked)."}, "use_pending"},
-		"refused, one kept and one before":   {[]accounttest.Change{refused, kept, previous}, []string{"action=use_pending (the last one that was sent to Oracle), or action=use_previous"}, ""},
-		"it logs in, and one is kept":        {[]accounttest.Change{kept, previous}, []string{"The login works, and every selected module answers."}, "use_"},
+		"not settled, of a pair": {
+			[]accounttest.Change{pairInPhase(account.PhaseUnresolved), previous},
+			[]string{"after a rotation of API_GL_2 that began", "reconcile/gl account=standby action=use_pending"},
+			"use_previous",
+		},
+		"not settled, of a pair, and more": {
+			[]accounttest.Change{pairInPhase(account.PhaseUnresolved), standbyHasPrevious},
+			[]string{"use_previous (the one that worked before that), or set one by hand"},
+			"",
+		},
+		"not verified": {
+			[]accounttest.Change{unverified},
+			[]string{
+				"Oracle reported that it set a new password for API_GL", "applications still read the one before",
+				"The engine tries it now", "reconcile/gl action=release",
+			},
+			"account=",
+		},
+		"not verified, and served":   {[]accounttest.Change{unverified, served}, []string{"applications already read the new one"}, "the one before"},
+		"not verified, refused once": {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine tries it at 2026-03-02T09:30:00Z"}, ""},
+		"not verified, the budget is spent": {
+			[]accounttest.Change{
+				unverified, accounttest.WithLedger(accounttest.HeldTwice), accounttest.WithLogin(account.LoginAccepted),
+			},
+			[]string{"The engine does not log in by itself", "action=release to try now"},
+			"",
+		},
+		"not verified, of a pair": {
+			[]accounttest.Change{pairInPhase(account.PhaseUnverified)},
+			[]string{"set a new password for API_GL_2", "reconcile/gl account=standby action=release"},
+			"",
+		},
+		"the standby has a problem": {
+			[]accounttest.Change{accounttest.BesideStandby(refused)},
+			[]string{"The login works, but the standby account of the pair has a problem", "read standby in status/gl"},
+			"",
+		},
+		"stopped": {
+			stoppedBy(account.DirectorySilent, ""),
+			[]string{
+				"The login works, but the engine stopped rotating after 10 failed rotations in a row",
+				"the directory idm did not answer: read directories/idm. Solve that, then write rotate/gl.",
+			},
+			"",
+		},
+		"stopped, with Oracle's words": {
+			stoppedBy(account.PolicyRefused, "HTTP 400: too short."),
+			[]string{
+				"adjust password_policy or password_length in the policy (HTTP 400: too short). " +
+					"Solve that, then write rotate/gl.",
+			},
+			"..",
+		},
+		"stopped, without a directory": {
+			[]accounttest.Change{rotatesMonthly, afterTenFailures},
+			[]string{"the pod did not answer the query about the user"},
+			"directories/",
+		},
+		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"write the right password to integrations/gl"}, "use_"},
+		"refused, and one is kept": {
+			[]accounttest.Change{refused, kept},
+			[]string{"reconcile/gl", "action=use_pending (the last one that was sent to Oracle)."},
+			"use_previous",
+		},
+		"refused, and one before": {
+			[]accounttest.Change{refused, previous},
+			[]string{"reconcile/gl", "action=use_previous (the last other one that worked)."},
+			"use_pending",
+		},
+		"refused, one kept and one before": {
+			[]accounttest.Change{refused, kept, previous},
+			[]string{"action=use_pending (the last one that was sent to Oracle), or action=use_previous"},
+			"",
+		},
+		"it logs in, and one is kept": {[]accounttest.Change{kept, previous}, []string{"The login works, and every selected module answers."}, "use_"},
 	})
 }
 
@@ -183,11 +389,20 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		changes []accounttest.Change
 		says    string
 	}{
-		"a person":                          {nil, "Set a new one for API_GL in Fusion, then write it to integrations/gl."},
-		"the engine, in time":               {[]accounttest.Change{monthly}, "The engine rotates it at 2026-05-"},
-		"the engine, but not by schedule":   {[]accounttest.Change{way}, "Write rotate/gl, or set rotate_before_expiry in the policy."},
-		"the engine, but only after it":     {[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }}, "Write rotate/gl, or set"},
-		"the engine, but not while stopped": {[]accounttest.Change{monthly, afterTenFailures, func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") }}, "Solve that, then write rotate/gl"},
+		"a person":                        {nil, "Set a new one for API_GL in Fusion, then write it to integrations/gl."},
+		"the engine, in time":             {[]accounttest.Change{monthly}, "The engine rotates it at 2026-05-"},
+		"the engine, but not by schedule": {[]accounttest.Change{way}, "Write rotate/gl, or set rotate_before_expiry in the policy."},
+		"the engine, but only after it": {
+			[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }},
+			"Write rotate/gl, or set",
+		},
+		"the engine, but not while stopped": {
+			[]accounttest.Change{
+				monthly, afterTenFailures,
+				func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") },
+			},
+			"Solve that, then write rotate/gl",
+		},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
@@ -223,7 +438,8 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 			switch {
 			case words == "":
 				t.Errorf("%s says nothing", why)
-			case strings.Contains(words, "%!"), strings.Contains(words, "  "), strings.HasSuffix(words, "."), strings.HasSuffix(words, "/"), unicode.IsUpper(first) && first != 'O':
+			case strings.Contains(words, "%!"), strings.Contains(words, "  "), strings.HasSuffix(words, "."),
+				strings.HasSuffix(words, "/"), unicode.IsUpper(first) && first != 'O':
 				t.Errorf("%s is not said in the middle of a sentence: %q", why, words)
 			}
 			if other, taken := seen[words]; taken && other != why {

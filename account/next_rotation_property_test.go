@@ -157,10 +157,13 @@ func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		b, _ := anyBasis(rt)
-		b.Last, b.Set, b.Expiry = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day)), time.Time{}, time.Time{}
+		b.Last = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day))
+		b.Set = time.Time{}
+		b.Expiry = time.Time{}
 		p := rotatingBy(rapid.SampledFrom(crons[1:9]).Draw(rt, "cron"), drawDuration(rt, "window", time.Hour, 3*account.Day))
 		now := b.Last.Add(drawDuration(rt, "since", 0, 40*account.Day))
-		if b.NotBefore = (time.Time{}); rapid.Bool().Draw(rt, "is held back") {
+		b.NotBefore = time.Time{}
+		if rapid.Bool().Draw(rt, "is held back") {
 			b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 5*account.Day))
 		}
 		if got, want := p.NextRotation(b, now), nextByWalking(rt, p, b, now); !got.Equal(want) {

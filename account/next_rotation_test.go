@@ -93,42 +93,77 @@ func TestNextRotation(t *testing.T) {
 	disabled.DisableAutomatedRotation = true
 	const quarter = 15 * time.Minute
 	tests := map[string]rotationCase{
-		"nothing is scheduled":                     {policy: account.DefaultPolicy(), basis: at(accounttest.Start), now: accounttest.Start},
-		"automated rotation is disabled":           {policy: disabled, basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)},
-		"there is no password yet":                 {policy: rotatingEvery(account.Day), now: accounttest.Start},
-		"an invalid schedule":                      {policy: rotatingBy("monthly", 0), basis: at(accounttest.Start), now: accounttest.Start},
-		"a period":                                 early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
-		"a missed period stays due":                early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)}, accounttest.Start.Add(account.Day), account.Day),
-		"the longest period":                       early(rotationCase{policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod), account.MaxPeriod),
-		"a period in another zone":                 early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start.In(time.FixedZone("", 3600))), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
-		"a period during a pause":                  {policy: rotatingEvery(account.Day), basis: pausedUntil(on(20, 12, 0)), now: on(10, 0, 0), first: on(20, 12, 0)},
-		"a period after a pause":                   early(rotationCase{policy: rotatingEvery(account.Day), basis: pausedUntil(on(2, 12, 0)), now: on(2, 7, 0)}, accounttest.Start.Add(account.Day), account.Day),
-		"a cron":                                   {night, at(accounttest.Start), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
-		"a cron in another zone":                   {night, at(accounttest.Start.In(time.FixedZone("", -36000))), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
-		"a cron over a weekend":                    {weekdays, at(on(6, 2, 20)), on(6, 2, 20), on(9, 2, 0), on(9, 2, 15)},
-		"a cron of every minute":                   {rotatingBy("* * * * *", 0), at(accounttest.Start), accounttest.Start, accounttest.Start.Add(time.Minute), accounttest.Start.Add(66 * time.Second)},
-		"a cron every hour":                        {rotatingBy("0 * * * *", 0), at(accounttest.Start), accounttest.Start, on(2, 7, 0), on(2, 7, 6)},
-		"at the slot itself":                       {night, at(on(3, 2, 0)), on(3, 2, 0), on(4, 2, 0), on(4, 2, 15)},
-		"by a person, right after the slot":        {night, at(on(3, 2, 0).Add(1)), on(3, 2, 1), on(4, 2, 0), on(4, 2, 15)},
-		"by a person, right before the slot":       {night, at(on(3, 2, 0).Add(-1)), on(3, 2, 0), on(3, 2, 0), on(3, 2, 15)},
-		"a missed slot stays due":                  {night, at(accounttest.Start), on(20, 12, 0), on(3, 2, 0), on(3, 2, 15)},
-		"a slot inside its window":                 {nightWindow, at(accounttest.Start), on(3, 3, 0).Add(-1), on(3, 2, 0), on(3, 2, 15)},
-		"a slot whose window has passed":           {nightWindow, at(accounttest.Start), on(3, 3, 0), on(4, 2, 0), on(4, 2, 15)},
-		"many slots whose windows have passed":     {nightWindow, at(accounttest.Start), on(20, 12, 0), on(21, 2, 0), on(21, 2, 15)},
-		"windows that overlap":                     {rotatingBy("0 * * * *", 3*time.Hour), at(accounttest.Start), on(3, 12, 30), on(3, 10, 0), on(3, 10, 6)},
-		"served inside a window that overlaps":     {rotatingBy("0 * * * *", 3*time.Hour), at(on(3, 12, 10)), on(3, 12, 30), on(3, 13, 0), on(3, 13, 6)},
-		"a window that never passes":               {rotatingBy("0 2 * * *", account.MaxPeriod), at(accounttest.Start), on(20, 12, 0), on(3, 2, 0), on(3, 2, 15)},
-		"a pause that ends inside the window":      {nightWindow, pausedUntil(on(3, 2, 30)), on(2, 12, 0), on(3, 2, 30), time.Time{}},
-		"a pause that ends after the window":       {nightWindow, pausedUntil(on(3, 12, 0)), on(2, 12, 0), on(4, 2, 0), on(4, 2, 15)},
-		"a pause that ends after a slot":           {night, pausedUntil(on(3, 12, 0)), on(2, 12, 0), on(3, 12, 0), time.Time{}},
-		"a pause that has ended":                   {nightWindow, pausedUntil(on(2, 12, 0)), on(3, 2, 30), on(3, 2, 0), on(3, 2, 15)},
-		"29 February":                              {rotatingBy("0 0 29 2 *", 0), at(accounttest.Start), accounttest.Start, time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2028, 2, 29, 0, 15, 0, 0, time.UTC)},
-		"29 February over the year 2100":           {rotatingBy("0 0 29 2 *", 0), at(time.Date(2096, 2, 29, 1, 0, 0, 0, time.UTC)), accounttest.Start.AddDate(75, 0, 0), time.Date(2104, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2104, 2, 29, 0, 15, 0, 0, time.UTC)},
-		"29 February over it, in another zone":     {rotatingBy("0 0 29 2 *", 0), at(time.Date(2096, 2, 29, 1, 0, 0, 0, time.UTC).In(time.FixedZone("", 36000))), accounttest.Start.AddDate(75, 0, 0), time.Date(2104, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2104, 2, 29, 0, 15, 0, 0, time.UTC)},
-		"29 February, missed, with a short window": {rotatingBy("0 0 29 2 *", time.Hour), at(accounttest.Start), time.Date(2028, 3, 1, 0, 0, 0, 0, time.UTC), time.Date(2032, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2032, 2, 29, 0, 15, 0, 0, time.UTC)},
-		"past the last year by a period":           {policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start.AddDate(7950, 0, 0)), now: accounttest.Start.AddDate(7950, 0, 0)},
-		"past the last year by cron":               {policy: rotatingBy("0 0 1 1 *", 0), basis: at(accounttest.Start.AddDate(7973, 0, 0)), now: accounttest.Start.AddDate(7973, 0, 0)},
-		"in the last year":                         {rotatingBy("0 0 31 12 *", 0), at(accounttest.Start.AddDate(7973, 0, 0)), accounttest.Start.AddDate(7973, 0, 0), accounttest.Start.AddDate(7973, 9, 29).Add(-6 * time.Hour), accounttest.Start.AddDate(7973, 9, 29).Add(-6*time.Hour + quarter)},
+		"nothing is scheduled":           {policy: account.DefaultPolicy(), basis: at(accounttest.Start), now: accounttest.Start},
+		"automated rotation is disabled": {policy: disabled, basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)},
+		"there is no password yet":       {policy: rotatingEvery(account.Day), now: accounttest.Start},
+		"an invalid schedule":            {policy: rotatingBy("monthly", 0), basis: at(accounttest.Start), now: accounttest.Start},
+		"a period": early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start},
+			accounttest.Start.Add(account.Day), account.Day),
+		"a missed period stays due": early(rotationCase{
+			policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day),
+		}, accounttest.Start.Add(account.Day), account.Day),
+		"the longest period": early(rotationCase{
+			policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start), now: accounttest.Start,
+		}, accounttest.Start.Add(account.MaxPeriod), account.MaxPeriod),
+		"a period in another zone": early(rotationCase{
+			policy: rotatingEvery(account.Day), basis: at(accounttest.Start.In(time.FixedZone("", 3600))), now: accounttest.Start,
+		}, accounttest.Start.Add(account.Day), account.Day),
+		"a period during a pause": {policy: rotatingEvery(account.Day), basis: pausedUntil(on(20, 12, 0)), now: on(10, 0, 0), first: on(20, 12, 0)},
+		"a period after a pause": early(rotationCase{
+			policy: rotatingEvery(account.Day), basis: pausedUntil(on(2, 12, 0)), now: on(2, 7, 0),
+		}, accounttest.Start.Add(account.Day), account.Day),
+		"a cron":                 {night, at(accounttest.Start), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
+		"a cron in another zone": {night, at(accounttest.Start.In(time.FixedZone("", -36000))), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
+		"a cron over a weekend":  {weekdays, at(on(6, 2, 20)), on(6, 2, 20), on(9, 2, 0), on(9, 2, 15)},
+		"a cron of every minute": {
+			rotatingBy("* * * * *", 0), at(accounttest.Start), accounttest.Start, accounttest.Start.Add(time.Minute),
+			accounttest.Start.Add(66 * time.Second),
+		},
+		"a cron every hour":                    {rotatingBy("0 * * * *", 0), at(accounttest.Start), accounttest.Start, on(2, 7, 0), on(2, 7, 6)},
+		"at the slot itself":                   {night, at(on(3, 2, 0)), on(3, 2, 0), on(4, 2, 0), on(4, 2, 15)},
+		"by a person, right after the slot":    {night, at(on(3, 2, 0).Add(1)), on(3, 2, 1), on(4, 2, 0), on(4, 2, 15)},
+		"by a person, right before the slot":   {night, at(on(3, 2, 0).Add(-1)), on(3, 2, 0), on(3, 2, 0), on(3, 2, 15)},
+		"a missed slot stays due":              {night, at(accounttest.Start), on(20, 12, 0), on(3, 2, 0), on(3, 2, 15)},
+		"a slot inside its window":             {nightWindow, at(accounttest.Start), on(3, 3, 0).Add(-1), on(3, 2, 0), on(3, 2, 15)},
+		"a slot whose window has passed":       {nightWindow, at(accounttest.Start), on(3, 3, 0), on(4, 2, 0), on(4, 2, 15)},
+		"many slots whose windows have passed": {nightWindow, at(accounttest.Start), on(20, 12, 0), on(21, 2, 0), on(21, 2, 15)},
+		"windows that overlap":                 {rotatingBy("0 * * * *", 3*time.Hour), at(accounttest.Start), on(3, 12, 30), on(3, 10, 0), on(3, 10, 6)},
+		"served inside a window that overlaps": {rotatingBy("0 * * * *", 3*time.Hour), at(on(3, 12, 10)), on(3, 12, 30), on(3, 13, 0), on(3, 13, 6)},
+		"a window that never passes":           {rotatingBy("0 2 * * *", account.MaxPeriod), at(accounttest.Start), on(20, 12, 0), on(3, 2, 0), on(3, 2, 15)},
+		"a pause that ends inside the window":  {nightWindow, pausedUntil(on(3, 2, 30)), on(2, 12, 0), on(3, 2, 30), time.Time{}},
+		"a pause that ends after the window":   {nightWindow, pausedUntil(on(3, 12, 0)), on(2, 12, 0), on(4, 2, 0), on(4, 2, 15)},
+		"a pause that ends after a slot":       {night, pausedUntil(on(3, 12, 0)), on(2, 12, 0), on(3, 12, 0), time.Time{}},
+		"a pause that has ended":               {nightWindow, pausedUntil(on(2, 12, 0)), on(3, 2, 30), on(3, 2, 0), on(3, 2, 15)},
+		"29 February": {
+			rotatingBy("0 0 29 2 *", 0), at(accounttest.Start), accounttest.Start, time.Date(2028, 2, 29, 0, 0, 0, 0, time.UTC),
+			time.Date(2028, 2, 29, 0, 15, 0, 0, time.UTC),
+		},
+		"29 February over the year 2100": {
+			rotatingBy("0 0 29 2 *", 0), at(time.Date(2096, 2, 29, 1, 0, 0, 0, time.UTC)), accounttest.Start.AddDate(75, 0, 0),
+			time.Date(2104, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2104, 2, 29, 0, 15, 0, 0, time.UTC),
+		},
+		"29 February over it, in another zone": {
+			rotatingBy("0 0 29 2 *", 0), at(time.Date(2096, 2, 29, 1, 0, 0, 0, time.UTC).In(time.FixedZone("", 36000))),
+			accounttest.Start.AddDate(75, 0, 0), time.Date(2104, 2, 29, 0, 0, 0, 0, time.UTC),
+			time.Date(2104, 2, 29, 0, 15, 0, 0, time.UTC),
+		},
+		"29 February, missed, with a short window": {
+			rotatingBy("0 0 29 2 *", time.Hour), at(accounttest.Start), time.Date(2028, 3, 1, 0, 0, 0, 0, time.UTC),
+			time.Date(2032, 2, 29, 0, 0, 0, 0, time.UTC), time.Date(2032, 2, 29, 0, 15, 0, 0, time.UTC),
+		},
+		"past the last year by a period": {
+			policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start.AddDate(7950, 0, 0)),
+			now: accounttest.Start.AddDate(7950, 0, 0),
+		},
+		"past the last year by cron": {
+			policy: rotatingBy("0 0 1 1 *", 0), basis: at(accounttest.Start.AddDate(7973, 0, 0)),
+			now: accounttest.Start.AddDate(7973, 0, 0),
+		},
+		"in the last year": {
+			rotatingBy("0 0 31 12 *", 0), at(accounttest.Start.AddDate(7973, 0, 0)), accounttest.Start.AddDate(7973, 0, 0),
+			accounttest.Start.AddDate(7973, 9, 29).Add(-6 * time.Hour),
+			accounttest.Start.AddDate(7973, 9, 29).Add(-6*time.Hour + quarter),
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -160,33 +195,94 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 	disabled.DisableAutomatedRotation = true
 	before := rotatingBefore(fortnight)
 	tests := map[string]rotationCase{
-		"a password that expires":                   early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"a password that never does":                {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start}, now: accounttest.Start},
-		"a password whose age nobody knows":         early(rotationCase{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"an expiry without rotate_before_expiry":    {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
-		"automated rotation is disabled":            {policy: disabled, basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
-		"missed, and expired meanwhile":             early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start.Add(100 * day)}, accounttest.Start.Add(76*day), fortnight),
-		"imported in the middle of its life":        early(rotationCase{policy: before, basis: lives(45*day, 90*day), now: accounttest.Start}, accounttest.Start.Add(31*day), fortnight),
-		"imported near its end":                     {policy: before, basis: lives(80*day, 90*day), now: accounttest.Start, first: accounttest.Start},
-		"imported when it had expired":              {policy: before, basis: lives(100*day, 90*day), now: accounttest.Start, first: accounttest.Start},
-		"imported near its end, in a pause":         {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day), NotBefore: accounttest.Start.Add(day)}, now: accounttest.Start, first: accounttest.Start.Add(day)},
-		"nearly the whole life ahead of its end":    early(rotationCase{policy: rotatingBefore(89 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
-		"a directory that lets it live as long":     early(rotationCase{policy: before, basis: lives(0, fortnight), now: accounttest.Start}, accounttest.Start.Add(7*day), 7*day),
-		"a directory that lets it live a bit more":  early(rotationCase{policy: before, basis: lives(0, fortnight+time.Minute-1), now: accounttest.Start}, accounttest.Start.Add(7*day+30*time.Second), 7*day),
-		"the shortest life that is long enough":     early(rotationCase{policy: before, basis: lives(0, fortnight+time.Minute), now: accounttest.Start}, accounttest.Start.Add(time.Minute), time.Minute),
-		"a directory that lets it live two days":    early(rotationCase{policy: before, basis: lives(0, 2*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
-		"a life that ended before it began":         {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day)}, now: accounttest.Start, first: accounttest.Start},
-		"rotated, and the directory shows it":       early(rotationCase{policy: before, basis: ofRotation(lives(-time.Second, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day+time.Second), fortnight),
-		"rotated, and set once more since":          early(rotationCase{policy: before, basis: ofRotation(lives(-10*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(86*day), fortnight),
-		"rotated, and nobody knows when it was set": early(rotationCase{policy: before, basis: ofRotation(account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"rotated, and it never expires":             {policy: before, basis: ofRotation(account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-90 * day)}), now: accounttest.Start},
-		"rotated, and the directory is slow":        early(rotationCase{policy: before, basis: ofRotation(lives(90*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"rotated by the year, and it is slow":       early(rotationCase{policy: before, basis: ofRotation(lives(5000*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"a period that is shorter":                  early(rotationCase{policy: withPeriod(30 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(30*day), 30*day),
-		"a period that is longer":                   early(rotationCase{policy: withPeriod(365 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"a slot that is later, and outside windows": early(rotationCase{policy: withWindow, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"the oldest password":                       early(rotationCase{policy: rotatingBefore(account.MaxPeriod / 2), basis: lives(0, account.MaxPeriod), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod/2), account.MaxPeriod/2),
-		"set when time began":                       early(rotationCase{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"a password that expires": early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start},
+			accounttest.Start.Add(76*day), fortnight),
+		"a password that never does": {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start}, now: accounttest.Start},
+		"a password whose age nobody knows": early(rotationCase{
+			policy: before, basis: account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)},
+			now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"an expiry without rotate_before_expiry": {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
+		"automated rotation is disabled":         {policy: disabled, basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
+		"missed, and expired meanwhile": early(rotationCase{
+			policy: before, basis: lives(0, 90*day), now: accounttest.Start.Add(100 * day),
+		}, accounttest.Start.Add(76*day), fortnight),
+		"imported in the middle of its life": early(rotationCase{
+			policy: before, basis: lives(45*day, 90*day), now: accounttest.Start,
+		}, accounttest.Start.Add(31*day), fortnight),
+		"imported near its end":        {policy: before, basis: lives(80*day, 90*day), now: accounttest.Start, first: accounttest.Start},
+		"imported when it had expired": {policy: before, basis: lives(100*day, 90*day), now: accounttest.Start, first: accounttest.Start},
+		"imported near its end, in a pause": {
+			policy: before,
+			basis: account.RotationBasis{
+				Last: accounttest.Start, Set: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day),
+				NotBefore: accounttest.Start.Add(day),
+			},
+			now: accounttest.Start, first: accounttest.Start.Add(day),
+		},
+		"nearly the whole life ahead of its end": early(rotationCase{
+			policy: rotatingBefore(89 * day), basis: lives(0, 90*day), now: accounttest.Start,
+		}, accounttest.Start.Add(day), day),
+		"a directory that lets it live as long": early(rotationCase{
+			policy: before, basis: lives(0, fortnight), now: accounttest.Start,
+		}, accounttest.Start.Add(7*day), 7*day),
+		"a directory that lets it live a bit more": early(rotationCase{
+			policy: before, basis: lives(0, fortnight+time.Minute-1), now: accounttest.Start,
+		}, accounttest.Start.Add(7*day+30*time.Second), 7*day),
+		"the shortest life that is long enough": early(rotationCase{
+			policy: before, basis: lives(0, fortnight+time.Minute), now: accounttest.Start,
+		}, accounttest.Start.Add(time.Minute), time.Minute),
+		"a directory that lets it live two days": early(rotationCase{
+			policy: before, basis: lives(0, 2*day), now: accounttest.Start,
+		}, accounttest.Start.Add(day), day),
+		"a life that ended before it began": {
+			policy: before,
+			basis: account.RotationBasis{
+				Last: accounttest.Start, Set: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day),
+			},
+			now: accounttest.Start, first: accounttest.Start,
+		},
+		"rotated, and the directory shows it": early(rotationCase{
+			policy: before, basis: ofRotation(lives(-time.Second, 90*day)), now: accounttest.Start,
+		}, accounttest.Start.Add(76*day+time.Second), fortnight),
+		"rotated, and set once more since": early(rotationCase{
+			policy: before, basis: ofRotation(lives(-10*day, 90*day)), now: accounttest.Start,
+		}, accounttest.Start.Add(86*day), fortnight),
+		"rotated, and nobody knows when it was set": early(rotationCase{
+			policy: before,
+			basis:  ofRotation(account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}),
+			now:    accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"rotated, and it never expires": {
+			policy: before,
+			basis:  ofRotation(account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-90 * day)}),
+			now:    accounttest.Start,
+		},
+		"rotated, and the directory is slow": early(rotationCase{
+			policy: before, basis: ofRotation(lives(90*day, 90*day)), now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"rotated by the year, and it is slow": early(rotationCase{
+			policy: before, basis: ofRotation(lives(5000*day, 90*day)), now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"a period that is shorter": early(rotationCase{
+			policy: withPeriod(30 * day), basis: lives(0, 90*day), now: accounttest.Start,
+		}, accounttest.Start.Add(30*day), 30*day),
+		"a period that is longer": early(rotationCase{
+			policy: withPeriod(365 * day), basis: lives(0, 90*day), now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"a slot that is later, and outside windows": early(rotationCase{
+			policy: withWindow, basis: lives(0, 90*day), now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
+		"the oldest password": early(rotationCase{
+			policy: rotatingBefore(account.MaxPeriod / 2), basis: lives(0, account.MaxPeriod), now: accounttest.Start,
+		}, accounttest.Start.Add(account.MaxPeriod/2), account.MaxPeriod/2),
+		"set when time began": early(rotationCase{
+			policy: before,
+			basis: account.RotationBasis{
+				Last: accounttest.Start, Set: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day),
+			},
+			now: accounttest.Start,
+		}, accounttest.Start.Add(76*day), fortnight),
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -209,16 +305,17 @@ func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
 	tests := map[string]rotationCase{
-		"a period":                       {policy: rotatingEvery(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
-		"the longest period":             {policy: rotatingEvery(account.MaxPeriod), basis: ahead, now: accounttest.Start, first: accounttest.Start},
-		"a cron":                         {policy: rotatingBy("0 2 * * *", 0), basis: ahead, now: accounttest.Start, first: accounttest.Start},
-		"a cron with a window":           {rotatingBy("0 2 * * *", time.Hour), ahead, accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
-		"a cron inside its window":       {policy: rotatingBy("30 5 * * *", time.Hour), basis: ahead, now: accounttest.Start, first: accounttest.Start},
-		"before an expiry":               {policy: rotatingBefore(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
-		"in a pause":                     {policy: rotatingEvery(account.Day), basis: paused, now: accounttest.Start, first: accounttest.Start.Add(time.Hour)},
-		"no schedule":                    {policy: account.DefaultPolicy(), basis: ahead, now: accounttest.Start},
-		"disabled":                       {policy: disabled, basis: ahead, now: accounttest.Start},
-		"a clock that differs a bit":     early(rotationCase{policy: rotatingEvery(account.Day), basis: bit, now: accounttest.Start}, bit.Last.Add(account.Day), account.Day),
+		"a period":                 {policy: rotatingEvery(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
+		"the longest period":       {policy: rotatingEvery(account.MaxPeriod), basis: ahead, now: accounttest.Start, first: accounttest.Start},
+		"a cron":                   {policy: rotatingBy("0 2 * * *", 0), basis: ahead, now: accounttest.Start, first: accounttest.Start},
+		"a cron with a window":     {rotatingBy("0 2 * * *", time.Hour), ahead, accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
+		"a cron inside its window": {policy: rotatingBy("30 5 * * *", time.Hour), basis: ahead, now: accounttest.Start, first: accounttest.Start},
+		"before an expiry":         {policy: rotatingBefore(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
+		"in a pause":               {policy: rotatingEvery(account.Day), basis: paused, now: accounttest.Start, first: accounttest.Start.Add(time.Hour)},
+		"no schedule":              {policy: account.DefaultPolicy(), basis: ahead, now: accounttest.Start},
+		"disabled":                 {policy: disabled, basis: ahead, now: accounttest.Start},
+		"a clock that differs a bit": early(rotationCase{policy: rotatingEvery(account.Day), basis: bit, now: accounttest.Start},
+			bit.Last.Add(account.Day), account.Day),
 		"a clock that differs more":      {policy: rotatingEvery(account.Day), basis: bitMore, now: accounttest.Start, first: accounttest.Start},
 		"a password that never expires":  {policy: rotatingBefore(account.Day), basis: bitMore, now: accounttest.Start},
 		"a bit, and a slot between both": {rotatingBy("3 6 * * *", 0), bit, accounttest.Start, on(3, 6, 3), on(3, 6, 18)},

@@ -28,8 +28,9 @@ func TestObserved(t *testing.T) {
 		return accounttest.See(accounttest.Spent(charges...), accounttest.Uncounted(oracle.No), accounttest.Start)
 	}
 	wasCounted := func(charges ...account.Charge) account.Ledger {
-		l := accounttest.See(accounttest.Spent(charges...), accounttest.Counted(len(charges)), accounttest.Start.Add(10*time.Second)) // past the margin of the last one
-		l.DirectoryCountedRefusal = true                                                                                              // as lookups before and after a login would show
+		at := accounttest.Start.Add(10 * time.Second) // past the margin of the last login
+		l := accounttest.See(accounttest.Spent(charges...), accounttest.Counted(len(charges)), at)
+		l.DirectoryCountedRefusal = true // as lookups before and after a login would show
 		return l
 	}
 	noCount := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.LoginAttempts = nil })
@@ -46,50 +47,134 @@ func TestObserved(t *testing.T) {
 		locked, idle bool // seen locked, seen inactive
 		lifted       bool // Ledger.Lifted is the time of this observation
 	}{
-		"unlocked, unproven directory":                      {withUnprovenDirectory(wasLocked(accounttest.EngineRefused, accounttest.EngineRefused)), accounttest.Counted(0), byDefault, hour, "ab", false, false, true},
-		"unlocked, unproven directory, nothing was refused": {withUnprovenDirectory(accounttest.See(accounttest.Spent(accounttest.EngineUnanswered), accounttest.LockedView(), accounttest.Start.Add(time.Minute))), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
-		"count 0, unproven directory":                       {withUnprovenDirectory(wasCounted(accounttest.EngineRefused)), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
-		"count 0, unproven directory, nothing was refused":  {withUnprovenDirectory(accounttest.Spent(accounttest.EngineUnanswered)), accounttest.Counted(0), byDefault, hour, "a", false, false, false},
-		"nothing known before":                              {account.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
-		"locked":                                            {accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
-		"locked still":                                      {wasLocked(accounttest.EngineRefused), accounttest.LockedView(), byDefault, dayLater, "a", true, false, false},
-		"unlocked: the charges drop to 0":                   {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
-		"unlocked: the charges drop to 1":                   {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, hour, "b", false, false, true},
-		"unlocked: it counts as many":                       {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(2), byDefault, hour, "ab", false, false, true},
-		"unlocked: it counts more":                          {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(4), byDefault, hour, "ab", false, false, true},
-		"unlocked: it does not count":                       {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), noCount, byDefault, hour, "ab", false, false, true},
-		"unlocked while the hold runs":                      {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), byDefault, accounttest.Start.Add(time.Second), "", false, false, true},
-		"unlocked, and the hold never ends":                 {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, hour, "", false, false, true},
-		"unlocked: people's charges drop as well":           {wasLocked(accounttest.PersonRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
-		"it does not say whether it is locked":              {wasLocked(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", true, false, false},
-		"no such user after it was locked":                  {wasLocked(accounttest.EngineRefused), accounttest.NoUserView, byDefault, dayLater, "a", true, false, false},
-		"unlocked, and not active":                          {wasLocked(accounttest.EngineRefused), inactive, byDefault, hour, "", false, true, false},
-		"count 0, the hold has ended":                       {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, the hold runs":                            {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "a", false, false, false},
-		"count 0, the hold of the last one runs":            {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "ab", false, false, false},
-		"count 0 of two, the hold has ended":                {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, the hold never ends":                      {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, accounttest.Start.Add(5000 * time.Hour), "a", false, false, false},
-		"count 0, nothing was refused":                      {accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, hour, "", false, false, false},
-		"count 0, nothing was refused, no hold":             {accounttest.Spent(accounttest.EngineUnanswered), accounttest.Counted(0), noSecondTry, hour, "", false, false, false},
-		"count 0, the refusal was never counted":            {accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
-		"count 0 of one refused and one unanswered":         {wasCounted(accounttest.EngineRefused, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, and it does not say whether locked":       {wasCounted(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", false, false, false},
-		"count 1, the hold has ended":                       {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, dayLater, "ab", false, false, false},
-		"it does not count, the hold has ended":             {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, dayLater, "a", false, false, false},
-		"a password was set":                                {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), setAt(30 * time.Minute), byDefault, hour, "ab", false, false, false},
-		"inactive":                                          {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), byDefault, hour, "a", false, true, false},
-		"active again: the charges stay":                    {wasInactive(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "ab", false, false, true},
-		"active again, and the count is 0":                  {wasInactive(accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
-		"active always":                                     {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "a", false, false, false},
-		"it does not say whether it is active":              {wasInactive(accounttest.EngineRefused), accounttest.Uncounted(oracle.NotKnown), byDefault, hour, "a", false, true, false},
-		"locked and inactive":                               {accounttest.Spent(accounttest.EngineRefused), lockedInactive, byDefault, hour, "a", true, true, false},
-		"active again, still locked":                        {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
-		"both at once":                                      {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.Counted(0), byDefault, hour, "", false, false, true},
-		"unlocked first": {
-			accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), inactive, accounttest.Start), accounttest.Counted(0), byDefault, hour, "", false, false, true,
+		"unlocked, unproven directory": {
+			withUnprovenDirectory(wasLocked(accounttest.EngineRefused, accounttest.EngineRefused)), accounttest.Counted(0),
+			byDefault, hour, "ab", false, false, true,
 		},
-		"locked again in the wait":   {accounttest.See(wasLocked(accounttest.EngineRefused), accounttest.Counted(0), accounttest.Start), accounttest.LockedView(), byDefault, hour, "", true, false, false},
-		"inactive again in the wait": {accounttest.See(wasLocked(accounttest.EngineRefused), accounttest.Counted(0), accounttest.Start), inactive, byDefault, hour, "", false, true, false},
+		"unlocked, unproven directory, nothing was refused": {
+			withUnprovenDirectory(accounttest.See(accounttest.Spent(accounttest.EngineUnanswered), accounttest.LockedView(),
+				accounttest.Start.Add(time.Minute))),
+			accounttest.Counted(0), byDefault, hour, "a", false, false, true,
+		},
+		"count 0, unproven directory": {
+			withUnprovenDirectory(wasCounted(accounttest.EngineRefused)), accounttest.Counted(0), byDefault, dayLater, "a",
+			false, false, false,
+		},
+		"count 0, unproven directory, nothing was refused": {
+			withUnprovenDirectory(accounttest.Spent(accounttest.EngineUnanswered)), accounttest.Counted(0), byDefault, hour, "a",
+			false, false, false,
+		},
+		"nothing known before": {account.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
+		"locked":               {accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
+		"locked still":         {wasLocked(accounttest.EngineRefused), accounttest.LockedView(), byDefault, dayLater, "a", true, false, false},
+		"unlocked: the charges drop to 0": {
+			wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "",
+			false, false, true,
+		},
+		"unlocked: the charges drop to 1": {
+			wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, hour, "b",
+			false, false, true,
+		},
+		"unlocked: it counts as many": {
+			wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(2), byDefault, hour, "ab",
+			false, false, true,
+		},
+		"unlocked: it counts more": {
+			wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(4), byDefault, hour, "ab",
+			false, false, true,
+		},
+		"unlocked: it does not count": {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), noCount, byDefault, hour, "ab", false, false, true},
+		"unlocked while the hold runs": {
+			wasLocked(accounttest.EngineRefused), accounttest.Counted(0), byDefault, accounttest.Start.Add(time.Second), "",
+			false, false, true,
+		},
+		"unlocked, and the hold never ends": {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, hour, "", false, false, true},
+		"unlocked: people's charges drop as well": {
+			wasLocked(accounttest.PersonRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "",
+			false, false, true,
+		},
+		"it does not say whether it is locked": {wasLocked(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", true, false, false},
+		"no such user after it was locked":     {wasLocked(accounttest.EngineRefused), accounttest.NoUserView, byDefault, dayLater, "a", true, false, false},
+		"unlocked, and not active":             {wasLocked(accounttest.EngineRefused), inactive, byDefault, hour, "", false, true, false},
+		"count 0, the hold has ended":          {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
+		"count 0, the hold runs": {
+			wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "a", false, false, false,
+		},
+		"count 0, the hold of the last one runs": {
+			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1),
+			"ab", false, false, false,
+		},
+		"count 0 of two, the hold has ended": {
+			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "",
+			false, false, false,
+		},
+		"count 0, the hold never ends": {
+			wasCounted(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, accounttest.Start.Add(5000 * time.Hour),
+			"a", false, false, false,
+		},
+		"count 0, nothing was refused": {
+			accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault,
+			hour, "", false, false, false,
+		},
+		"count 0, nothing was refused, no hold": {
+			accounttest.Spent(accounttest.EngineUnanswered), accounttest.Counted(0), noSecondTry, hour, "", false, false, false,
+		},
+		"count 0, the refusal was never counted": {
+			accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false,
+		},
+		"count 0 of one refused and one unanswered": {
+			wasCounted(accounttest.EngineRefused, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, dayLater, "",
+			false, false, false,
+		},
+		"count 0, and it does not say whether locked": {wasCounted(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", false, false, false},
+		"count 1, the hold has ended": {
+			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, dayLater, "ab",
+			false, false, false,
+		},
+		"it does not count, the hold has ended": {
+			accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, dayLater, "a",
+			false, false, false,
+		},
+		"a password was set": {
+			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), setAt(30 * time.Minute), byDefault, hour, "ab",
+			false, false, false,
+		},
+		"inactive": {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), byDefault, hour, "a", false, true, false},
+		"active again: the charges stay": {
+			wasInactive(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour,
+			"ab", false, false, true,
+		},
+		"active again, and the count is 0": {wasInactive(accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
+		"active always": {
+			accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "a", false,
+			false, false,
+		},
+		"it does not say whether it is active": {
+			wasInactive(accounttest.EngineRefused), accounttest.Uncounted(oracle.NotKnown), byDefault, hour, "a", false,
+			true, false,
+		},
+		"locked and inactive": {accounttest.Spent(accounttest.EngineRefused), lockedInactive, byDefault, hour, "a", true, true, false},
+		"active again, still locked": {
+			accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start),
+			accounttest.LockedView(), byDefault, hour, "a", true, false, false,
+		},
+		"both at once": {
+			accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start),
+			accounttest.Counted(0), byDefault, hour, "", false, false, true,
+		},
+		"unlocked first": {
+			accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start),
+				inactive, accounttest.Start),
+			accounttest.Counted(0), byDefault, hour, "", false, false, true,
+		},
+		"locked again in the wait": {
+			accounttest.See(wasLocked(accounttest.EngineRefused), accounttest.Counted(0), accounttest.Start),
+			accounttest.LockedView(), byDefault, hour, "", true, false, false,
+		},
+		"inactive again in the wait": {
+			accounttest.See(wasLocked(accounttest.EngineRefused), accounttest.Counted(0), accounttest.Start), inactive, byDefault,
+			hour, "", false, true, false,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -131,7 +216,10 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 		"past the margin of an unanswered login":    {accounttest.Spent(accounttest.EngineUnanswered), 0, accounttest.Start.Add(5 * time.Second), false},
 		"right after a refusal, which was answered": {accounttest.Spent(accounttest.EngineRefused), 0, accounttest.Start, false},
 		"a login was accepted meanwhile":            {accounttest.Spent(accounttest.EngineRefused).Accepted(), 1, accounttest.Start.Add(time.Hour), true},
-		"a password was written meanwhile":          {accounttest.Spent(accounttest.EngineRefused).PasswordWritten("new", byDefault, accounttest.Start), 1, accounttest.Start.Add(time.Hour), true},
+		"a password was written meanwhile": {
+			accounttest.Spent(accounttest.EngineRefused).PasswordWritten("new", byDefault, accounttest.Start), 1,
+			accounttest.Start.Add(time.Hour), true,
+		},
 	}
 	for name, tt := range tests {
 		l := tt.before.Observed(account.Observation{
@@ -160,15 +248,20 @@ func TestUnlockForgetsRefusedPasswords(t *testing.T) {
 
 func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	t.Parallel()
-	l := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start.Add(time.Minute))
+	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start)
+	l = accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Minute))
 	l.DirectoryCountedRefusal = true
-	if same := l.ObservedBy(accounttest.DirectoryID); same.Observation == nil || same.Lifted.IsZero() || !same.DirectorySeesLogins || !same.DirectoryCountedRefusal {
+	same := l.ObservedBy(accounttest.DirectoryID)
+	if same.Observation == nil || same.Lifted.IsZero() || !same.DirectorySeesLogins || !same.DirectoryCountedRefusal {
 		t.Errorf("seen by the same directory: %+v", same)
 	}
-	l = accounttest.See(accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Hour)), accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }), accounttest.Start.Add(time.Hour))
+	l = accounttest.See(accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Hour)),
+		accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }),
+		accounttest.Start.Add(time.Hour))
 	for _, other := range []string{"other", ""} {
 		got := l.ObservedBy(other)
-		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.DirectorySeesLogins || got.DirectoryCountedRefusal || accounttest.Kept(got) != "a" {
+		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.DirectorySeesLogins ||
+			got.DirectoryCountedRefusal || accounttest.Kept(got) != "a" {
 			t.Errorf("seen by %q: %+v", other, got)
 		}
 	}
@@ -206,7 +299,9 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 	t.Parallel()
 	later := accounttest.Start.Add(time.Hour)
 	for name, l := range map[string]account.Ledger{
-		"a count of 0": accounttest.Spent(accounttest.EnginePending), "an unlock": accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.EnginePending), accounttest.LockedView(), later),
+		"a count of 0": accounttest.Spent(accounttest.EnginePending),
+		"an unlock": accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.EnginePending),
+			accounttest.LockedView(), later),
 	} {
 		got := accounttest.See(l, accounttest.Counted(0), later)
 		if decision := account.Allow(got, account.DefaultPolicy(), account.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.Ping {
@@ -224,7 +319,8 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	bare := func(v oracle.UserStatus) oracle.UserStatus {
 		return accounttest.With(v, func(v *oracle.UserStatus) { v.Rules = oracle.Rules{} })
 	}
-	l := accounttest.See(accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start), bare(accounttest.Counted(4)), accounttest.Start.Add(time.Hour))
+	l := accounttest.See(accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start),
+		bare(accounttest.Counted(4)), accounttest.Start.Add(time.Hour))
 	if got := account.Allow(l, account.DefaultPolicy(), account.ByEngine, accounttest.Start.Add(2*time.Hour)); got.Denial != account.DenyLastAttempt {
 		t.Errorf("the guard says %+v", got)
 	}
@@ -232,7 +328,9 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	if left, _ := (account.Snapshot{Ledger: l}).AttemptsLeft(); left != 6 {
 		t.Errorf("with another policy %d are left", left)
 	}
-	if got := account.Allow(accounttest.See(account.Ledger{}, bare(accounttest.Counted(4)), accounttest.Start), account.DefaultPolicy(), account.ByEngine, accounttest.Start); got.Denial != account.Allowed {
+	got := account.Allow(accounttest.See(account.Ledger{}, bare(accounttest.Counted(4)), accounttest.Start),
+		account.DefaultPolicy(), account.ByEngine, accounttest.Start)
+	if got.Denial != account.Allowed {
 		t.Errorf("without any: %+v", got)
 	}
 }

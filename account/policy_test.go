@@ -157,7 +157,10 @@ func TestExpiry(t *testing.T) {
 func TestScheduleKey(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
-	for _, p := range []account.Policy{checkingEvery(time.Hour), checkingEvery(61 * time.Minute), checkingEvery(time.Hour + 1), checkingBy("0 * * * *"), checkingBy("0 */1 * * *"), checkingBy("1h0m0s")} {
+	for _, p := range []account.Policy{
+		checkingEvery(time.Hour), checkingEvery(61 * time.Minute), checkingEvery(time.Hour + 1), checkingBy("0 * * * *"),
+		checkingBy("0 */1 * * *"), checkingBy("1h0m0s"),
+	} {
 		if seen[p.ScheduleKey()] {
 			t.Errorf("key %q is not the schedule's own", p.ScheduleKey())
 		}
@@ -181,7 +184,8 @@ func TestValidateRotation(t *testing.T) {
 		never  = "rotation_schedule: matches no date, so correct the cron expression"
 		before = "rotate_before_expiry must be from 60 to 3153600000 seconds, or 0 for never"
 		age    = "rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: send one, or 0 for rotate_before_expiry"
-		order  = "rotate_before_expiry must be shorter than password_max_age by 60 seconds or more, because otherwise every password is rotated as soon as it is set"
+		order  = "rotate_before_expiry must be shorter than password_max_age by 60 seconds or more, " +
+			"because otherwise every password is rotated as soon as it is set"
 		name   = `password_policy must be the name of a Vault password policy: letters, digits, "_", "-", "." and "/", at most 128 characters`
 		length = "password_length must be from 16 to 64"
 	)
@@ -265,7 +269,10 @@ func TestRotationFieldsKeepStoredNames(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := account.DefaultPolicy()
-	want.RotationPeriod, want.RotationSchedule, want.RotationWindow, want.RotateBeforeExpiry = 1, "s", 2, 3
+	want.RotationPeriod = 1
+	want.RotationSchedule = "s"
+	want.RotationWindow = 2
+	want.RotateBeforeExpiry = 3
 	want.DisableAutomatedRotation, want.PasswordPolicy, want.PasswordLength = true, "p", 4
 	if p != want {
 		t.Errorf("read as %+v, want %+v", p, want)

@@ -73,9 +73,11 @@ func TestRetryDue(t *testing.T) {
 		retry account.Retry
 		want  time.Time
 	}{
-		"what never failed is due now":               {account.Retry{}, accounttest.Start},
-		"a delay that has passed":                    {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(-time.Hour)}, accounttest.Start},
-		"a delay":                                    {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(time.Second)}, accounttest.Start.Add(time.Second)},
+		"what never failed is due now": {account.Retry{}, accounttest.Start},
+		"a delay that has passed":      {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(-time.Hour)}, accounttest.Start},
+		"a delay": {
+			account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(time.Second)}, accounttest.Start.Add(time.Second),
+		},
 		"the longest delay, by a clock a bit ahead":  {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(longest)}, accounttest.Start.Add(longest)},
 		"a delay that a clock stored that was ahead": {account.Retry{Failures: 1, NotBefore: accounttest.Start.Add(longest + 1)}, accounttest.Start},
 	} {

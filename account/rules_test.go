@@ -43,7 +43,8 @@ func TestRules(t *testing.T) {
 				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start)
 			}
 			got := s.Rules()
-			if got.MaxAge != *days(tt.age) || got.Warning != *days(tt.warning) || got.FromDirectory != tt.byDirectory || (got.LockAfter == nil) != (tt.lockAfter == nil) || got.LockAfter != nil && *got.LockAfter != *tt.lockAfter {
+			if got.MaxAge != *days(tt.age) || got.Warning != *days(tt.warning) || got.FromDirectory != tt.byDirectory ||
+				(got.LockAfter == nil) != (tt.lockAfter == nil) || got.LockAfter != nil && *got.LockAfter != *tt.lockAfter {
 				t.Errorf("%s: %+v", name, got)
 			}
 			on := func(days int) time.Time {
@@ -66,15 +67,21 @@ func TestPasswordSet(t *testing.T) {
 		alter       func(*account.Snapshot)
 		byDirectory bool
 	}{
-		"the directory knows":                 {func(*account.Snapshot) {}, true},
-		"it does not say":                     {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false},
-		"of the password before":              {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false},
-		"of another integration":              {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
-		"before a login was accepted":         {func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("p", s.Policy, accounttest.Start) }, false},
-		"nothing was seen":                    {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false},
-		"reported by another directory":       {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
-		"set elsewhere, and refused":          {func(s *account.Snapshot) { withRefusals(1)(s); accounttest.WithView(setAt(time.Hour))(s) }, false},
-		"refused, and set before it was ours": {func(s *account.Snapshot) { withRefusals(1)(s); accounttest.WithView(setAt(-20 * account.Day))(s) }, true},
+		"the directory knows":           {func(*account.Snapshot) {}, true},
+		"it does not say":               {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false},
+		"of the password before":        {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false},
+		"of another integration":        {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
+		"before a login was accepted":   {func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("p", s.Policy, accounttest.Start) }, false},
+		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false},
+		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
+		"set elsewhere, and refused": {func(s *account.Snapshot) {
+			withRefusals(1)(s)
+			accounttest.WithView(setAt(time.Hour))(s)
+		}, false},
+		"refused, and set before it was ours": {func(s *account.Snapshot) {
+			withRefusals(1)(s)
+			accounttest.WithView(setAt(-20 * account.Day))(s)
+		}, true},
 		"refused, and it logged in since": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
 			s.Record.LastSuccess = accounttest.Start.Add(2 * time.Hour)
@@ -125,7 +132,10 @@ func TestDueAtWithDirectory(t *testing.T) {
 		"unlocked: the schedule comes first":     {[]accounttest.Change{lifted(85 * time.Minute)}, slot},
 		"unlocked, and asked since without news": {[]accounttest.Change{lifted(-time.Hour)}, slot},
 		"unlocked, and the budget is spent":      {[]accounttest.Change{withRefusals(2), lifted(30 * time.Minute)}, slot},
-		"unlocked, and paused":                   {[]accounttest.Change{lifted(30 * time.Minute), accounttest.WithPause(5 * time.Hour)}, accounttest.Start.Add(5 * time.Hour)},
+		"unlocked, and paused": {
+			[]accounttest.Change{lifted(30 * time.Minute), accounttest.WithPause(5 * time.Hour)},
+			accounttest.Start.Add(5 * time.Hour),
+		},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

@@ -64,7 +64,8 @@ func TestNextSlotByCron(t *testing.T) {
 		bases = append(bases, accounttest.Start.Add(time.Duration(i)*(47*time.Minute+13*time.Second+17)))
 	}
 	for _, text := range []string{
-		"* * * * *", "*/5 * * * *", "7,8,59 * * * *", "0 * * * *", "30 6 * * *", "0 6 * * 1-5", "0 0 1 * *", "0 0 1 1 *", "0 0 29 2 *", "59 23 31 12 *", "0 6 13 * 5",
+		"* * * * *", "*/5 * * * *", "7,8,59 * * * *", "0 * * * *", "30 6 * * *", "0 6 * * 1-5", "0 0 1 * *", "0 0 1 1 *",
+		"0 0 29 2 *", "59 23 31 12 *", "0 6 13 * 5",
 	} {
 		t.Run(text, func(t *testing.T) {
 			t.Parallel()
@@ -177,7 +178,8 @@ func TestParseCronRejectsInvalidExpression(t *testing.T) {
 func TestParseCronRejectsTimeZoneWithoutPanic(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
-		"TZ=0", "CRON_TZ=0", "TZ=", "TZ=UTC", "TZ=UTC * * * * *", "CRON_TZ=Asia/Tokyo 0 6 * * *", "TZ=UTC 6 * * *", "TZ=0\t*\t*\t*\t*", "TZ=\t0 * * * *", "TZ=../../etc/passwd * * * *",
+		"TZ=0", "CRON_TZ=0", "TZ=", "TZ=UTC", "TZ=UTC * * * * *", "CRON_TZ=Asia/Tokyo 0 6 * * *", "TZ=UTC 6 * * *",
+		"TZ=0\t*\t*\t*\t*", "TZ=\t0 * * * *", "TZ=../../etc/passwd * * * *",
 	} {
 		if schedule, err := account.ParseCron(text); schedule != nil || err == nil {
 			t.Errorf("ParseCron(%q) = %v, %v", text, schedule, err)
@@ -264,25 +266,36 @@ func TestDueChoosesRotationOrCheck(t *testing.T) {
 		changes []accounttest.Change
 		action  account.Action
 	}{
-		"the schedule wants it":             {nil, account.ActionRotate},
-		"a refused login is charged":        {[]accounttest.Change{accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionCheck},
-		"a lost login is charged":           {[]accounttest.Change{accounttest.WithLedger(accounttest.Spent(accounttest.EngineUnanswered))}, account.ActionCheck},
-		"the directory shows a lock":        {[]accounttest.Change{accounttest.WithView(accounttest.LockedView())}, account.ActionCheck},
-		"one more refusal would lock":       {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))}, account.ActionCheck},
-		"nobody can set it":                 {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Method = account.MethodNone }}, account.ActionCheck},
-		"no password has logged in":         {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.KnownUser = false }}, account.ActionCheck},
-		"a directory logs in as the user":   {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Shared = true }}, account.ActionCheck},
-		"the host is not allowed":           {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
-		"the directory does not serve it":   {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServed = account.ErrUserNotAllowed }}, account.ActionCheck},
-		"no rotation by schedule":           {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
-		"rotations are switched off":        {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
-		"five are kept":                     {[]accounttest.Change{full}, account.ActionCheck},
-		"too many failed":                   {[]accounttest.Change{afterTenFailures}, account.ActionCheck},
-		"a check is due, too":               {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Slot = accounttest.Start }}, account.ActionRotate},
-		"a pair":                            {[]accounttest.Change{accounttest.BesideStandby()}, account.ActionRotate},
-		"a pair whose standby is charged":   {[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLedger(accounttest.HeldOnce))}, account.ActionCheck},
-		"a pair whose current is charged":   {[]accounttest.Change{accounttest.BesideStandby(), accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionRotate},
-		"the next one is not for two weeks": {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.BecameCurrent = accounttest.Start.Add(-10 * day) }}, account.ActionCheck},
+		"the schedule wants it":       {nil, account.ActionRotate},
+		"a refused login is charged":  {[]accounttest.Change{accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionCheck},
+		"a lost login is charged":     {[]accounttest.Change{accounttest.WithLedger(accounttest.Spent(accounttest.EngineUnanswered))}, account.ActionCheck},
+		"the directory shows a lock":  {[]accounttest.Change{accounttest.WithView(accounttest.LockedView())}, account.ActionCheck},
+		"one more refusal would lock": {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))}, account.ActionCheck},
+		"nobody can set it": {
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Method = account.MethodNone }},
+			account.ActionCheck,
+		},
+		"no password has logged in":       {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.KnownUser = false }}, account.ActionCheck},
+		"a directory logs in as the user": {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.Shared = true }}, account.ActionCheck},
+		"the host is not allowed":         {[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.ActionCheck},
+		"the directory does not serve it": {
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.NotServed = account.ErrUserNotAllowed }},
+			account.ActionCheck,
+		},
+		"no rotation by schedule":         {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.RotationPeriod = 0 }}, account.ActionCheck},
+		"rotations are switched off":      {[]accounttest.Change{func(s *account.Snapshot) { s.Policy.DisableAutomatedRotation = true }}, account.ActionCheck},
+		"five are kept":                   {[]accounttest.Change{full}, account.ActionCheck},
+		"too many failed":                 {[]accounttest.Change{afterTenFailures}, account.ActionCheck},
+		"a check is due, too":             {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Slot = accounttest.Start }}, account.ActionRotate},
+		"a pair":                          {[]accounttest.Change{accounttest.BesideStandby()}, account.ActionRotate},
+		"a pair whose standby is charged": {[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLedger(accounttest.HeldOnce))}, account.ActionCheck},
+		"a pair whose current is charged": {
+			[]accounttest.Change{accounttest.BesideStandby(), accounttest.WithLedger(accounttest.HeldOnce)}, account.ActionRotate,
+		},
+		"the next one is not for two weeks": {
+			[]accounttest.Change{func(s *account.Snapshot) { s.Integration.BecameCurrent = accounttest.Start.Add(-10 * day) }},
+			account.ActionCheck,
+		},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
@@ -312,13 +325,16 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 		changes []accounttest.Change
 		want    time.Duration
 	}{
-		"in a pause":                    {[]accounttest.Change{accounttest.WithPause(2 * account.Day)}, account.Day},
-		"one failed a second ago":       {[]accounttest.Change{failed}, 59 * time.Second},
-		"one failed, in a pause":        {[]accounttest.Change{failed, accounttest.WithPause(2 * account.Day)}, account.Day},
-		"one failed, after a pause":     {[]accounttest.Change{failed, accounttest.WithPause(account.Day)}, 59 * time.Second},
-		"five are kept":                 {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }}, time.Minute},
-		"five were kept":                {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(-time.Minute) }}, 0},
-		"one failed, and five are kept": {[]accounttest.Change{failed, func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }}, time.Minute},
+		"in a pause":                {[]accounttest.Change{accounttest.WithPause(2 * account.Day)}, account.Day},
+		"one failed a second ago":   {[]accounttest.Change{failed}, 59 * time.Second},
+		"one failed, in a pause":    {[]accounttest.Change{failed, accounttest.WithPause(2 * account.Day)}, account.Day},
+		"one failed, after a pause": {[]accounttest.Change{failed, accounttest.WithPause(account.Day)}, 59 * time.Second},
+		"five are kept":             {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }}, time.Minute},
+		"five were kept":            {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(-time.Minute) }}, 0},
+		"one failed, and five are kept": {
+			[]accounttest.Change{failed, func(s *account.Snapshot) { s.Integration.Rotation.FullUntil = now.Add(time.Minute) }},
+			time.Minute,
+		},
 	} {
 		s := accounttest.Snapshot()
 		rotatesMonthly(&s)
@@ -348,15 +364,24 @@ func TestKeptPasswordIsDueAfterRefusal(t *testing.T) {
 		budget int
 		due    bool
 	}{
-		"refused, and one is kept":            {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, true},
-		"refused by a person's login":         {1, accounttest.Spent(refused(account.ByPerson, stored)).Rejected("a", accounttest.Start), 2, true},
-		"refused, and none is kept":           {0, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, false},
-		"not refused":                         {1, account.Ledger{}, 2, false},
-		"the last was not answered":           {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
-		"another password was refused":        {1, accounttest.Spent(another).Rejected("a", accounttest.Start), 2, false},
-		"the kept one was refused since":      {1, accounttest.Spent(engines, another).Rejected("a", accounttest.Start).Rejected("b", accounttest.Start), 2, false},
-		"the kept one was refused before":     {1, accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a", accounttest.Start).Rejected("b", accounttest.Start), 2, false},
-		"the same was refused twice":          {1, accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a", accounttest.Start), 2, false},
+		"refused, and one is kept":       {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, true},
+		"refused by a person's login":    {1, accounttest.Spent(refused(account.ByPerson, stored)).Rejected("a", accounttest.Start), 2, true},
+		"refused, and none is kept":      {0, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, false},
+		"not refused":                    {1, account.Ledger{}, 2, false},
+		"the last was not answered":      {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
+		"another password was refused":   {1, accounttest.Spent(another).Rejected("a", accounttest.Start), 2, false},
+		"the kept one was refused since": {1, accounttest.Spent(engines, another).Rejected("a", accounttest.Start).Rejected("b", accounttest.Start), 2, false},
+		"the kept one was refused before": {
+			1,
+			accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a",
+				accounttest.Start).Rejected("b",
+				accounttest.Start),
+			2, false,
+		},
+		"the same was refused twice": {
+			1, accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a", accounttest.Start),
+			2, false,
+		},
 		"a budget of one":                     {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 1, false},
 		"unlocked, so that no login is right": {1, account.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
 	}

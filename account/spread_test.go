@@ -16,7 +16,10 @@ func TestNextSlotSpreadsEvenly(t *testing.T) {
 	t.Parallel()
 	const n, parts = 10_000, 20
 	for name, policy := range map[string]account.Policy{
-		"a minute": checkingEvery(time.Minute), "an hour": checkingEvery(time.Hour), "a day": checkingEvery(account.Day), "a week": checkingEvery(7 * account.Day),
+		"a minute":       checkingEvery(time.Minute),
+		"an hour":        checkingEvery(time.Hour),
+		"a day":          checkingEvery(account.Day),
+		"a week":         checkingEvery(7 * account.Day),
 		"hourly by cron": checkingBy("0 * * * *"), "daily by cron": checkingBy("0 6 * * *"),
 	} {
 		for _, form := range []string{"int-%d", "%05d", "fusion/prod/%d/gl", "INT_%04X", "%d-oracle-financials-integration-user"} {

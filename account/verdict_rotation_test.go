@@ -55,31 +55,43 @@ var rotationVerdicts = map[string]verdictRow{
 		[]accounttest.Change{inPhase(account.PhaseUnresolved)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
 	"not settled goes before a lock": {
-		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "unresolved", "critical", "rotation_unresolved", "confirmed",
+		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithView(accounttest.LockedView())},
+		accounttest.Shortly, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
 	"not settled goes before a refusal": {
 		[]accounttest.Change{inPhase(account.PhaseUnresolved), withRefusals(2)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
 	"a pause does not hide an unsettled rotation": {
-		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithPause(2 * account.Day)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
+		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithPause(2 * account.Day)},
+		account.Day, "unresolved",
+		"critical", "rotation_unresolved", "confirmed",
 	},
 	"set, as Oracle said, and not verified": {
 		[]accounttest.Change{inPhase(account.PhaseUnverified)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"a refusal goes before not verified": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithLogin(account.LoginRefused)},
+		account.Day,
+		"rejected", "critical", "login_refused", "confirmed",
 	},
 	"a lock goes before not verified": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithView(accounttest.LockedView())},
+		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
 	},
 	"not verified goes before a pod that cannot be asked": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithFailures(3, account.ReasonTimeout)},
+		account.Day,
+		"unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"not verified goes before a module that is forbidden": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), withModules(oracle.Accessible, oracle.NoPrivilege)},
+		account.Day,
+		"unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"not verified, in a pause": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithPause(2 * account.Day)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithPause(2 * account.Day)},
+		account.Day, "unverified",
+		"critical", "rotation_unverified", "inferred",
 	},
 	"not verified, but served and never refused": {
 		[]accounttest.Change{inPhase(account.PhaseUnverified), func(s *account.Snapshot) { s.Integration.Rotation.Served = true }},
@@ -107,10 +119,15 @@ var rotationVerdicts = map[string]verdictRow{
 		}}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"somebody else's refused logins go before a rotation that stopped": {
-		[]accounttest.Change{rotatesMonthly, afterTenFailures, accounttest.WithView(accounttest.Counted(2)), accounttest.WithForeign(2)}, accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "confirmed",
+		[]accounttest.Change{
+			rotatesMonthly, afterTenFailures, accounttest.WithView(accounttest.Counted(2)), accounttest.WithForeign(2),
+		},
+		accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "confirmed",
 	},
 	"a rotation that stopped is no state of its own": {
-		[]accounttest.Change{rotatesMonthly, afterTenFailures, withModules(oracle.Accessible, oracle.Missing)}, account.Day, "limited", "warning", "module_not_found", "confirmed",
+		[]accounttest.Change{rotatesMonthly, afterTenFailures, withModules(oracle.Accessible, oracle.Missing)},
+		account.Day,
+		"limited", "warning", "module_not_found", "confirmed",
 	},
 	"a rotation that stopped, in a pause": {
 		[]accounttest.Change{rotatesMonthly, afterTenFailures, accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed",
@@ -118,7 +135,9 @@ var rotationVerdicts = map[string]verdictRow{
 
 	"the standby is well": {[]accounttest.Change{accounttest.BesideStandby()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"the standby is refused": {
-		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "ok", "warning", "standby_trouble", "confirmed",
+		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))},
+		account.Day, "ok",
+		"warning", "standby_trouble", "confirmed",
 	},
 	"the standby has only a warning": {
 		[]accounttest.Change{accounttest.BesideStandby(withModules(oracle.Accessible, oracle.Missing))}, account.Day, "ok", "ok", "logged_in", "confirmed",
@@ -127,13 +146,23 @@ var rotationVerdicts = map[string]verdictRow{
 		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginNever))}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"the standby is refused, in a pause": {
-		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused)), accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed",
+		[]accounttest.Change{
+			accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused)), accounttest.WithPause(2 * account.Day),
+		},
+		account.Day, "paused", "ok", "paused", "confirmed",
 	},
 	"the standby is refused, and the current account, too": {
-		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "rejected", "critical", "login_refused", "confirmed",
+		[]accounttest.Change{
+			accounttest.WithLogin(account.LoginRefused), accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused)),
+		},
+		account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"the standby is refused, and the current account is limited": {
-		[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing), accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "limited", "warning", "module_not_found", "confirmed",
+		[]accounttest.Change{
+			withModules(oracle.Accessible, oracle.Missing),
+			accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused)),
+		},
+		account.Day, "limited", "warning", "module_not_found", "confirmed",
 	},
 	"a standby itself gets no standby warning": {
 		[]accounttest.Change{otherAccount, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed",
@@ -175,12 +204,26 @@ func TestPairAccountsHaveSeparateVerdicts(t *testing.T) {
 		current, other   []accounttest.Change
 		state, otherwise account.State
 	}{
-		"both are well":             {nil, nil, account.StateOK, account.StateOK},
-		"the standby is refused":    {nil, []accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, account.StateOK, account.StateRejected},
-		"the current is refused":    {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, nil, account.StateRejected, account.StateOK},
-		"a rotation is not settled": {[]accounttest.Change{inPhase(account.PhaseUnresolved)}, []accounttest.Change{inPhase(account.PhaseUnresolved)}, account.StateUnresolved, account.StateUnresolved},
-		"one is not verified":       {[]accounttest.Change{inPhase(account.PhaseUnverified)}, []accounttest.Change{inPhase(account.PhaseUnverified)}, account.StateUnverified, account.StateUnverified},
-		"one expires":               {nil, []accounttest.Change{func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(-100 * account.Day) }}, account.StateOK, account.StateExpiring},
+		"both are well":          {nil, nil, account.StateOK, account.StateOK},
+		"the standby is refused": {nil, []accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, account.StateOK, account.StateRejected},
+		"the current is refused": {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, nil, account.StateRejected, account.StateOK},
+		"a rotation is not settled": {
+			[]accounttest.Change{inPhase(account.PhaseUnresolved)},
+			[]accounttest.Change{inPhase(account.PhaseUnresolved)},
+			account.StateUnresolved, account.StateUnresolved,
+		},
+		"one is not verified": {
+			[]accounttest.Change{inPhase(account.PhaseUnverified)},
+			[]accounttest.Change{inPhase(account.PhaseUnverified)},
+			account.StateUnverified, account.StateUnverified,
+		},
+		"one expires": {
+			nil,
+			[]accounttest.Change{
+				func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(-100 * account.Day) },
+			},
+			account.StateOK, account.StateExpiring,
+		},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

@@ -46,32 +46,103 @@ var verdicts = map[string]verdictRow{
 	"a record of a deleted integration of the same name says nothing": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Record.Of.IntegrationID = "other" }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
-	"the last instant before the warning":          {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
-	"the first instant of the warning":             {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"the last instant before the date":             {nil, 90*account.Day - 1, "expiring", "warning", "password_expiring", "inferred"},
-	"past the date and still logs in":              {nil, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
-	"refused within its age":                       {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90*account.Day - 1, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age":                         {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
-	"a module is forbidden":                        {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
-	"all modules are forbidden":                    {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, account.Day, "limited", "critical", "all_modules_forbidden", "confirmed"},
-	"a module is missing":                          {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, account.Day, "limited", "warning", "module_not_found", "confirmed"},
-	"a module is in error":                         {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, account.Day, "limited", "warning", "module_error", "confirmed"},
-	"limited goes before expiring":                 {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, 80 * account.Day, "limited", "warning", "module_not_found", "confirmed"},
-	"two failures are tolerated":                   {[]accounttest.Change{accounttest.WithFailures(2, account.ReasonTimeout)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"three failures make it unreachable":           {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
-	"no connection":                                {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)}, account.Day, "unreachable", "critical", "no_connection", "confirmed"},
-	"tls":                                          {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)}, account.Day, "unreachable", "critical", "tls_failure", "confirmed"},
-	"throttled":                                    {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
-	"unavailable":                                  {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "critical", "unavailable", "confirmed"},
-	"html":                                         {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "critical", "unexpected_content", "confirmed"},
-	"one firewall block":                           {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"three firewall blocks":                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonFirewall)}, account.Day, "unreachable", "critical", "blocked_by_firewall", "confirmed"},
-	"one 403 that is not Fusion's":                 {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonBlocked)}, account.Day, "unreachable", "critical", "request_forbidden", "confirmed"},
-	"storage fails":                                {[]accounttest.Change{withFailingStorage}, account.Day, "unchecked", "warning", "storage_failing", "none"},
-	"storage fails, never verified":                {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginNever)}, account.Day, "unchecked", "warning", "storage_failing", "none"},
-	"storage fails, refused":                       {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"a pod without the API is unreachable at once": {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "critical", "no_oracle_api", "confirmed"},
-	"a refused password stays refused while down":  {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
+	"the last instant before the warning": {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
+	"the first instant of the warning":    {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"the last instant before the date":    {nil, 90*account.Day - 1, "expiring", "warning", "password_expiring", "inferred"},
+	"past the date and still logs in":     {nil, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
+	"refused within its age": {
+		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)},
+		90*account.Day - 1, "rejected", "critical",
+		"login_refused", "confirmed",
+	},
+	"refused past its age": {
+		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)},
+		90 * account.Day, "expired", "critical",
+		"login_refused_past_age", "inferred",
+	},
+	"a module is forbidden": {
+		[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)},
+		account.Day, "limited", "warning",
+		"module_forbidden", "confirmed",
+	},
+	"all modules are forbidden": {
+		[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)},
+		account.Day, "limited", "critical",
+		"all_modules_forbidden", "confirmed",
+	},
+	"a module is missing": {
+		[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)},
+		account.Day, "limited", "warning",
+		"module_not_found", "confirmed",
+	},
+	"a module is in error": {
+		[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)},
+		account.Day, "limited", "warning",
+		"module_error", "confirmed",
+	},
+	"limited goes before expiring": {
+		[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)},
+		80 * account.Day, "limited", "warning",
+		"module_not_found", "confirmed",
+	},
+	"two failures are tolerated": {[]accounttest.Change{accounttest.WithFailures(2, account.ReasonTimeout)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"three failures make it unreachable": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)},
+		account.Day, "unreachable", "critical",
+		"timeout", "confirmed",
+	},
+	"no connection": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)},
+		account.Day, "unreachable", "critical",
+		"no_connection", "confirmed",
+	},
+	"tls": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)},
+		account.Day, "unreachable", "critical",
+		"tls_failure", "confirmed",
+	},
+	"throttled": {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
+	"unavailable": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)},
+		account.Day, "unreachable", "critical",
+		"unavailable", "confirmed",
+	},
+	"html": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)},
+		account.Day, "unreachable", "critical",
+		"unexpected_content", "confirmed",
+	},
+	"one firewall block": {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"three firewall blocks": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonFirewall)},
+		account.Day, "unreachable", "critical",
+		"blocked_by_firewall", "confirmed",
+	},
+	"one 403 that is not Fusion's": {
+		[]accounttest.Change{accounttest.WithFailures(1, account.ReasonBlocked)},
+		account.Day, "unreachable", "critical",
+		"request_forbidden", "confirmed",
+	},
+	"storage fails": {[]accounttest.Change{withFailingStorage}, account.Day, "unchecked", "warning", "storage_failing", "none"},
+	"storage fails, never verified": {
+		[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginNever)},
+		account.Day, "unchecked", "warning",
+		"storage_failing", "none",
+	},
+	"storage fails, refused": {
+		[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginRefused)},
+		account.Day, "rejected",
+		"critical", "login_refused", "confirmed",
+	},
+	"a pod without the API is unreachable at once": {
+		[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)},
+		account.Day, "unreachable", "critical",
+		"no_oracle_api", "confirmed",
+	},
+	"a refused password stays refused while down": {
+		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)},
+		account.Day, "rejected", "critical", "login_refused", "confirmed",
+	},
 	"the host is not allowed any more": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.Day, "unreachable", "warning", "host_not_allowed", "confirmed",
 	},
@@ -89,7 +160,8 @@ var verdicts = map[string]verdictRow{
 	},
 	"a refusal of a password that was never stored": {
 		[]accounttest.Change{func(s *account.Snapshot) {
-			s.Record.LastCheck, s.Ledger = accounttest.Start.Add(-time.Hour), accounttest.Spent(account.Charge{By: account.ByPerson, State: account.ChargeRefused})
+			s.Record.LastCheck = accounttest.Start.Add(-time.Hour)
+			s.Ledger = accounttest.Spent(account.Charge{By: account.ByPerson, State: account.ChargeRefused})
 		}}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"so many of other passwords refused that nobody logs in": {
@@ -98,20 +170,42 @@ var verdicts = map[string]verdictRow{
 	"the engine's budget spent on other passwords": { // passwords that a rotation set and that never logged in
 		[]accounttest.Change{withOthersRefused(account.ByEngine, 2)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
-	"some of other passwords refused":  {[]accounttest.Change{withOthersRefused(account.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"logged in, and nothing asked":     {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Modules = nil }}, account.Day, "unchecked", "unknown", "never_checked", "none"},
-	"a host that is allowed again":     {[]accounttest.Change{accounttest.WithFailures(5, account.ReasonHostNotAllowed)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"paused":                           {[]accounttest.Change{accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed"},
-	"paused hides an unreachable pod":  {[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "paused", "ok", "paused", "confirmed"},
-	"paused hides a warning":           {[]accounttest.Change{accounttest.WithPause(100 * account.Day)}, 80 * account.Day, "paused", "ok", "paused", "inferred"},
-	"paused does not hide a refusal":   {[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"paused does not hide a past date": {[]accounttest.Change{accounttest.WithPause(100 * account.Day)}, 91 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
-	"a pause ends at its end":          {[]accounttest.Change{accounttest.WithPause(account.Day)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"some of other passwords refused": {[]accounttest.Change{withOthersRefused(account.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"logged in, and nothing asked": {
+		[]accounttest.Change{func(s *account.Snapshot) { s.Record.Modules = nil }},
+		account.Day, "unchecked", "unknown",
+		"never_checked", "none",
+	},
+	"a host that is allowed again": {
+		[]accounttest.Change{accounttest.WithFailures(5, account.ReasonHostNotAllowed)},
+		account.Day, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"paused": {[]accounttest.Change{accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed"},
+	"paused hides an unreachable pod": {
+		[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithFailures(3, account.ReasonTimeout)},
+		account.Day, "paused", "ok", "paused", "confirmed",
+	},
+	"paused hides a warning": {[]accounttest.Change{accounttest.WithPause(100 * account.Day)}, 80 * account.Day, "paused", "ok", "paused", "inferred"},
+	"paused does not hide a refusal": {
+		[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithLogin(account.LoginRefused)},
+		account.Day,
+		"rejected", "critical", "login_refused", "confirmed",
+	},
+	"paused does not hide a past date": {
+		[]accounttest.Change{accounttest.WithPause(100 * account.Day)},
+		91 * account.Day, "expiring", "critical",
+		"password_past_expiry", "inferred",
+	},
+	"a pause ends at its end": {[]accounttest.Change{accounttest.WithPause(account.Day)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"a password that never expires": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Policy.PasswordMaxAge = 0 }}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"refused, and never expires": {
-		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), func(s *account.Snapshot) { s.Policy.PasswordMaxAge = 0 }}, 5000 * account.Day, "rejected", "critical", "login_refused", "confirmed",
+		[]accounttest.Change{
+			accounttest.WithLogin(account.LoginRefused), func(s *account.Snapshot) { s.Policy.PasswordMaxAge = 0 },
+		},
+		5000 * account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
 }
 
@@ -269,42 +363,119 @@ func withFailingStorage(s *account.Snapshot) { s.StorageFailing = true }
 func withAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.Accepted() }
 
 var directoryVerdicts = map[string]verdictRow{
-	"the directory shows nothing wrong":     {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"locked":                                {[]accounttest.Change{accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
-	"locked, and refused":                   {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
-	"inactive, by the domain":               {[]accounttest.Change{accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Active = oracle.No }))}, accounttest.Shortly, "disabled", "critical", "inactive", "confirmed"},
-	"inactive, by Fusion":                   {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, accounttest.Shortly, "disabled", "critical", "inactive", "confirmed"},
-	"the password must be changed":          {[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)}, accounttest.Shortly, "must_change", "critical", "password_must_change", "confirmed"},
-	"the password has expired":              {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, accounttest.Shortly, "expired", "critical", "password_expired", "confirmed"},
-	"expired, and refused within its age":   {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, accounttest.Shortly, "expired", "critical", "password_expired", "confirmed"},
-	"locked goes before inactive":           {[]accounttest.Change{accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }))}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
-	"inactive goes before must change":      {[]accounttest.Change{accounttest.WithView(accounttest.With(accounttest.MustChangeView, func(v *oracle.UserStatus) { v.Active = oracle.No }))}, accounttest.Shortly, "disabled", "critical", "inactive", "confirmed"},
-	"must change goes before expired":       {[]accounttest.Change{accounttest.WithView(accounttest.With(accounttest.MustChangeView, func(v *oracle.UserStatus) { v.Expired = oracle.Yes }))}, accounttest.Shortly, "must_change", "critical", "password_must_change", "confirmed"},
-	"locked goes before a pod that is down": {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
+	"the directory shows nothing wrong": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(0))},
+		accounttest.Shortly, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"locked": {[]accounttest.Change{accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
+	"locked, and refused": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView())},
+		accounttest.Shortly, "locked",
+		"critical", "account_locked", "confirmed",
+	},
+	"inactive, by the domain": {
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Active = oracle.No })),
+		},
+		accounttest.Shortly, "disabled", "critical", "inactive", "confirmed",
+	},
+	"inactive, by Fusion": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))},
+		accounttest.Shortly, "disabled", "critical",
+		"inactive", "confirmed",
+	},
+	"the password must be changed": {
+		[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
+		accounttest.Shortly, "must_change", "critical",
+		"password_must_change", "confirmed",
+	},
+	"the password has expired": {
+		[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)},
+		accounttest.Shortly, "expired", "critical",
+		"password_expired", "confirmed",
+	},
+	"expired, and refused within its age": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.ExpiredView)},
+		accounttest.Shortly, "expired",
+		"critical", "password_expired", "confirmed",
+	},
+	"locked goes before inactive": {
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No })),
+		},
+		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
+	},
+	"inactive goes before must change": {
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.With(accounttest.MustChangeView, func(v *oracle.UserStatus) {
+				v.Active = oracle.No
+			})),
+		},
+		accounttest.Shortly, "disabled", "critical", "inactive", "confirmed",
+	},
+	"must change goes before expired": {
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.With(accounttest.MustChangeView, func(v *oracle.UserStatus) {
+				v.Expired = oracle.Yes
+			})),
+		},
+		accounttest.Shortly, "must_change", "critical", "password_must_change", "confirmed",
+	},
+	"locked goes before a pod that is down": {
+		[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.LockedView())},
+		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
+	},
 
 	"unlocked, the API may lag": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
+		},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
 	},
 	"the lag is over, and no login has tried it yet": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, 3 * time.Hour, "rejected", "critical", "unlocked_waiting", "confirmed",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
+		},
+		3 * time.Hour, "rejected", "critical", "unlocked_waiting", "confirmed",
 	},
 	"active again, the API may lag": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No)),
+			accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
+		},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
 	},
 	"active again, and the engine has spent its budget": { // so no login follows the delay
-		[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
+		[]accounttest.Change{
+			withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)),
+			accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
+		},
+		accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and nothing was refused": {
-		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
+		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
 	"unlocked, and one more would lock": { // so no login follows
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(4))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(4)),
+		},
+		accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred",
 	},
 	"unlocked, never verified, and one more would lock": {
-		[]accounttest.Change{accounttest.WithLogin(account.LoginNever), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(4))}, accounttest.Shortly, "unchecked", "unknown", "never_checked", "none",
+		[]accounttest.Change{
+			accounttest.WithLogin(account.LoginNever), accounttest.WithView(accounttest.LockedView()),
+			accounttest.WithView(accounttest.Counted(4)),
+		},
+		accounttest.Shortly, "unchecked", "unknown", "never_checked", "none",
 	},
 	"unlocked, and never verified": {
-		[]accounttest.Change{accounttest.WithLogin(account.LoginNever), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
+		[]accounttest.Change{
+			accounttest.WithLogin(account.LoginNever), accounttest.WithView(accounttest.LockedView()),
+			accounttest.WithView(accounttest.Counted(0)),
+		},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
 	"unlocked, and a login was refused since": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), func(s *account.Snapshot) {
@@ -313,75 +484,249 @@ var directoryVerdicts = map[string]verdictRow{
 		}}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and a login was accepted since": {
-		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), withAcceptance,
+		},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
-	"no such user":                     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, accounttest.Shortly, "rejected", "critical", "no_such_user", "confirmed"},
-	"no such user, and it logs in":     {[]accounttest.Change{accounttest.WithView(accounttest.NoUserView)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"set by somebody else":             {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "rejected", "critical", "password_set_elsewhere", "inferred"},
-	"set within the clock skew":        {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5 * time.Minute))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
-	"set just beyond the clock skew":   {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5*time.Minute + 1))}, accounttest.Shortly, "rejected", "critical", "password_set_elsewhere", "inferred"},
-	"set elsewhere, and it logs in":    {[]accounttest.Change{accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"the directory counts the refusal": {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
+	"no such user": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)},
+		accounttest.Shortly, "rejected",
+		"critical", "no_such_user", "confirmed",
+	},
+	"no such user, and it logs in": {
+		[]accounttest.Change{accounttest.WithView(accounttest.NoUserView)},
+		accounttest.Shortly, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"set by somebody else": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
+		accounttest.Shortly, "rejected",
+		"critical", "password_set_elsewhere", "inferred",
+	},
+	"set within the clock skew": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5 * time.Minute))},
+		accounttest.Shortly, "rejected",
+		"critical", "wrong_password", "inferred",
+	},
+	"set just beyond the clock skew": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5*time.Minute + 1))},
+		accounttest.Shortly, "rejected",
+		"critical", "password_set_elsewhere", "inferred",
+	},
+	"set elsewhere, and it logs in": {[]accounttest.Change{accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
+	"the directory counts the refusal": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))},
+		accounttest.Shortly, "rejected",
+		"critical", "wrong_password", "inferred",
+	},
 	"it counts, and the last one logged in": {
 		[]accounttest.Change{accounttest.WithView(accounttest.Counted(1))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
-	"the directory does not count":             {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed"},
-	"the directory counted no refusal":         {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age, not expired":        {[]accounttest.Change{withRefusals(1), withoutPolicy, seenAt(90 * account.Day)}, 90 * account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age, not expired before": {[]accounttest.Change{withRefusals(1), withoutPolicy}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
+	"the directory does not count": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))},
+		accounttest.Shortly,
+		"rejected", "critical", "login_refused", "confirmed",
+	},
+	"the directory counted no refusal": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
+		accounttest.Shortly, "rejected",
+		"critical", "login_refused", "confirmed",
+	},
+	"refused past its age, not expired": {
+		[]accounttest.Change{withRefusals(1), withoutPolicy, seenAt(90 * account.Day)},
+		90 * account.Day, "rejected", "critical",
+		"login_refused", "confirmed",
+	},
+	"refused past its age, not expired before": {
+		[]accounttest.Change{withRefusals(1), withoutPolicy},
+		90 * account.Day, "expired", "critical",
+		"login_refused_past_age", "inferred",
+	},
 	"refused past its age, which the directory does not know": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred",
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))},
+		90 * account.Day,
+		"expired", "critical", "login_refused_past_age", "inferred",
 	},
 
-	"somebody else's logins are refused":            {[]accounttest.Change{accounttest.WithView(accounttest.Counted(2)), accounttest.WithForeign(2)}, accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "confirmed"},
-	"one more would lock":                           {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))}, accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "inferred"},
-	"one more would lock, and a module is missing":  {[]accounttest.Change{accounttest.WithView(accounttest.Counted(4)), withModules(oracle.Accessible, oracle.Missing)}, accounttest.Shortly, "limited", "warning", "module_not_found", "confirmed"},
-	"one more would lock, and a login is under way": {[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Second)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"one more would lock, and its process died":     {[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)}, accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "inferred"},
+	"somebody else's logins are refused": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(2)), accounttest.WithForeign(2)},
+		accounttest.Shortly, "ok",
+		"warning", "foreign_failed_logins", "confirmed",
+	},
+	"one more would lock": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(4))},
+		accounttest.Shortly, "ok", "warning",
+		"foreign_failed_logins", "inferred",
+	},
+	"one more would lock, and a module is missing": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(4)), withModules(oracle.Accessible, oracle.Missing)},
+		accounttest.Shortly, "limited", "warning", "module_not_found", "confirmed",
+	},
+	"one more would lock, and a login is under way": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Second)},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+	},
+	"one more would lock, and its process died": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)},
+		accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "inferred",
+	},
 	"unlocked, and the login is under way": {
-		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Second)}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(3)),
+			underWay(accounttest.Shortly - time.Second),
+		},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
-	"no foreign failed logins":                      {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0)), accounttest.WithForeign(0)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"somebody else's are refused, and ours":         {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(3)), accounttest.WithForeign(2)}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
-	"somebody else's are refused, and it expires":   {[]accounttest.Change{accounttest.WithForeign(2)}, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"somebody else's are refused, and it is paused": {[]accounttest.Change{accounttest.WithForeign(2), accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed"},
-	"paused does not hide a lock":                   {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithPause(2 * account.Day)}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed"},
-	"paused does not hide an inactive user":         {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithPause(2 * account.Day)}, accounttest.Shortly, "disabled", "critical", "inactive", "confirmed"},
-	"paused does not hide an expired password":      {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView), accounttest.WithPause(2 * account.Day)}, accounttest.Shortly, "expired", "critical", "password_expired", "confirmed"},
-	"paused does not hide a forced change":          {[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView), accounttest.WithPause(2 * account.Day)}, accounttest.Shortly, "must_change", "critical", "password_must_change", "confirmed"},
+	"no foreign failed logins": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(0)), accounttest.WithForeign(0)},
+		accounttest.Shortly, "ok",
+		"ok", "logged_in", "confirmed",
+	},
+	"somebody else's are refused, and ours": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(3)), accounttest.WithForeign(2)},
+		accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred",
+	},
+	"somebody else's are refused, and it expires": {
+		[]accounttest.Change{accounttest.WithForeign(2)},
+		76 * account.Day, "expiring", "warning",
+		"password_expiring", "inferred",
+	},
+	"somebody else's are refused, and it is paused": {
+		[]accounttest.Change{accounttest.WithForeign(2), accounttest.WithPause(2 * account.Day)},
+		account.Day, "paused", "ok",
+		"paused", "confirmed",
+	},
+	"paused does not hide a lock": {
+		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithPause(2 * account.Day)},
+		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
+	},
+	"paused does not hide an inactive user": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithPause(2 * account.Day)},
+		accounttest.Shortly, "disabled", "critical", "inactive", "confirmed",
+	},
+	"paused does not hide an expired password": {
+		[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView), accounttest.WithPause(2 * account.Day)},
+		accounttest.Shortly, "expired", "critical", "password_expired", "confirmed",
+	},
+	"paused does not hide a forced change": {
+		[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView), accounttest.WithPause(2 * account.Day)},
+		accounttest.Shortly, "must_change", "critical", "password_must_change", "confirmed",
+	},
 	"paused does not hide that it was unlocked": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), accounttest.WithPause(2 * account.Day)}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
+			accounttest.WithPause(2 * account.Day),
+		},
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
 	},
 
-	"locked, and a login was accepted since":   {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"inactive, and a login was accepted since": {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No)), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"expired, and a login was accepted since":  {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
+	"locked, and a login was accepted since": {
+		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), withAcceptance},
+		accounttest.Shortly, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"inactive, and a login was accepted since": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No)), withAcceptance},
+		accounttest.Shortly, "ok",
+		"ok", "logged_in", "confirmed",
+	},
+	"expired, and a login was accepted since": {
+		[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView), withAcceptance},
+		accounttest.Shortly, "ok", "ok",
+		"logged_in", "confirmed",
+	},
 	"locked, and a password was written since": {
-		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start) }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.LockedView()),
+			func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start) },
+		},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
 	"locked, reported by another directory": {
-		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") },
+		},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
 	"wrong password, reported by another directory": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1)), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
+		[]accounttest.Change{
+			withRefusals(1), accounttest.WithView(accounttest.Counted(1)),
+			func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") },
+		},
+		accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 
-	"its passwords age faster":            {[]accounttest.Change{accounttest.WithView(agesIn(30 * account.Day))}, 16 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"its passwords age faster, not yet":   {[]accounttest.Change{accounttest.WithView(agesIn(30 * account.Day))}, 16*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
-	"its passwords age slower":            {[]accounttest.Change{accounttest.WithView(agesIn(120 * account.Day))}, 91 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"its passwords never expire":          {[]accounttest.Change{accounttest.WithView(agesIn(0))}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"this user's password cannot expire":  {[]accounttest.Change{accounttest.WithView(accounttest.With(agesIn(30*account.Day), func(v *oracle.UserStatus) { v.CannotExpire = oracle.Yes }))}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"its warning is shorter":              {[]accounttest.Change{warnsFor(2)}, 16 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"its warning is longer":               {[]accounttest.Change{warnsFor(20)}, 10 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"before both warnings":                {[]accounttest.Change{warnsFor(20)}, 10*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
-	"it sets no expiry":                   {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0))}, 90 * account.Day, "expiring", "warning", "password_past_max_age", "inferred"},
-	"its policy is unreadable":            {[]accounttest.Change{withoutPolicy}, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
-	"it sets no expiry, and refused":      {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, 90 * account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"it knows an older date of setting":   {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day))}, accounttest.Shortly, "expiring", "warning", "password_expiring", "inferred"},
-	"refused past the age it knows":       {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.With(agesIn(account.Day), func(v *oracle.UserStatus) { v.Expired = oracle.NotKnown }))}, account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
-	"its date is of the password before":  {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), func(s *account.Snapshot) { s.Integration.CredentialVersion = 2 }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"its date is of another integration":  {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), func(s *account.Snapshot) { s.Ledger.Observation.IntegrationID = "other" }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
-	"an older view's date is no evidence": {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
+	"its passwords age faster": {
+		[]accounttest.Change{accounttest.WithView(agesIn(30 * account.Day))},
+		16 * account.Day, "expiring", "warning",
+		"password_expiring", "inferred",
+	},
+	"its passwords age faster, not yet": {
+		[]accounttest.Change{accounttest.WithView(agesIn(30 * account.Day))},
+		16*account.Day - 1, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"its passwords age slower": {
+		[]accounttest.Change{accounttest.WithView(agesIn(120 * account.Day))},
+		91 * account.Day, "ok", "ok",
+		"logged_in", "confirmed",
+	},
+	"its passwords never expire": {[]accounttest.Change{accounttest.WithView(agesIn(0))}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"this user's password cannot expire": {
+		[]accounttest.Change{
+			accounttest.WithView(accounttest.With(agesIn(30*account.Day), func(v *oracle.UserStatus) {
+				v.CannotExpire = oracle.Yes
+			})),
+		},
+		5000 * account.Day, "ok", "ok", "logged_in", "confirmed",
+	},
+	"its warning is shorter": {[]accounttest.Change{warnsFor(2)}, 16 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"its warning is longer":  {[]accounttest.Change{warnsFor(20)}, 10 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"before both warnings":   {[]accounttest.Change{warnsFor(20)}, 10*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
+	"it sets no expiry": {
+		[]accounttest.Change{accounttest.WithView(accounttest.Counted(0))},
+		90 * account.Day, "expiring", "warning",
+		"password_past_max_age", "inferred",
+	},
+	"its policy is unreadable": {[]accounttest.Change{withoutPolicy}, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
+	"it sets no expiry, and refused": {
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
+		90 * account.Day, "rejected",
+		"critical", "login_refused", "confirmed",
+	},
+	"it knows an older date of setting": {
+		[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day))},
+		accounttest.Shortly, "expiring", "warning",
+		"password_expiring", "inferred",
+	},
+	"refused past the age it knows": {
+		[]accounttest.Change{
+			withRefusals(1),
+			accounttest.WithView(accounttest.With(agesIn(account.Day), func(v *oracle.UserStatus) {
+				v.Expired = oracle.NotKnown
+			})),
+		},
+		account.Day, "expired", "critical", "login_refused_past_age", "inferred",
+	},
+	"its date is of the password before": {
+		[]accounttest.Change{
+			accounttest.WithView(setAt(-80 * account.Day)), func(s *account.Snapshot) { s.Integration.CredentialVersion = 2 },
+		},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+	},
+	"its date is of another integration": {
+		[]accounttest.Change{
+			accounttest.WithView(setAt(-80 * account.Day)),
+			func(s *account.Snapshot) { s.Ledger.Observation.IntegrationID = "other" },
+		},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+	},
+	"an older view's date is no evidence": {
+		[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), withAcceptance},
+		accounttest.Shortly, "ok", "ok",
+		"logged_in", "confirmed",
+	},
 }
 
 // A fact that the directory does not report is never treated as false.
@@ -400,7 +745,8 @@ func TestUnknownFactsDoNotChangeVerdict(t *testing.T) {
 		withRefusals(1)(&refused)
 		accounttest.WithView(accounttest.With(accounttest.Counted(1), forget))(&refused)
 		accounttest.WithView(accounttest.With(accounttest.Counted(0), forget))(&healthy)
-		if v := account.Judge(refused, accounttest.Start.Add(accounttest.Shortly)); v.State != account.StateRejected || v.Reason != account.ReasonRefused || v.Confidence != account.Confirmed {
+		v := account.Judge(refused, accounttest.Start.Add(accounttest.Shortly))
+		if v.State != account.StateRejected || v.Reason != account.ReasonRefused || v.Confidence != account.Confirmed {
 			t.Errorf("refused, and not known: %s: %s %s %s", name, v.State, v.Reason, v.Confidence)
 		}
 		if v := account.Judge(healthy, accounttest.Start.Add(accounttest.Shortly)); v.State != account.StateOK || v.Reason != account.ReasonLoggedIn {

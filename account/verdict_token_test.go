@@ -30,28 +30,94 @@ func passwordRefused(s *account.Snapshot) {
 var verdictsOnTokens = map[string]verdictRow{
 	"a token opens every module": {[]accounttest.Change{accounttest.TokenOnly()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"a token and a password":     {[]accounttest.Change{accounttest.WithToken()}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"a token without a check":    {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record = account.Record{} })}, account.Day, "unchecked", "unknown", "never_checked", "none"},
-	"a token of another signer":  {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.ID = "another" })}, account.Day, "unchecked", "unknown", "never_checked", "none"},
+	"a token without a check": {
+		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record = account.Record{} })},
+		account.Day,
+		"unchecked", "unknown", "never_checked", "none",
+	},
+	"a token of another signer": {
+		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.ID = "another" })},
+		account.Day,
+		"unchecked", "unknown", "never_checked", "none",
+	},
 	"a token whose user lacks a module": {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) {
 		t.Record.Modules = accounttest.Findings(oracle.NoPrivilege, oracle.Accessible)
 	})}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
-	"the pod refuses the token":                 {[]accounttest.Change{accounttest.TokenOnly(tokenRefused)}, account.Day, "rejected", "critical", "token_refused", "confirmed"},
-	"the domain gives none for this user":       {[]accounttest.Change{accounttest.TokenOnly(tokenDenied)}, account.Day, "rejected", "critical", "token_denied", "confirmed"},
-	"the signer is refused: one trouble":        {[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)}, account.Day, "unreachable", "critical", "signer_trouble", "confirmed"},
-	"the signer does not permit the user":       {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })}, account.Day, "rejected", "critical", "not_signed", "confirmed"},
-	"the signer is disabled":                    {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.Disabled = true })}, account.Day, "rejected", "critical", "signer_disabled", "confirmed"},
-	"the integration is disabled":               {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Disabled = true }}, account.Day, "disabled", "critical", "disabled_in_vault", "confirmed"},
-	"the pod is down for tokens, too":           {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout })}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
-	"the next certificate is not trusted yet":   {[]accounttest.Change{accounttest.TokenOnly()}, 340 * account.Day, "expiring", "warning", "certificate_expiring", "confirmed"},
-	"the certificate has ended":                 {[]accounttest.Change{accounttest.TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
-	"the signer does not allow the standby":     {[]accounttest.Change{accounttest.WithToken(func(t *account.TokenAccess) { t.StandbyNotServed = account.ErrUserNotSigned })}, account.Day, "ok", "warning", "configuration_trouble", "confirmed"},
-	"tokens fail while they are read":           {[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead}, 34 * account.Day, "rejected", "critical", "token_refused", "confirmed"},
-	"tokens fail, and were last read long ago":  {[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead}, 35 * account.Day, "ok", "warning", "token_trouble", "confirmed"},
-	"only the unread password fails":            {[]accounttest.Change{accounttest.WithToken(), tokensRead, accounttest.WithLogin(account.LoginRefused)}, account.Day, "ok", "warning", "password_trouble", "confirmed"},
-	"logs in by password, and not by token":     {[]accounttest.Change{accounttest.WithToken(tokenRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed"},
-	"by password, and the signer is refused":    {[]accounttest.Change{accounttest.WithToken(signerRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed"},
-	"the password is refused, the token is not": {[]accounttest.Change{accounttest.WithToken(), passwordRefused}, account.Day, "rejected", "warning", "password_logins_ended", "inferred"},
-	"both are refused":                          {[]accounttest.Change{accounttest.WithToken(tokenRefused), passwordRefused}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
+	"the pod refuses the token": {[]accounttest.Change{accounttest.TokenOnly(tokenRefused)}, account.Day, "rejected", "critical", "token_refused", "confirmed"},
+	"the domain gives none for this user": {
+		[]accounttest.Change{accounttest.TokenOnly(tokenDenied)},
+		account.Day, "rejected", "critical",
+		"token_denied", "confirmed",
+	},
+	"the signer is refused: one trouble": {
+		[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)},
+		account.Day, "unreachable", "critical",
+		"signer_trouble", "confirmed",
+	},
+	"the signer does not permit the user": {
+		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })},
+		account.Day,
+		"rejected", "critical", "not_signed", "confirmed",
+	},
+	"the signer is disabled": {
+		[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.Disabled = true })},
+		account.Day,
+		"rejected", "critical", "signer_disabled", "confirmed",
+	},
+	"the integration is disabled": {
+		[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Disabled = true }},
+		account.Day, "disabled", "critical",
+		"disabled_in_vault", "confirmed",
+	},
+	"the pod is down for tokens, too": {
+		[]accounttest.Change{
+			accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout }),
+		},
+		account.Day, "unreachable", "critical", "timeout", "confirmed",
+	},
+	"the next certificate is not trusted yet": {
+		[]accounttest.Change{accounttest.TokenOnly()},
+		340 * account.Day, "expiring", "warning",
+		"certificate_expiring", "confirmed",
+	},
+	"the certificate has ended": {[]accounttest.Change{accounttest.TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
+	"the signer does not allow the standby": {
+		[]accounttest.Change{
+			accounttest.WithToken(func(t *account.TokenAccess) { t.StandbyNotServed = account.ErrUserNotSigned }),
+		},
+		account.Day, "ok", "warning", "configuration_trouble", "confirmed",
+	},
+	"tokens fail while they are read": {
+		[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead},
+		34 * account.Day, "rejected", "critical",
+		"token_refused", "confirmed",
+	},
+	"tokens fail, and were last read long ago": {
+		[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead},
+		35 * account.Day, "ok", "warning",
+		"token_trouble", "confirmed",
+	},
+	"only the unread password fails": {
+		[]accounttest.Change{accounttest.WithToken(), tokensRead, accounttest.WithLogin(account.LoginRefused)},
+		account.Day, "ok",
+		"warning", "password_trouble", "confirmed",
+	},
+	"logs in by password, and not by token": {
+		[]accounttest.Change{accounttest.WithToken(tokenRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed",
+	},
+	"by password, and the signer is refused": {
+		[]accounttest.Change{accounttest.WithToken(signerRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed",
+	},
+	"the password is refused, the token is not": {
+		[]accounttest.Change{accounttest.WithToken(), passwordRefused},
+		account.Day, "rejected", "warning",
+		"password_logins_ended", "inferred",
+	},
+	"both are refused": {
+		[]accounttest.Change{accounttest.WithToken(tokenRefused), passwordRefused},
+		account.Day, "rejected", "critical",
+		"login_refused", "confirmed",
+	},
 }
 
 // When Oracle has ended password logins, there are no more holds or rotations, and token access is still checked. The password is
@@ -60,7 +126,9 @@ func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(account.Day)
 	accounttest.WithDirectory(&s)
-	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser, s.Integration.BecameCurrent = account.MethodDirectory, true, accounttest.Start
+	s.Integration.Rotation.Method = account.MethodDirectory
+	s.Integration.Rotation.KnownUser = true
+	s.Integration.BecameCurrent = accounttest.Start
 	s.Policy = rotatingEvery(account.Day)
 	if s.NextRotation(now).IsZero() {
 		t.Fatal("before, nothing would be rotated")
@@ -132,7 +200,10 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	}
 	two := accounttest.Spent()
 	for range 2 {
-		two.Charges = append(two.Charges, account.Charge{Token: true, Other: true, By: account.ByEngine, State: account.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start})
+		two.Charges = append(two.Charges, account.Charge{
+			Token: true, Other: true, By: account.ByEngine, State: account.ChargeRefused, Time: accounttest.Start,
+			Deadline: accounttest.Start,
+		})
 	}
 	if got := account.Allow(two, p, account.ByEngine, now); got.Denial != account.Allowed {
 		t.Errorf("two refused tokens keep the password from being checked: %s", got.Denial)
@@ -145,7 +216,9 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	now := accounttest.Start.Add(time.Hour)
 	four := accounttest.Spent()
 	for range 4 {
-		four.Charges = append(four.Charges, account.Charge{By: account.ByPerson, State: account.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start})
+		four.Charges = append(four.Charges, account.Charge{
+			By: account.ByPerson, State: account.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
+		})
 	}
 	if got := account.AllowToken(four, now); got.Denial != account.DenyInARow {
 		t.Errorf("before a token was accepted: %q", got.Denial)

@@ -21,7 +21,10 @@ func TestAnswers(t *testing.T) {
 		html     = "<!DOCTYPE html><html><head><title>Sign In</title></head></html>"
 		denied   = `{"title":"Forbidden","status":"403","o:errorDetails":[{"detail":"You may not have the roles."}]}`
 	)
-	status := func(f oraclesim.Fault) source { f.Kind = oraclesim.FaultStatus; return simulated(f) }
+	status := func(f oraclesim.Fault) source {
+		f.Kind = oraclesim.FaultStatus
+		return simulated(f)
+	}
 	fault := func(kind oraclesim.FaultKind) source { return simulated(oraclesim.Fault{Kind: kind}) }
 	answer := func(outcome oracle.Outcome, status int, words string) oracle.Answer {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Answered, HTTPStatus: status, Detail: words}
@@ -94,27 +97,48 @@ func TestAnswers(t *testing.T) {
 		"401 with a body that breaks off": {
 			pod: serving(breakInBody(401)), want: answer(oracle.Refused, 401, "broke during the answer"), logins: 1,
 		},
-		"403 from ADF":                     {pod: prepared(access(oraclesim.AccessDenied)), want: answer(oracle.Forbidden, 403, "roles and privileges"), logins: 1},
-		"403 with nothing":                 {pod: status(oraclesim.Fault{Status: 403}), want: answer(oracle.Blocked, 403, ""), logins: 1},
-		"403 in plain text":                {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, "Forbidden"), logins: 1},
-		"403 with a page":                  {pod: status(oraclesim.Fault{Status: 403, Body: "html"}), want: answer(oracle.UnexpectedContent, 403, "403 Forbidden"), logins: 1},
-		"403 with a page called JSON":      {pod: serving(body(403, "application/json", "\n "+html)), want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1},
-		"403 with a page after a BOM":      {pod: serving(body(403, "text/plain", "\ufeff"+html)), want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1},
-		"403 with JSON called HTML":        {pod: serving(body(403, "text/html", denied)), want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1},
-		"403 of a proxy's XHTML":           {pod: serving(body(403, "application/xhtml+xml", "blocked")), want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1},
-		"404 in plain text":                {pod: prepared(without("ledgersLOV")), want: answer(oracle.NotFound, 404, "Not Found"), logins: 1},
-		"404 with a page":                  {pod: status(oraclesim.Fault{Status: 404, Body: "html"}), want: answer(oracle.NotFound, 404, "404 Not Found"), logins: 1},
-		"405":                              {pod: status(oraclesim.Fault{Status: 405}), want: answer(oracle.UnexpectedContent, 405, ""), logins: 1},
-		"407 of the pod":                   {pod: status(oraclesim.Fault{Status: 407}), want: answer(oracle.UnexpectedContent, 407, ""), logins: 1},
-		"429 without Retry-After":          {pod: status(oraclesim.Fault{Status: 429}), want: answer(oracle.Throttled, 429, ""), logins: 2},
-		"429 with Retry-After":             {pod: status(oraclesim.Fault{Status: 429, RetryAfter: "0"}), want: answer(oracle.Throttled, 429, ""), logins: 2},
-		"429 with Retry-After too late":    {pod: status(oraclesim.Fault{Status: 429, RetryAfter: "300"}), want: answer(oracle.Throttled, 429, ""), logins: 1},
-		"500 in plain text":                {pod: status(oraclesim.Fault{Status: 500, Body: "plain"}), want: answer(oracle.Unavailable, 500, "Internal Server Error"), logins: 2},
-		"501":                              {pod: status(oraclesim.Fault{Status: 501}), want: answer(oracle.Unavailable, 501, ""), logins: 1},
-		"502 with a page":                  {pod: status(oraclesim.Fault{Status: 502, Body: "html"}), want: answer(oracle.Unavailable, 502, "502 Bad Gateway"), logins: 2},
-		"503 with a page":                  {pod: status(oraclesim.Fault{Status: 503, Body: "html", RetryAfter: "0"}), want: answer(oracle.Unavailable, 503, "503 Service Unavailable"), logins: 2},
-		"503 with Retry-After too late":    {pod: status(oraclesim.Fault{Status: 503, RetryAfter: "300"}), want: answer(oracle.Unavailable, 503, ""), logins: 1},
-		"503 with Retry-After past a date": {pod: status(oraclesim.Fault{Status: 503, RetryAfter: "Fri, 31 Dec 9999 23:59:59 GMT"}), want: answer(oracle.Unavailable, 503, ""), logins: 1},
+		"403 from ADF":      {pod: prepared(access(oraclesim.AccessDenied)), want: answer(oracle.Forbidden, 403, "roles and privileges"), logins: 1},
+		"403 with nothing":  {pod: status(oraclesim.Fault{Status: 403}), want: answer(oracle.Blocked, 403, ""), logins: 1},
+		"403 in plain text": {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, "Forbidden"), logins: 1},
+		"403 with a page":   {pod: status(oraclesim.Fault{Status: 403, Body: "html"}), want: answer(oracle.UnexpectedContent, 403, "403 Forbidden"), logins: 1},
+		"403 with a page called JSON": {
+			pod:  serving(body(403, "application/json", "\n "+html)),
+			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1,
+		},
+		"403 with a page after a BOM": {
+			pod:  serving(body(403, "text/plain", "\ufeff"+html)),
+			want: answer(oracle.UnexpectedContent, 403, "Sign In"), logins: 1,
+		},
+		"403 with JSON called HTML": {pod: serving(body(403, "text/html", denied)), want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1},
+		"403 of a proxy's XHTML": {
+			pod:  serving(body(403, "application/xhtml+xml", "blocked")),
+			want: answer(oracle.UnexpectedContent, 403, "HTML"), logins: 1,
+		},
+		"404 in plain text": {pod: prepared(without("ledgersLOV")), want: answer(oracle.NotFound, 404, "Not Found"), logins: 1},
+		"404 with a page": {
+			pod:  status(oraclesim.Fault{Status: 404, Body: "html"}),
+			want: answer(oracle.NotFound, 404, "404 Not Found"), logins: 1,
+		},
+		"405":                           {pod: status(oraclesim.Fault{Status: 405}), want: answer(oracle.UnexpectedContent, 405, ""), logins: 1},
+		"407 of the pod":                {pod: status(oraclesim.Fault{Status: 407}), want: answer(oracle.UnexpectedContent, 407, ""), logins: 1},
+		"429 without Retry-After":       {pod: status(oraclesim.Fault{Status: 429}), want: answer(oracle.Throttled, 429, ""), logins: 2},
+		"429 with Retry-After":          {pod: status(oraclesim.Fault{Status: 429, RetryAfter: "0"}), want: answer(oracle.Throttled, 429, ""), logins: 2},
+		"429 with Retry-After too late": {pod: status(oraclesim.Fault{Status: 429, RetryAfter: "300"}), want: answer(oracle.Throttled, 429, ""), logins: 1},
+		"500 in plain text": {
+			pod:  status(oraclesim.Fault{Status: 500, Body: "plain"}),
+			want: answer(oracle.Unavailable, 500, "Internal Server Error"), logins: 2,
+		},
+		"501":             {pod: status(oraclesim.Fault{Status: 501}), want: answer(oracle.Unavailable, 501, ""), logins: 1},
+		"502 with a page": {pod: status(oraclesim.Fault{Status: 502, Body: "html"}), want: answer(oracle.Unavailable, 502, "502 Bad Gateway"), logins: 2},
+		"503 with a page": {
+			pod:  status(oraclesim.Fault{Status: 503, Body: "html", RetryAfter: "0"}),
+			want: answer(oracle.Unavailable, 503, "503 Service Unavailable"), logins: 2,
+		},
+		"503 with Retry-After too late": {pod: status(oraclesim.Fault{Status: 503, RetryAfter: "300"}), want: answer(oracle.Unavailable, 503, ""), logins: 1},
+		"503 with Retry-After past a date": {
+			pod:  status(oraclesim.Fault{Status: 503, RetryAfter: "Fri, 31 Dec 9999 23:59:59 GMT"}),
+			want: answer(oracle.Unavailable, 503, ""), logins: 1,
+		},
 		"503 with a Retry-After that overflows a Duration": {
 			pod: status(oraclesim.Fault{Status: 503, RetryAfter: "9223372037"}), want: answer(oracle.Unavailable, 503, ""), logins: 1,
 		},
@@ -134,7 +158,8 @@ func TestAnswers(t *testing.T) {
 			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer))), want: answer(oracle.OK, 200, ""), logins: 1,
 		},
 		"a body of one MiB and a byte": {
-			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer+1))), want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,
+			pod:  serving(body(200, "application/json", padded(oracle.MaxAnswer+1))),
+			want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,
 		},
 	}
 	for name, test := range tests {

@@ -48,7 +48,8 @@ func rootsWith(text string) (*x509.CertPool, error) {
 	switch {
 	case len(certificates) > 0:
 	case strings.ContainsRune(text, unicode.ReplacementChar):
-		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), but this is a binary file: convert it with openssl x509 -inform der")
+		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), " +
+			"but this is a binary file: convert it with openssl x509 -inform der")
 	default:
 		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----)")
 	}

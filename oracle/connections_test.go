@@ -74,7 +74,8 @@ func TestConnectionFailures(t *testing.T) {
 			pod: fault(oraclesim.Fault{Kind: "drop", Count: again}), want: notSent(oracle.NoConnection, anything),
 		},
 		"a host that is not allowed": {
-			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = []string{"*.oraclecloud.com"} }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
+			pod:  withEndpoint(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = []string{"*.oraclecloud.com"} }),
+			want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
 		},
 		"no host allowed": {
 			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = nil }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),

@@ -280,31 +280,58 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.LastLogin = began.Add(time.Hour) }),
 		},
 		"two refused logins": {
-			setUp:  func(t *testing.T, p pod) { t.Helper(); refuse(t, p, 2) },
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				refuse(t, p, 2)
+			},
 			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.LoginAttempts = pointer(2) }),
 		},
 		"locked after failed logins": {
-			setUp: func(t *testing.T, p pod) { t.Helper(); refuse(t, p, 5) }, fusion: fusion,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				refuse(t, p, 5)
+			},
+			fusion: fusion,
 			domain: domain(func(v *oracle.UserStatus) {
-				v.Locked, v.LockReason, v.LockedSince, v.LoginAttempts = oracle.Yes, oracle.LockedByPassword, began, pointer(5)
+				v.Locked = oracle.Yes
+				v.LockReason = oracle.LockedByPassword
+				v.LockedSince = began
+				v.LoginAttempts = pointer(5)
 			}),
 		},
 		"locked, on a pod that shows it": {
 			switches: oraclesim.Switches{ActiveFlipsOnLock: true},
-			setUp:    func(t *testing.T, p pod) { t.Helper(); must(t, p.sim.Pod().Lock(user)) }, fusion: suspended,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				must(t, p.sim.Pod().Lock(user))
+			},
+			fusion: suspended,
 			domain: domain(func(v *oracle.UserStatus) {
 				v.Locked, v.LockReason, v.LockedSince = oracle.Yes, oracle.LockedByAdministrator, began
 			}),
 		},
 		"a lock that ended": {
-			setUp: func(t *testing.T, p pod) { t.Helper(); refuse(t, p, 5); p.sim.Pod().AdvanceClock(61 * time.Minute) }, fusion: fusion, domain: healthy,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				refuse(t, p, 5)
+				p.sim.Pod().AdvanceClock(61 * time.Minute)
+			},
+			fusion: fusion, domain: healthy,
 		},
 		"suspended": {
-			setUp: func(t *testing.T, p pod) { t.Helper(); must(t, p.sim.Pod().Disable(user)) }, fusion: suspended,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				must(t, p.sim.Pod().Disable(user))
+			},
+			fusion: suspended,
 			domain: domain(func(v *oracle.UserStatus) { v.Active = oracle.No }),
 		},
 		"expired": {
-			setUp: func(t *testing.T, p pod) { t.Helper(); p.sim.Pod().AdvanceClock(90*day + time.Second) }, fusion: fusion,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				p.sim.Pod().AdvanceClock(90*day + time.Second)
+			},
+			fusion: fusion,
 			domain: domain(func(v *oracle.UserStatus) { v.Expired = oracle.Yes }),
 		},
 		"set anew": {
@@ -316,7 +343,10 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.PasswordSet = began.Add(40 * day) }),
 		},
 		"to be changed": {
-			setUp:  func(t *testing.T, p pod) { t.Helper(); must(t, p.sim.Pod().SetMustChange(user, true)) },
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				must(t, p.sim.Pod().SetMustChange(user, true))
+			},
 			fusion: fusion, domain: domain(func(v *oracle.UserStatus) { v.MustChange = oracle.Yes }),
 		},
 		"more roles": {
@@ -337,12 +367,16 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			fusion: oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes, RolesKnown: true}, domain: healthy,
 		},
 		"another policy": {
-			switches: oraclesim.Switches{LockThreshold: 3, LockDuration: 30 * time.Minute, PasswordMaxAge: oraclesim.NeverExpires, PasswordExpireWarning: 7 * day},
-			fusion:   fusion,
+			switches: oraclesim.Switches{
+				LockThreshold: 3, LockDuration: 30 * time.Minute, PasswordMaxAge: oraclesim.NeverExpires,
+				PasswordExpireWarning: 7 * day,
+			},
+			fusion: fusion,
 			domain: domain(func(v *oracle.UserStatus) {
 				v.CannotExpire = oracle.Yes
 				v.Rules = oracle.Rules{
-					MaxAge: pointer(time.Duration(0)), Warning: pointer(7 * day), LockAfter: pointer(3), LockDuration: pointer(30 * time.Minute), Password: simple,
+					MaxAge: pointer(time.Duration(0)), Warning: pointer(7 * day), LockAfter: pointer(3),
+					LockDuration: pointer(30 * time.Minute), Password: simple,
 				}
 			}),
 		},
@@ -360,7 +394,8 @@ func TestUserStatusOnSimulator(t *testing.T) {
 			domain: domain(func(v *oracle.UserStatus) {
 				v.Rules.Password = &oracle.PasswordRules{
 					MinLength: 14, MaxLength: 30, MinLower: 2, MinUpper: 3, MinDigits: 4, MinSpecial: 5, MaxSpecial: 6, MinAlphas: 7,
-					MinAlphanumerics: 8, MinUnique: 9, MaxRepeated: 10, StartsWithLetter: true, Allowed: "!abc", Forbidden: "&<", Required: "!", NoUsername: true,
+					MinAlphanumerics: 8, MinUnique: 9, MaxRepeated: 10, StartsWithLetter: true, Allowed: "!abc", Forbidden: "&<",
+					Required: "!", NoUsername: true,
 				}
 			}),
 		},
@@ -369,10 +404,17 @@ func TestUserStatusOnSimulator(t *testing.T) {
 		},
 		"a domain that is not the login store": {
 			switches: oraclesim.Switches{DomainNotLoginStore: true},
-			setUp:    func(t *testing.T, p pod) { t.Helper(); refuse(t, p, 5) }, fusion: fusion, domain: healthy,
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				refuse(t, p, 5)
+			},
+			fusion: fusion, domain: healthy,
 		},
 		"deleted": {
-			setUp:  func(t *testing.T, p pod) { t.Helper(); must(t, p.sim.Pod().RemoveUser(user)) },
+			setUp: func(t *testing.T, p pod) {
+				t.Helper()
+				must(t, p.sim.Pod().RemoveUser(user))
+			},
 			fusion: oracle.UserStatus{Found: oracle.No}, domain: oracle.UserStatus{Found: oracle.No},
 		},
 	}

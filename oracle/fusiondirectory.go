@@ -70,7 +70,8 @@ func roleNames(roles []json.RawMessage, auth credential) []string {
 		if name == "" {
 			name = role.text("value")
 		}
-		if name = sanitize(name, auth); name != "" {
+		name = sanitize(name, auth)
+		if name != "" {
 			names = append(names, name)
 		}
 	}

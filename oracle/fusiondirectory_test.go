@@ -69,15 +69,23 @@ func TestFusionAnswers(t *testing.T) {
 		"a user, counted": {json(200, counted(whole[:len(whole)-1]+`}`)), as(accepted, rows, found(func(v *oracle.UserStatus) {
 			v.Roles, v.RolesKnown = []string{"Financial Integration Specialist", "ORA_X"}, true
 		})), 1},
-		"two users":                       {json(200, list(whole, whole)), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
-		"another user":                    {json(200, list(`{"userName":"ADMIN","active":true}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a longer name":                   {json(200, list(`{"userName":"`+someone+`x"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a name with a similar character": {json(200, list(`{"userName":"int_gl@example\u00b7com"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"no name":                         {json(200, list(`{"id":"`+guid+`"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"no user":                         {json(200, list(`null`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a user uncounted":                {json(200, `{"Resources":[`+whole+`],"totalResults":0}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
-		"a user unshown":                  {json(200, `{"Resources":[],"totalResults":1}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
-		"more than shown":                 {json(200, `{"Resources":[`+whole+`],"totalResults":2}`), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
+		"two users":     {json(200, list(whole, whole)), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
+		"another user":  {json(200, list(`{"userName":"ADMIN","active":true}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a longer name": {json(200, list(`{"userName":"`+someone+`x"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a name with a similar character": {
+			json(200, list(`{"userName":"int_gl@example\u00b7com"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1,
+		},
+		"no name": {json(200, list(`{"id":"`+guid+`"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"no user": {json(200, list(`null`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a user uncounted": {
+			json(200, `{"Resources":[`+whole+`],"totalResults":0}`),
+			as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1,
+		},
+		"a user unshown": {
+			json(200, `{"Resources":[],"totalResults":1}`),
+			as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1,
+		},
+		"more than shown": {json(200, `{"Resources":[`+whole+`],"totalResults":2}`), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
 
 		"no list":                   {json(200, `{"id":"x","userName":"`+someone+`"}`), as(unproved, odd(""), oracle.UserStatus{}), 1},
 		"a list of another product": {json(200, `{"resources":[],"Items":[]}`), as(unproved, odd(""), oracle.UserStatus{}), 1},

@@ -21,13 +21,16 @@ var pathSegment = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]*$`)
 // none. Each reported fact must be in the response, at the right place and with the right type.
 func FuzzUsers(f *testing.F) {
 	whole := domainUser(`,"id":"a1b2","active":true,"roles":[{"value":"X","displayName":"Y"}]`,
-		`"locked":{"on":true,"expired":false,"reason":0,"lockDate":"2026-11-22T10:00:00.5Z"},"loginAttempts":5,"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`,
+		`"locked":{"on":true,"expired":false,"reason":0,"lockDate":"2026-11-22T10:00:00.5Z"},"loginAttempts":5,`+
+			`"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`,
 		`"expired":false,"mustChange":true,"cantExpire":false,"lastSuccessfulSetDate":"2026-11-01T08:09:10Z",`+inForce)
 	for _, text := range []string{
 		counted(whole), list(whole), counted(), list(), counted(whole, whole), `{"totalResults":1,"Resources":[null]}`, `{"Resources":null}`, "null", "[]", "",
-		strings.ToUpper(counted(whole)), `{"totalResults":0,"Resources":[],"Resources":[` + whole + `]}`, counted(`{"userName":"` + someone + `","userName":"x"}`),
+		strings.ToUpper(counted(whole)), `{"totalResults":0,"Resources":[],"Resources":[` + whole + `]}`,
+		counted(`{"userName":"` + someone + `","userName":"x"}`),
 		counted(domainUser(`,"active":1,"id":"..","roles":[1,{}]`, `"locked":true,"loginAttempts":1e9`, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`)),
-		counted(`{"userName":"` + someone + `","id":"` + password + `","roles":[{"value":"` + accessToken + `"}]}`), `{"detail":"` + accessToken + `"}`, "<html>",
+		counted(`{"userName":"` + someone + `","id":"` + password + `","roles":[{"value":"` + accessToken + `"}]}`),
+		`{"detail":"` + accessToken + `"}`, "<html>",
 	} {
 		for _, status := range []int{200, 400, 403} {
 			f.Add(status, "application/json", []byte(text), someone)
@@ -54,7 +57,10 @@ func FuzzUsers(f *testing.F) {
 }
 
 // wantStatusInBody parses the response independently, and checks that it supports every fact of view.
-func wantStatusInBody(t *testing.T, status int, contentType string, body []byte, username string, answer oracle.Answer, view oracle.UserStatus, canaries ...string) {
+func wantStatusInBody(
+	t *testing.T, status int, contentType string, body []byte, username string,
+	answer oracle.Answer, view oracle.UserStatus, canaries ...string,
+) {
 	t.Helper()
 	wantPresentable(t, "detail", answer.Detail)
 	stored, err := json.Marshal(view)
@@ -107,7 +113,8 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 		"change":  {view.MustChange, []any{word["mustChange"]}},
 		"cannot":  {view.CannotExpire, []any{word["cantExpire"]}},
 	} {
-		if (fact.got == oracle.Yes && !slices.Contains(fact.said, any(true))) || (fact.got == oracle.No && (!slices.Contains(fact.said, any(false)) || slices.Contains(fact.said, any(true)))) {
+		if (fact.got == oracle.Yes && !slices.Contains(fact.said, any(true))) ||
+			(fact.got == oracle.No && (!slices.Contains(fact.said, any(false)) || slices.Contains(fact.said, any(true)))) {
 			t.Errorf("%s = %q of %v", name, fact.got, fact.said)
 		}
 	}
@@ -138,8 +145,10 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 // The answer's detail must contain neither the token nor the secret.
 func FuzzToken(f *testing.F) {
 	for _, text := range []string{
-		tokenAnswer, `{"access_token":"` + accessToken + `","expires_in":-1}`, `{"access_token":"x y"}`, `{"access_token":"x","token_type":"mac"}`, `{"error":"invalid_client"}`,
-		`{"error":"invalid_scope","error_description":"` + clientSecret + `"}`, `{"access_token":"x","expires_in":9223372036854775807}`, accessToken, "<title>" + accessToken, "", "[]",
+		tokenAnswer, `{"access_token":"` + accessToken + `","expires_in":-1}`, `{"access_token":"x y"}`,
+		`{"access_token":"x","token_type":"mac"}`, `{"error":"invalid_client"}`,
+		`{"error":"invalid_scope","error_description":"` + clientSecret + `"}`,
+		`{"access_token":"x","expires_in":9223372036854775807}`, accessToken, "<title>" + accessToken, "", "[]",
 		`{"access_token":"` + accessToken + `","detail":"` + accessToken + `","token_type":7}`, `{"detail":"` + accessToken + `"}`,
 	} {
 		for _, status := range []int{200, 201, 204, 400, 401} {
@@ -171,7 +180,8 @@ func FuzzToken(f *testing.F) {
 		if hidden := revealed(answer.Detail, domainAt(pod{}).Login); hidden != "" {
 			t.Errorf("detail %q holds %q", answer.Detail, hidden)
 		}
-		if page := bytes.HasPrefix(bytes.TrimSpace(body), []byte("<")) || strings.Contains(contentType, "html"); status == 200 && !page && strings.Contains(answer.Detail, accessToken) {
+		page := bytes.HasPrefix(bytes.TrimSpace(body), []byte("<")) || strings.Contains(contentType, "html")
+		if status == 200 && !page && strings.Contains(answer.Detail, accessToken) {
 			t.Errorf("detail %q holds the token", answer.Detail)
 		}
 	})
@@ -195,7 +205,9 @@ func FuzzRules(f *testing.F) {
 			got  *time.Duration
 			unit time.Duration
 		}{
-			"passwordExpiresAfter": {rules.MaxAge, 24 * time.Hour}, "passwordExpireWarning": {rules.Warning, 24 * time.Hour}, "lockoutDuration": {rules.LockDuration, time.Minute},
+			"passwordExpiresAfter":  {rules.MaxAge, 24 * time.Hour},
+			"passwordExpireWarning": {rules.Warning, 24 * time.Hour},
+			"lockoutDuration":       {rules.LockDuration, time.Minute},
 		} {
 			if n, ok := said[name].(float64); rule.got != nil && (!ok || *rule.got < 0 || *rule.got > century || float64(*rule.got/rule.unit) != n) {
 				t.Errorf("%s = %v of %v", name, *rule.got, said[name])
@@ -225,7 +237,8 @@ func FuzzNames(f *testing.F) {
 		values := request.URL.Query()
 		filter := values.Get("filter")
 		inner := strings.TrimSuffix(strings.TrimPrefix(filter, `userName eq "`), `"`)
-		if inner != username || strings.ContainsAny(inner, `"\`) || len(values) != 2 || len(values["filter"]) != 1 || values.Get("count") != "2" || request.URL.Path != "/Users" {
+		if inner != username || strings.ContainsAny(inner, `"\`) || len(values) != 2 || len(values["filter"]) != 1 ||
+			values.Get("count") != "2" || request.URL.Path != "/Users" {
 			t.Errorf("%q makes %q", username, values)
 		}
 	})
@@ -311,10 +324,14 @@ func itemsOf(contentType string, body []byte) (count int, envelope bool) {
 // password nor the request's credential.
 func FuzzSetting(f *testing.F) {
 	for _, text := range []string{
-		`{"id":"` + guid + `"}`, `{"id":"` + strings.ToLower(guid) + `","userName":"x"}`, `{"ID":"` + guid + `"}`, `{"id":"` + guid + `0"}`, `{"id":null}`, `[]`, "", " ",
-		`{"id":"x","id":"` + guid + `"}`, `{"id":"` + guid + `"`, `{"id":"` + strings.Replace(guid, "8", `\u0038`, 1) + `"}`, `{"id":"` + strings.Replace(guid, "A", "\u212a", 1) + `"}`,
-		`{"Errors":[{"description":"Invalid Password: ` + fresh + `","code":400}]}`, `{"detail":"` + accessToken + `","status":"400"}`, "<html><title>" + fresh + "</title>", fresh,
-		`{"o:errorDetails":[{"detail":"{\"password\":\"` + fresh + `\"}"}]}`, `{"detail":"` + clientSecret + password + `"}`, "\ufeff<html>", `{"title":"Canary-New-9Kx&#33;"}`, strings.Repeat("x", 4000),
+		`{"id":"` + guid + `"}`, `{"id":"` + strings.ToLower(guid) + `","userName":"x"}`, `{"ID":"` + guid + `"}`,
+		`{"id":"` + guid + `0"}`, `{"id":null}`, `[]`, "", " ",
+		`{"id":"x","id":"` + guid + `"}`, `{"id":"` + guid + `"`, `{"id":"` + strings.Replace(guid, "8", `\u0038`, 1) + `"}`,
+		`{"id":"` + strings.Replace(guid, "A", "\u212a", 1) + `"}`,
+		`{"Errors":[{"description":"Invalid Password: ` + fresh + `","code":400}]}`,
+		`{"detail":"` + accessToken + `","status":"400"}`, "<html><title>" + fresh + "</title>", fresh,
+		`{"o:errorDetails":[{"detail":"{\"password\":\"` + fresh + `\"}"}]}`, `{"detail":"` + clientSecret + password + `"}`,
+		"\ufeff<html>", `{"title":"Canary-New-9Kx&#33;"}`, strings.Repeat("x", 4000),
 	} {
 		for _, status := range []int{200, 201, 202, 204, 302, 400, 401, 403, 404, 408, 409, 429, 500, 503} {
 			f.Add(status, "application/json", []byte(text))

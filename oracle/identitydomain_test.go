@@ -25,7 +25,8 @@ func okJSON(text string) http.HandlerFunc { return body(200, "application/json",
 
 // domainUser returns a user as JSON, with the given members at the top level, in userState and in passwordState.
 func domainUser(members, state, password string) string {
-	return `{"userName":"` + someone + `"` + members + `,"` + extension + `userState:User":{` + state + `},"` + extension + `passwordState:User":{` + password + `}}`
+	return `{"userName":"` + someone + `"` + members + `,"` + extension + `userState:User":{` + state + `},"` + extension +
+		`passwordState:User":{` + password + `}}`
 }
 
 // Each case covers one fact about a domain's user. A fact that is missing or has the wrong type is unknown.
@@ -65,24 +66,32 @@ func TestDomainFacts(t *testing.T) {
 		},
 		"lock details without the flag": {``, `"locked":{"reason":1,"lockDate":"2026-11-22T10:00:00Z"}`, ``, view{}},
 		"a lock of another type":        {``, `"locked":true`, ``, view{}},
-		"facts as texts":                {`,"active":"true"`, `"locked":{"on":"true","expired":"false"}`, `"expired":"true","mustChange":"false","cantExpire":1`, view{}},
-		"facts that are null":           {`,"active":null`, `"locked":{"on":null},"loginAttempts":null`, `"expired":null,"lastSuccessfulSetDate":null`, view{}},
-		"attempts as a text":            {``, `"loginAttempts":"3"`, ``, view{}},
-		"negative attempts":             {``, `"loginAttempts":-1`, ``, view{}},
-		"attempts in halves":            {``, `"loginAttempts":1.5`, ``, view{}},
-		"absurd attempts":               {``, `"loginAttempts":1000001`, ``, view{}},
-		"attempts that overflow":        {``, `"loginAttempts":1e400`, ``, view{}},
-		"the most attempts accepted":    {``, `"loginAttempts":1000000`, ``, view{LoginAttempts: pointer(1_000_000)}},
-		"a time without a fraction":     {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSet: at(t, "2026-11-01T08:09:10Z")}},
-		"a time without a zone":         {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
-		"a time as Fusion writes it":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
-		"a time as a number":            {``, ``, `"lastSuccessfulSetDate":1793520550`, view{}},
-		"a time before Fusion":          {``, ``, `"lastSuccessfulSetDate":"1970-01-01T00:00:00Z"`, view{}},
-		"a time that cannot be stored":  {``, ``, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`, view{}},
-		"an id with a slash":            {`,"id":"a/../b"`, ``, ``, view{}},
-		"an id of dots":                 {`,"id":".."`, ``, ``, view{}},
-		"an id that is too long":        {`,"id":"` + strings.Repeat("x", 129) + `"`, ``, ``, view{}},
-		"facts in other places":         {`,"locked":{"on":true},"expired":true,"loginAttempts":5`, `"active":false,"on":true`, `"locked":{"on":true},"loginAttempts":2`, view{}},
+		"facts as texts": {
+			`,"active":"true"`, `"locked":{"on":"true","expired":"false"}`,
+			`"expired":"true","mustChange":"false","cantExpire":1`,
+			view{},
+		},
+		"facts that are null":          {`,"active":null`, `"locked":{"on":null},"loginAttempts":null`, `"expired":null,"lastSuccessfulSetDate":null`, view{}},
+		"attempts as a text":           {``, `"loginAttempts":"3"`, ``, view{}},
+		"negative attempts":            {``, `"loginAttempts":-1`, ``, view{}},
+		"attempts in halves":           {``, `"loginAttempts":1.5`, ``, view{}},
+		"absurd attempts":              {``, `"loginAttempts":1000001`, ``, view{}},
+		"attempts that overflow":       {``, `"loginAttempts":1e400`, ``, view{}},
+		"the most attempts accepted":   {``, `"loginAttempts":1000000`, ``, view{LoginAttempts: pointer(1_000_000)}},
+		"a time without a fraction":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSet: at(t, "2026-11-01T08:09:10Z")}},
+		"a time without a zone":        {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
+		"a time as Fusion writes it":   {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
+		"a time as a number":           {``, ``, `"lastSuccessfulSetDate":1793520550`, view{}},
+		"a time before Fusion":         {``, ``, `"lastSuccessfulSetDate":"1970-01-01T00:00:00Z"`, view{}},
+		"a time that cannot be stored": {``, ``, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`, view{}},
+		"an id with a slash":           {`,"id":"a/../b"`, ``, ``, view{}},
+		"an id of dots":                {`,"id":".."`, ``, ``, view{}},
+		"an id that is too long":       {`,"id":"` + strings.Repeat("x", 129) + `"`, ``, ``, view{}},
+		"facts in other places": {
+			`,"locked":{"on":true},"expired":true,"loginAttempts":5`, `"active":false,"on":true`,
+			`"locked":{"on":true},"loginAttempts":2`,
+			view{},
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -137,29 +146,57 @@ func TestDomainPolicies(t *testing.T) {
 			oracle.Rules{MaxAge: pointer(time.Duration(0)), Warning: pointer(time.Duration(0)), LockAfter: pointer(0)},
 			policyID,
 		},
-		"of which nothing is said":       {inForce, policy(``), oracle.Rules{Empty: true}, policyID},
-		"null and texts":                 {inForce, policy(`,"passwordExpiresAfter":null,"passwordExpireWarning":"7","maxIncorrectAttempts":"5","lockoutDuration":true`), oracle.Rules{Empty: true}, policyID},
-		"negative":                       {inForce, policy(`,"passwordExpiresAfter":-1,"passwordExpireWarning":-1,"maxIncorrectAttempts":-1,"lockoutDuration":-1`), oracle.Rules{Empty: true}, policyID},
-		"absurd":                         {inForce, policy(`,"passwordExpiresAfter":36501,"passwordExpireWarning":1e9,"maxIncorrectAttempts":1000001,"lockoutDuration":52560001`), oracle.Rules{Empty: true}, policyID},
-		"durations that overflow":        {inForce, policy(`,"passwordExpiresAfter":9223372036854775807,"lockoutDuration":9223372036854775807`), oracle.Rules{Empty: true}, policyID},
-		"the longest durations accepted": {inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`), oracle.Rules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)}, policyID},
-		"another policy":                 {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a policy without an id":         {inForce, okJSON(`{"passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a list of policies":             {inForce, okJSON(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.Rules{}, policyID},
-		"not permitted":                  {inForce, body(403, "application/json", `{"detail":"no"}`), oracle.Rules{}, policyID},
-		"not accepted":                   {inForce, body(401, "text/html", "<p>"), oracle.Rules{}, policyID},
-		"not there":                      {inForce, nil, oracle.Rules{}, policyID},
-		"with another status":            {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a page":                         {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"too much":                       {inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`), oracle.Rules{}, policyID},
-		"no policy named":                {``, policy(`,"passwordExpiresAfter":120`), oracle.Rules{}, ""},
-		"a name that is null":            {`"applicablePasswordPolicy":null`, policy(``), oracle.Rules{}, ""},
-		"a name of another type":         {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.Rules{}, ""},
-		"a name as a text":               {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.Rules{}, ""},
-		"a name that leads away":         {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.Rules{}, ""},
-		"a name that leads up":           {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.Rules{}, ""},
-		"a name with a query":            {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
-		"a name that is too long":        {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
+		"of which nothing is said": {inForce, policy(``), oracle.Rules{Empty: true}, policyID},
+		"null and texts": {
+			inForce,
+			policy(`,"passwordExpiresAfter":null,"passwordExpireWarning":"7","maxIncorrectAttempts":"5","lockoutDuration":true`),
+			oracle.Rules{Empty: true},
+			policyID,
+		},
+		"negative": {
+			inForce,
+			policy(`,"passwordExpiresAfter":-1,"passwordExpireWarning":-1,"maxIncorrectAttempts":-1,"lockoutDuration":-1`),
+			oracle.Rules{Empty: true},
+			policyID,
+		},
+		"absurd": {
+			inForce,
+			policy(`,"passwordExpiresAfter":36501,"passwordExpireWarning":1e9,"maxIncorrectAttempts":1000001,` +
+				`"lockoutDuration":52560001`),
+			oracle.Rules{Empty: true},
+			policyID,
+		},
+		"durations that overflow": {
+			inForce, policy(`,"passwordExpiresAfter":9223372036854775807,"lockoutDuration":9223372036854775807`),
+			oracle.Rules{Empty: true},
+			policyID,
+		},
+		"the longest durations accepted": {
+			inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`),
+			oracle.Rules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)},
+			policyID,
+		},
+		"another policy":         {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a policy without an id": {inForce, okJSON(`{"passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a list of policies":     {inForce, okJSON(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.Rules{}, policyID},
+		"not permitted":          {inForce, body(403, "application/json", `{"detail":"no"}`), oracle.Rules{}, policyID},
+		"not accepted":           {inForce, body(401, "text/html", "<p>"), oracle.Rules{}, policyID},
+		"not there":              {inForce, nil, oracle.Rules{}, policyID},
+		"with another status":    {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a page":                 {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"too much": {
+			inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`),
+			oracle.Rules{},
+			policyID,
+		},
+		"no policy named":         {``, policy(`,"passwordExpiresAfter":120`), oracle.Rules{}, ""},
+		"a name that is null":     {`"applicablePasswordPolicy":null`, policy(``), oracle.Rules{}, ""},
+		"a name of another type":  {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.Rules{}, ""},
+		"a name as a text":        {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.Rules{}, ""},
+		"a name that leads away":  {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.Rules{}, ""},
+		"a name that leads up":    {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.Rules{}, ""},
+		"a name with a query":     {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
+		"a name that is too long": {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -194,8 +231,12 @@ func TestDomainAnswers(t *testing.T) {
 		view  oracle.UserStatus
 		tries int
 	}{
-		"a user":              {json(200, counted(known)), rows, oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes}, 1},
-		"in SCIM's own type":  {body(200, "application/scim+json;charset=UTF-8", counted(known)), rows, oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes}, 1},
+		"a user": {json(200, counted(known)), rows, oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes}, 1},
+		"in SCIM's own type": {
+			body(200, "application/scim+json;charset=UTF-8", counted(known)), rows,
+			oracle.UserStatus{Found: oracle.Yes, Active: oracle.Yes},
+			1,
+		},
 		"nobody":              {json(200, counted()), none, oracle.UserStatus{Found: oracle.No}, 1},
 		"not counted":         {json(200, list(known)), odd(""), oracle.UserStatus{}, 1},
 		"nobody, not counted": {json(200, list()), odd(""), oracle.UserStatus{}, 1},
@@ -206,10 +247,14 @@ func TestDomainAnswers(t *testing.T) {
 		"somebody, no list":   {json(200, `{"totalResults":1}`), odd(""), oracle.UserStatus{}, 1},
 		"a page alone":        {json(200, `{"itemsPerPage":0}`), odd(""), oracle.UserStatus{}, 1},
 		"counted, not shown":  {json(200, `{"totalResults":1,"Resources":[]}`), odd("another number of users than it counted"), oracle.UserStatus{}, 1},
-		"shown, not counted":  {json(200, `{"totalResults":0,"Resources":[`+known+`]}`), odd("another number of users than it counted"), oracle.UserStatus{}, 1},
-		"two":                 {json(200, counted(known, known)), odd("more than one user"), oracle.UserStatus{}, 1},
-		"another":             {json(200, counted(`{"userName":"admin","active":true}`)), odd("another user"), oracle.UserStatus{}, 1},
-		"a page":              {body(200, "text/html", "<title>Sign In</title>"), odd("Sign In"), oracle.UserStatus{}, 1},
+		"shown, not counted": {
+			json(200, `{"totalResults":0,"Resources":[`+known+`]}`), odd("another number of users than it counted"),
+			oracle.UserStatus{},
+			1,
+		},
+		"two":     {json(200, counted(known, known)), odd("more than one user"), oracle.UserStatus{}, 1},
+		"another": {json(200, counted(`{"userName":"admin","active":true}`)), odd("another user"), oracle.UserStatus{}, 1},
+		"a page":  {body(200, "text/html", "<title>Sign In</title>"), odd("Sign In"), oracle.UserStatus{}, 1},
 		"400": {
 			json(400, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"],"detail":"Bad filter.","status":"400"}`),
 			answered(oracle.UnexpectedContent, 400, "Bad filter."),
@@ -266,8 +311,10 @@ func TestDomainRequestFormat(t *testing.T) {
 	}
 	named := strings.Split(requests[1].URL.Query().Get("attributes"), ",")
 	for _, attribute := range []string{
-		"userName", "active", "userState:User:locked", "userState:User:locked.expired", "userState:User:loginAttempts", "userState:User:lastSuccessfulLoginDate", "passwordState:User:expired",
-		"passwordState:User:mustChange", "passwordState:User:cantExpire", "passwordState:User:lastSuccessfulSetDate", "passwordState:User:applicablePasswordPolicy",
+		"userName", "active", "userState:User:locked", "userState:User:locked.expired", "userState:User:loginAttempts",
+		"userState:User:lastSuccessfulLoginDate", "passwordState:User:expired",
+		"passwordState:User:mustChange", "passwordState:User:cantExpire", "passwordState:User:lastSuccessfulSetDate",
+		"passwordState:User:applicablePasswordPolicy",
 	} {
 		if strings.Contains(attribute, ":") {
 			attribute = extension + attribute

@@ -72,7 +72,8 @@ const (
 // instant returns an RFC 3339 member in UTC, or the zero time if it is missing or implausible.
 func (o object) instant(name string) time.Time {
 	at, err := time.Parse(time.RFC3339, o.text(name)) // also accepts fractional seconds
-	if at = at.UTC(); err != nil || at.Year() < firstYear || at.Year() > lastYear {
+	at = at.UTC()
+	if err != nil || at.Year() < firstYear || at.Year() > lastYear {
 		return time.Time{}
 	}
 	return at

@@ -91,7 +91,8 @@ func TestSetPasswordAnswerHoldsNoSecret(t *testing.T) {
 					"the token":               {domainAt(p), fresh, awkwardToken},
 				} {
 					request := basicRequest(t, test.told)
-					if request.SetBasicAuth(test.directory.Login.Username, test.told); name == "the token" {
+					request.SetBasicAuth(test.directory.Login.Username, test.told)
+					if name == "the token" {
 						request.Header.Set("Authorization", "Bearer "+test.told)
 					}
 					said = echoes(request)[form]

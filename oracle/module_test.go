@@ -28,7 +28,10 @@ func TestParseModule(t *testing.T) {
 			t.Errorf("ParseModule of its own title %q = %q, %v", want.Title(), got, err)
 		}
 	}
-	for _, text := range []string{"", " ", "G L", "GeneralLedger", "Accounts", "Accounts GL", "Accounts Fixed Assets", "PO", "GL,AP", "GL\x00", "ＧＬ", password} {
+	for _, text := range []string{
+		"", " ", "G L", "GeneralLedger", "Accounts", "Accounts GL", "Accounts Fixed Assets", "PO", "GL,AP", "GL\x00",
+		"ＧＬ", password,
+	} {
 		got, err := oracle.ParseModule(text)
 		if got != "" || err == nil {
 			t.Errorf("ParseModule(%q) = %q, %v", text, got, err)

@@ -45,9 +45,10 @@ func TestPasswordRules(t *testing.T) {
 		`"allowedChars":"` + string(keyboard) + `"`:       {Allowed: string(keyboard)},
 		`"allowedChars":"` + string(keyboard) + "!" + `"`: {},
 		`"allowedChars":["a"],"requiredChars":null`:       {},
-		`"disallowedSubstrings":["oracle"],"disallowedUserAttributeValues":["nickName"],"dictionaryWordDisallowed":true`:                                                   {},
-		`"minLength":0,"maxLength":0,"minNumerals":0,"requiredChars":"","startsWithAlphabet":false,"userNameDisallowed":false,"lastNameDisallowed":false`:                  {},
-		`"minLength":-1,"maxLength":501,"minNumerals":1.5,"minUpperCase":"2","minLowerCase":null,"minUniqueChars":1e30,"startsWithAlphabet":1,"userNameDisallowed":"true"`: {},
+		`"disallowedSubstrings":["oracle"],"disallowedUserAttributeValues":["nickName"],"dictionaryWordDisallowed":true`:                                  {},
+		`"minLength":0,"maxLength":0,"minNumerals":0,"requiredChars":"","startsWithAlphabet":false,"userNameDisallowed":false,"lastNameDisallowed":false`: {},
+		`"minLength":-1,"maxLength":501,"minNumerals":1.5,"minUpperCase":"2","minLowerCase":null,"minUniqueChars":1e30,` +
+			`"startsWithAlphabet":1,"userNameDisallowed":"true"`: {},
 		`"minLength":-1,"maxLength":501,"minNumerals":3`: {MinDigits: 3},
 		`"MinLength":12,"MINNUMERALS":3`:                 {},
 	} {
@@ -119,7 +120,8 @@ func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[strin
 		t.Error("rules that ask nothing")
 	}
 	for name, got := range map[string]int{
-		"minLength": rules.MinLength, "maxLength": rules.MaxLength, "minLowerCase": rules.MinLower, "minUpperCase": rules.MinUpper, "minNumerals": rules.MinDigits,
+		"minLength": rules.MinLength, "maxLength": rules.MaxLength, "minLowerCase": rules.MinLower,
+		"minUpperCase": rules.MinUpper, "minNumerals": rules.MinDigits,
 		"minSpecialChars": rules.MinSpecial, "maxSpecialChars": rules.MaxSpecial, "minAlphas": rules.MinAlphas, "minAlphaNumerals": rules.MinAlphanumerics,
 		"minUniqueChars": rules.MinUnique, "maxRepeatedChars": rules.MaxRepeated, "distinctCharacters": rules.MinNew,
 	} {

@@ -177,7 +177,8 @@ func FuzzParseProbe(f *testing.F) {
 	}
 	for _, seed := range []string{
 		"?", ".", "./x", "%2e%2e/x", "%252e%252e/x", "%25252e%25252e/x", "a%2f%2fb", "a%5cb", "a%40b", "%c0%ae%c0%ae/x", "%ef%bc%8e%ef%bc%8e/x",
-		"a\nb", "https://evil.com", "//evil.com", "a;..;/b", "a/.;x/.;y/b", "a?b#c", "a%23b", "a%3fb/..", "a?b?c", "a:b", "x%", "%u002e", "a/./b", "%2fa", "a+b",
+		"a\nb", "https://evil.com", "//evil.com", "a;..;/b", "a/.;x/.;y/b", "a?b#c", "a%23b", "a%3fb/..", "a?b?c", "a:b", "x%",
+		"%u002e", "a/./b", "%2fa", "a+b",
 	} {
 		f.Add(seed)
 	}

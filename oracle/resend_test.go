@@ -208,7 +208,8 @@ func TestDeadlineConnRefusesLateWrites(t *testing.T) {
 	for name, deadline := range map[string]time.Time{
 		"past": time.Now().Add(-time.Nanosecond), "past, without a monotonic clock": time.Now().Round(0).Add(-time.Second),
 	} {
-		if n, err := oracle.DeadlineConn(near, deadline).Write([]byte("late\n")); n != 0 || err != oracle.ErrTooLate { //nolint:errorlint // Write does not wrap it
+		n, err := oracle.DeadlineConn(near, deadline).Write([]byte("late\n"))
+		if n != 0 || err != oracle.ErrTooLate { //nolint:errorlint // Write does not wrap it
 			t.Errorf("%s: wrote %d bytes with %v", name, n, err)
 		}
 	}

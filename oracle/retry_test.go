@@ -31,21 +31,27 @@ func TestRetries(t *testing.T) {
 		want     oracle.Answer
 		logins   int
 	}{
-		"none allowed":                    {[]oraclesim.Fault{unavailable}, 0, patience, answered(oracle.Unavailable, 503), 1},
-		"one allowed, one needed":         {[]oraclesim.Fault{unavailable}, 1, patience, answered(oracle.OK, 200), 2},
-		"one allowed, two needed":         {[]oraclesim.Fault{unavailable, throttled}, 1, patience, answered(oracle.Throttled, 429), 2},
-		"ten allowed, all needed":         {[]oraclesim.Fault{always}, 10, patience, answered(oracle.Unavailable, 503), 11},
-		"a refusal ends it":               {[]oraclesim.Fault{unavailable, refused}, 10, patience, answered(oracle.Refused, 401), 2},
-		"a refusal is never repeated":     {[]oraclesim.Fault{refused}, 10, patience, answered(oracle.Refused, 401), 1},
-		"a 403 is never repeated":         {[]oraclesim.Fault{{Kind: "status", Status: 403, Count: 1}}, 10, patience, answered(oracle.Blocked, 403), 1},
-		"a page is never repeated":        {[]oraclesim.Fault{{Kind: "sso_page", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
-		"a lost reply ends it":            {[]oraclesim.Fault{throttled, {Kind: "lost_reply", Count: 1}}, 10, patience, unanswered, 2},
-		"a reset ends it":                 {[]oraclesim.Fault{unavailable, {Kind: "reset", Count: 1}}, 10, patience, unanswered, 2},
-		"a broken body is an answer":      {[]oraclesim.Fault{{Kind: "truncated", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
-		"a drop before TLS, then 429":     {[]oraclesim.Fault{{Kind: "drop", Count: 1}, throttled}, 2, patience, answered(oracle.OK, 200), 2},
-		"a drop after an answer":          {[]oraclesim.Fault{throttled, {Kind: "drop", Skip: 1}}, 2, patience, notSent, 1},
-		"Retry-After beyond the deadline": {[]oraclesim.Fault{{Kind: "status", Status: 429, RetryAfter: "300"}}, 10, patience, answered(oracle.Throttled, 429), 1},
-		"a Retry-After that is a word":    {[]oraclesim.Fault{{Kind: "status", Status: 503, RetryAfter: "soon", Count: 1}}, 1, patience, answered(oracle.OK, 200), 2},
+		"none allowed":                {[]oraclesim.Fault{unavailable}, 0, patience, answered(oracle.Unavailable, 503), 1},
+		"one allowed, one needed":     {[]oraclesim.Fault{unavailable}, 1, patience, answered(oracle.OK, 200), 2},
+		"one allowed, two needed":     {[]oraclesim.Fault{unavailable, throttled}, 1, patience, answered(oracle.Throttled, 429), 2},
+		"ten allowed, all needed":     {[]oraclesim.Fault{always}, 10, patience, answered(oracle.Unavailable, 503), 11},
+		"a refusal ends it":           {[]oraclesim.Fault{unavailable, refused}, 10, patience, answered(oracle.Refused, 401), 2},
+		"a refusal is never repeated": {[]oraclesim.Fault{refused}, 10, patience, answered(oracle.Refused, 401), 1},
+		"a 403 is never repeated":     {[]oraclesim.Fault{{Kind: "status", Status: 403, Count: 1}}, 10, patience, answered(oracle.Blocked, 403), 1},
+		"a page is never repeated":    {[]oraclesim.Fault{{Kind: "sso_page", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
+		"a lost reply ends it":        {[]oraclesim.Fault{throttled, {Kind: "lost_reply", Count: 1}}, 10, patience, unanswered, 2},
+		"a reset ends it":             {[]oraclesim.Fault{unavailable, {Kind: "reset", Count: 1}}, 10, patience, unanswered, 2},
+		"a broken body is an answer":  {[]oraclesim.Fault{{Kind: "truncated", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
+		"a drop before TLS, then 429": {[]oraclesim.Fault{{Kind: "drop", Count: 1}, throttled}, 2, patience, answered(oracle.OK, 200), 2},
+		"a drop after an answer":      {[]oraclesim.Fault{throttled, {Kind: "drop", Skip: 1}}, 2, patience, notSent, 1},
+		"Retry-After beyond the deadline": {
+			[]oraclesim.Fault{{Kind: "status", Status: 429, RetryAfter: "300"}}, 10, patience, answered(oracle.Throttled, 429), 1,
+		},
+		"a Retry-After that is a word": {
+			[]oraclesim.Fault{{Kind: "status", Status: 503, RetryAfter: "soon", Count: 1}},
+			1, patience,
+			answered(oracle.OK, 200), 2,
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

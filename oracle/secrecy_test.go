@@ -77,7 +77,10 @@ func carriers() map[string]func(w http.ResponseWriter, text string) {
 		}
 	}
 	plain := func(text string) string { return text }
-	quoted := func(text string) string { b, _ := json.Marshal(text); return string(b) }
+	quoted := func(text string) string {
+		b, _ := json.Marshal(text)
+		return string(b)
+	}
 	return map[string]func(http.ResponseWriter, string){
 		"ADF detail":   answer(403, "application/vnd.oracle.adf.error+json", `{"title":"Forbidden","o:errorDetails":[{"detail":%s}]}`, quoted),
 		"JSON detail":  answer(400, "application/json", `{"detail":%s}`, quoted),
@@ -149,23 +152,31 @@ func TestDetails(t *testing.T) {
 		"SCIM with a number as code":  {"application/json", `{"Errors":[{"description":"Invalid Password.","code":400}]}`, "Invalid Password."},
 		"SCIM with detail":            {"application/json", `{"Errors":[{"code":"400","detail":"Invalid Filter."}]}`, "Invalid Filter."},
 		"SCIM of a domain": {
-			"application/scim+json", `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"],"detail":"Missing.","status":"400","` + extension[:39] + `":{"messageId":"x"}}`, "Missing.",
+			"application/scim+json",
+			`{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"],"detail":"Missing.","status":"400","` + extension[:39] +
+				`":{"messageId":"x"}}`,
+			"Missing.",
 		},
-		"OAuth":                                   {"application/json", `{"error":"invalid_client","error_description":"Client authentication failed."}`, "Client authentication failed."},
-		"OAuth with a code only":                  {"application/json", `{"error":"invalid_client"}`, "invalid_client"},
-		"OAuth with a description only":           {"application/json", `{"error":{"x":1},"error_description":"D"}`, "D"},
-		"an array":                                {"application/json", `[{"detail":"D"}]`, ""},
-		"JSON without words":                      {"application/json", `{"status":"400"}`, ""},
-		"broken JSON":                             {"application/json", `{"title":"T"`, ""},
-		"a title over lines":                      {"text/html", "<HTML><TITLE lang=en>\n Sign\n In </TITLE>", `an HTML page with the title "Sign In"`},
-		"a page without title":                    {"text/html", "<p>", "an HTML page"},
-		"a page without a type":                   {"", "  <!doctype html><title>Proxy</title>", `an HTML page with the title "Proxy"`},
-		"control characters":                      {"text/plain", "a\x00b\x1b[31mc\u202ed\u200be", "ab[31mcde"},
-		"white space of all sorts":                {"text/plain", "\t a\r\n\u2028b\u00a0 c ", "a b c"},
-		"text that is not UTF-8":                  {"text/plain", "a\xff\xfeb", "a\ufffd\ufffdb"},
-		"exactly as long as kept":                 {"text/plain", strings.Repeat("é", oracle.MaxDetail), strings.Repeat("é", oracle.MaxDetail)},
-		"one longer":                              {"text/plain", strings.Repeat("é", oracle.MaxDetail+1), strings.Repeat("é", oracle.MaxDetail) + "…"},
-		"with a space at the end":                 {"text/plain", strings.Repeat("é", oracle.MaxDetail-1) + " éé", strings.Repeat("é", oracle.MaxDetail-1) + "…"},
+		"OAuth": {
+			"application/json", `{"error":"invalid_client","error_description":"Client authentication failed."}`,
+			"Client authentication failed.",
+		},
+		"OAuth with a code only":        {"application/json", `{"error":"invalid_client"}`, "invalid_client"},
+		"OAuth with a description only": {"application/json", `{"error":{"x":1},"error_description":"D"}`, "D"},
+		"an array":                      {"application/json", `[{"detail":"D"}]`, ""},
+		"JSON without words":            {"application/json", `{"status":"400"}`, ""},
+		"broken JSON":                   {"application/json", `{"title":"T"`, ""},
+		"a title over lines":            {"text/html", "<HTML><TITLE lang=en>\n Sign\n In </TITLE>", `an HTML page with the title "Sign In"`},
+		"a page without title":          {"text/html", "<p>", "an HTML page"},
+		"a page without a type":         {"", "  <!doctype html><title>Proxy</title>", `an HTML page with the title "Proxy"`},
+		"control characters":            {"text/plain", "a\x00b\x1b[31mc\u202ed\u200be", "ab[31mcde"},
+		"white space of all sorts":      {"text/plain", "\t a\r\n\u2028b\u00a0 c ", "a b c"},
+		"text that is not UTF-8":        {"text/plain", "a\xff\xfeb", "a\ufffd\ufffdb"},
+		"exactly as long as kept":       {"text/plain", strings.Repeat("é", oracle.MaxDetail), strings.Repeat("é", oracle.MaxDetail)},
+		"one longer":                    {"text/plain", strings.Repeat("é", oracle.MaxDetail+1), strings.Repeat("é", oracle.MaxDetail) + "…"},
+		"with a space at the end": {
+			"text/plain", strings.Repeat("é", oracle.MaxDetail-1) + " éé", strings.Repeat("é", oracle.MaxDetail-1) + "…",
+		},
 		"spaces after what is kept":               {"text/plain", strings.Repeat("é", oracle.MaxDetail) + " \n ", strings.Repeat("é", oracle.MaxDetail)},
 		"text that only begins like the password": {"text/plain", "Canary-7Zq? is not it", "Canary-7Zq? is not it"},
 	}
@@ -217,7 +228,10 @@ func readings(texts []string) []string {
 	for _, text := range texts {
 		all = append(
 			all, html.UnescapeString(text),
-			percent.ReplaceAllStringFunc(text, func(s string) string { plain, _ := url.PathUnescape(s); return plain }),
+			percent.ReplaceAllStringFunc(text, func(s string) string {
+				plain, _ := url.PathUnescape(s)
+				return plain
+			}),
 			backslash.ReplaceAllStringFunc(text, func(s string) string {
 				code, err := strconv.ParseUint(s[2:], 16, 16)
 				if err != nil {
@@ -302,7 +316,8 @@ func TestNoValuePrintsSecret(t *testing.T) {
 	} {
 		for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x", "%d"} {
 			wantNoCanary(t, name, fmt.Sprintf(verb, value))
-			if hex := fmt.Sprintf(verb, value); strings.Contains(hex, fmt.Sprintf("%x", clientSecret)) || strings.Contains(hex, fmt.Sprintf("%x", accessToken)) {
+			hex := fmt.Sprintf(verb, value)
+			if strings.Contains(hex, fmt.Sprintf("%x", clientSecret)) || strings.Contains(hex, fmt.Sprintf("%x", accessToken)) {
 				t.Errorf("%s with %s holds a secret in hexadecimal", name, verb)
 			}
 		}
@@ -325,7 +340,9 @@ func TestSecretAndTokenAreSentOnlyWhereNeeded(t *testing.T) {
 	for i, r := range p.requests() {
 		dump := fmt.Sprintf("%s %s %v", r.Method, r.RequestURI, r.Header)
 		_, word, basic := r.BasicAuth()
-		if isToken := r.URL.Path == tokenPlace; basic != isToken || (basic && word != url.QueryEscape(clientSecret)) || strings.Contains(dump, accessToken) == isToken {
+		isToken := r.URL.Path == tokenPlace
+		if basic != isToken || (basic && word != url.QueryEscape(clientSecret)) ||
+			strings.Contains(dump, accessToken) == isToken {
 			t.Errorf("request %d: %s", i, dump)
 		}
 		if i >= before && basic {

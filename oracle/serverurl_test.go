@@ -215,7 +215,8 @@ func FuzzParseServerURL(f *testing.F) {
 		"https://abcd.fa.us2.oraclecloud.com", "HTTPS://A.B:443/", "https://[::1]:8443", "https://[::ffff:192.0.2.1]", "https://[::ffff:0:0]",
 		"https://evil.com/.oraclecloud.com", "https://x@host", `https://a\b`, "https://a%2fb", "https://a.", "https://a..", "https://a:",
 		"https://\u212a.com", "https://%E2%84%AA.com", "https://a:00443", "https://a:0", "http://a", "https:a", "https:///a", "https://a?",
-		"https://a#", "https://a//", "https://0x7f000001", "https://127.1", "https://[fe80::1%25eth0]", "https://[1.2.3.4]", "https://a_b", "https://\u0130.com",
+		"https://a#", "https://a//", "https://0x7f000001", "https://127.1", "https://[fe80::1%25eth0]", "https://[1.2.3.4]",
+		"https://a_b", "https://\u0130.com",
 	} {
 		f.Add(seed)
 	}

@@ -99,7 +99,10 @@ func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 		p, directory := setterAt(t, kind, okJSON(`{"id":"`+guid+`"}`))
 		client := newClient(t)
 		client.KeepToken(directory, accessToken, time.Hour)
-		elsewhere, untrusted, other, repeating := directory, directory, directory, directory
+		elsewhere := directory
+		untrusted := directory
+		other := directory
+		repeating := directory
 		elsewhere.Endpoint.AllowedHosts = []string{"*.oraclecloud.com"}
 		untrusted.Endpoint.CACert = ""
 		other.Kind = "ldap"
@@ -302,7 +305,10 @@ type closeRecorder struct {
 	closed bool
 }
 
-func (c *closeRecorder) Close() error { c.closed = true; return nil }
+func (c *closeRecorder) Close() error {
+	c.closed = true
+	return nil
+}
 
 // A change that is cancelled while it waits for the response may have taken effect. One that is cancelled earlier has not.
 func TestCancelledPasswordChange(t *testing.T) {

@@ -113,7 +113,10 @@ func formerly(word string) func(*oraclesim.Pod) error {
 func TestSetOverSimulatedFusion(t *testing.T) {
 	t.Parallel()
 	type switches = oraclesim.Switches
-	at := func(f oraclesim.Fault) []oraclesim.Fault { f.Path = usersPlace + "/"; return []oraclesim.Fault{f} }
+	at := func(f oraclesim.Fault) []oraclesim.Fault {
+		f.Path = usersPlace + "/"
+		return []oraclesim.Fault{f}
+	}
 	const rotated = "scim:" + rotator
 	var (
 		set       = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
@@ -138,22 +141,28 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		// Oracle reports success, so only a login can show that nothing changed.
 		"200 without effect": {want: set, switches: switches{ScimPasswordIgnored: true}},
 
-		"no digit for Simple":                {want: policy, words: rule, password: "nodigits"},
-		"no capital for Complex":             {want: policy, words: rule, password: "nocapital1", switches: switches{PasswordPolicy: "complex"}},
-		"no special for Very Complex":        {want: policy, words: rule, password: "NoSpecial1", switches: switches{PasswordPolicy: "very_complex"}},
-		"too short for Custom":               {want: policy, words: rule, switches: switches{PasswordPolicy: "custom", PasswordMinLength: 30}},
-		"a character that is not allowed":    {want: policy, words: rule, switches: switches{ForbiddenCharacters: "!"}},
-		"the last password":                  {want: policy, words: rule, password: password, switches: switches{PasswordHistory: 1}},
-		"the last but one":                   {want: policy, words: rule, password: password, setUp: formerly("Other-1234!"), switches: switches{PasswordHistory: 2}, by: "admin"},
+		"no digit for Simple":             {want: policy, words: rule, password: "nodigits"},
+		"no capital for Complex":          {want: policy, words: rule, password: "nocapital1", switches: switches{PasswordPolicy: "complex"}},
+		"no special for Very Complex":     {want: policy, words: rule, password: "NoSpecial1", switches: switches{PasswordPolicy: "very_complex"}},
+		"too short for Custom":            {want: policy, words: rule, switches: switches{PasswordPolicy: "custom", PasswordMinLength: 30}},
+		"a character that is not allowed": {want: policy, words: rule, switches: switches{ForbiddenCharacters: "!"}},
+		"the last password":               {want: policy, words: rule, password: password, switches: switches{PasswordHistory: 1}},
+		"the last but one": {
+			want: policy, words: rule, password: password, setUp: formerly("Other-1234!"),
+			switches: switches{PasswordHistory: 2}, by: "admin",
+		},
 		"too soon":                           {want: policy, words: rule, switches: switches{PasswordMinAge: time.Hour}},
 		"a refusal in another pod's words":   {want: policy, words: "Not again.", password: "x", switches: switches{ScimRefusalText: "Not again."}},
 		"a refusal where nothing has effect": {want: policy, words: rule, password: "nodigits", switches: switches{ScimPasswordIgnored: true}},
 
-		"no privilege":                     {want: forbidden, setUp: unprivileged},
-		"no privilege, in plain text":      {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "plain"}},
-		"no privilege, without a word":     {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "empty"}},
-		"no privilege, said by 401":        {want: refused, setUp: unprivileged, switches: switches{ScimWithoutPrivilege401: true}},
-		"no privilege, said by a page":     {want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 403}, setUp: unprivileged, switches: switches{ForbiddenBody: "html"}},
+		"no privilege":                 {want: forbidden, setUp: unprivileged},
+		"no privilege, in plain text":  {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "plain"}},
+		"no privilege, without a word": {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "empty"}},
+		"no privilege, said by 401":    {want: refused, setUp: unprivileged, switches: switches{ScimWithoutPrivilege401: true}},
+		"no privilege, said by a page": {
+			want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 403}, setUp: unprivileged,
+			switches: switches{ForbiddenBody: "html"},
+		},
 		"the user himself, unprivileged":   {want: forbidden, as: login()},
 		"the user himself, wrong password": {want: refused, as: login(), setUp: formerly("Other-1234!"), by: "admin"},
 		"a wrong password":                 {want: refused, setUp: func(p *oraclesim.Pod) error { return p.SetPassword(rotator, "Other-1234!") }},
@@ -161,19 +170,28 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"from another place, said by 401":  {want: refused, switches: switches{LocationAccess: "unauthorized"}},
 		"from another place, said by 403":  {want: blocked, switches: switches{LocationAccess: "forbidden"}},
 
-		"maintenance, 503":            {want: broken, switches: switches{Maintenance: "unavailable", RetryAfter: "0"}},
-		"maintenance, a page":         {want: page, words: "HTML", switches: switches{Maintenance: "page"}},
-		"maintenance, a redirect":     {want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 302}, words: "redirect", switches: switches{Maintenance: "redirect"}},
-		"503 once, with Retry-After":  {want: broken, faults: at(oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
-		"a sign-in page":              {want: page, words: "Sign In", faults: at(oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short":            {want: page, words: "broke during the answer", faults: at(oraclesim.Fault{Kind: "truncated"})},
-		"a body of two MiB":           {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
-		"a lost reply":                {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
-		"a reset":                     {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
-		"throttled, with Retry-After": {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.Throttled, 429}, switches: switches{RateLimitEvery: 1, RetryAfter: "0"}},
-		"a user who is gone":          {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NotFound, 404}, words: "not found", setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
-		"a connection that is ended":  {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
-		"a pod that is down":          {want: notSent, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
+		"maintenance, 503":    {want: broken, switches: switches{Maintenance: "unavailable", RetryAfter: "0"}},
+		"maintenance, a page": {want: page, words: "HTML", switches: switches{Maintenance: "page"}},
+		"maintenance, a redirect": {
+			want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 302}, words: "redirect",
+			switches: switches{Maintenance: "redirect"},
+		},
+		"503 once, with Retry-After": {want: broken, faults: at(oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
+		"a sign-in page":             {want: page, words: "Sign In", faults: at(oraclesim.Fault{Kind: "sso_page"})},
+		"a body cut short":           {want: page, words: "broke during the answer", faults: at(oraclesim.Fault{Kind: "truncated"})},
+		"a body of two MiB":          {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
+		"a lost reply":               {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
+		"a reset":                    {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
+		"throttled, with Retry-After": {
+			want:     setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.Throttled, 429},
+			switches: switches{RateLimitEvery: 1, RetryAfter: "0"},
+		},
+		"a user who is gone": {
+			want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NotFound, 404}, words: "not found",
+			setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) },
+		},
+		"a connection that is ended": {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
+		"a pod that is down":         {want: notSent, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -249,24 +267,51 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"the last password":               {want: policy, words: "one of the last 1", password: password, switches: switches{PasswordHistory: 1}},
 		"too soon":                        {want: policy, words: "younger than", switches: switches{PasswordMinAge: time.Hour}},
 
-		"no right":                    {want: setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}, words: "permission", setUp: rights(oraclesim.RightReadUsers)},
-		"a new token that is no use":  {want: setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 401}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"})},
-		"a user who is gone":          {want: setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.NotFound, 404}, setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
-		"throttled, with Retry-After": {want: setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.Throttled, 429}, switches: switches{DomainRateLimit: 1, RetryAfter: "0"}},
-		"503 once, with Retry-After":  {want: setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
-		"a lost reply":                {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
-		"a reset":                     {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
-		"a sign-in page":              {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short":            {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
+		"no right": {
+			want: setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}, words: "permission",
+			setUp: rights(oraclesim.RightReadUsers),
+		},
+		"a new token that is no use": {
+			want:   setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 401},
+			faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"}),
+		},
+		"a user who is gone": {
+			want:  setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.NotFound, 404},
+			setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) },
+		},
+		"throttled, with Retry-After": {
+			want:     setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.Throttled, 429},
+			switches: switches{DomainRateLimit: 1, RetryAfter: "0"},
+		},
+		"503 once, with Retry-After": {
+			want:   setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503},
+			faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1}),
+		},
+		"a lost reply":     {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
+		"a reset":          {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
+		"a sign-in page":   {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
+		"a body cut short": {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
 
-		"a wrong secret":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }},
-		"no such client":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) }},
-		"a token endpoint that is down":  {want: token("unproved", "unavailable", 503), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0"})},
-		"a token endpoint down at first": {want: set, by: changed, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
-		"a token that is lost":           {want: token("unanswered", "no_connection", 0), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "lost_reply"})},
-		"a token that is a page":         {want: token("unproved", "unexpected_content", 200), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "sso_page"})},
-		"a token that is forbidden":      {want: token("unproved", "blocked", 403), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 403})},
-		"a domain that is down":          {want: token("unproved", "no_connection", 0), unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }},
+		"a wrong secret": {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }},
+		"no such client": {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) }},
+		"a token endpoint that is down": {
+			want: token("unproved", "unavailable", 503), unsent: true,
+			faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0"}),
+		},
+		"a token endpoint down at first": {
+			want: set, by: changed,
+			faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1}),
+		},
+		"a token that is lost":   {want: token("unanswered", "no_connection", 0), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "lost_reply"})},
+		"a token that is a page": {want: token("unproved", "unexpected_content", 200), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "sso_page"})},
+		"a token that is forbidden": {
+			want: token("unproved", "blocked", 403), unsent: true,
+			faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 403}),
+		},
+		"a domain that is down": {
+			want: token("unproved", "no_connection", 0), unsent: true,
+			setUp: func(p *oraclesim.Pod) error { return p.SetDomainDown(true) },
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

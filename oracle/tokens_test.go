@@ -27,37 +27,52 @@ func TestTokenAnswers(t *testing.T) {
 		want   oracle.Answer
 		logins int
 	}{
-		"a token":                     {json(200, tokenAnswer), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
-		"without its kind":            {json(200, `{"access_token":"`+accessToken+`"}`), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
-		"its kind in capitals":        {json(200, `{"access_token":"`+accessToken+`","token_type":"BEARER"}`), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
-		"a life as a text":            {json(200, `{"access_token":"`+accessToken+`","expires_in":"3600"}`), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
-		"of another kind":             {json(200, `{"access_token":"`+accessToken+`","token_type":"MAC"}`), oracle.LoginUnproved, odd, 1},
-		"no token":                    {json(200, `{"token_type":"Bearer","detail":"`+accessToken+`"}`), oracle.LoginUnproved, odd, 1},
-		"an empty token":              {json(200, `{"access_token":""}`), oracle.LoginUnproved, odd, 1},
-		"a token of two lines":        {json(200, `{"access_token":"a\r\nX-Evil: 1"}`), oracle.LoginUnproved, odd, 1},
-		"a token with a space":        {json(200, `{"access_token":"a b"}`), oracle.LoginUnproved, odd, 1},
-		"a token that is huge":        {json(200, `{"access_token":"`+strings.Repeat("x", 16<<10+1)+`"}`), oracle.LoginUnproved, odd, 1},
-		"a token as a number":         {json(200, `{"access_token":7}`), oracle.LoginUnproved, odd, 1},
-		"a token in capitals":         {json(200, `{"Access_Token":"`+accessToken+`"}`), oracle.LoginUnproved, odd, 1},
-		"a token called text":         {body(200, "text/plain", tokenAnswer), oracle.LoginUnproved, odd, 1},
-		"a token called HTML":         {body(200, "text/html", tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "HTML"), 1},
-		"a token with 201":            {json(201, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 201, hidden), 1},
-		"a token cut short":           {json(200, tokenAnswer[:60]), oracle.LoginUnproved, odd, 1},
-		"a token that breaks":         {breakInBody(200), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "broke during the answer"), 1},
-		"a sign-in page":              {body(200, "text/html", "<title>Sign In</title>"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "Sign In"), 1},
-		"a token with 400":            {json(400, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, ""), 1},
-		"401":                         {json(401, `{"error":"invalid_client","error_description":"Client authentication failed."}`), oracle.LoginRefused, answered(oracle.Refused, 401, "Client authentication failed."), 1},
-		"401 with a token":            {json(401, tokenAnswer), oracle.LoginRefused, answered(oracle.Refused, 401, ""), 1},
-		"401 with a page":             {body(401, "text/html", "<p>"), oracle.LoginRefused, answered(oracle.Refused, 401, "HTML"), 1},
-		"400, another client":         {json(400, `{"error":"invalid_client"}`), oracle.LoginRefused, answered(oracle.Refused, 400, "invalid_client"), 1},
-		"400, another scope":          {json(400, `{"error":"invalid_scope","error_description":"No such scope."}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "No such scope."), 1},
-		"401, another scope":          {json(401, `{"error":"invalid_scope"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 401, "invalid_scope"), 1},
-		"400, another grant":          {json(400, `{"error":"unauthorized_client"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "unauthorized_client"), 1},
-		"403 of the firewall":         {body(403, "text/plain", firewallText), oracle.LoginUnproved, answered(oracle.Firewall, 403, "W4S-402"), 1},
-		"400, another client in text": {body(400, "text/plain", `{"error":"invalid_client"}`), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, "invalid_client"), 1},
-		"403":                         {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Blocked, 403, "x"), 1},
-		"404":                         {nil, oracle.LoginUnproved, answered(oracle.NotFound, 404, "not found"), 1},
-		"a redirect":                  {redirectTo("/x"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 302, "redirect"), 1},
+		"a token":          {json(200, tokenAnswer), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
+		"without its kind": {json(200, `{"access_token":"`+accessToken+`"}`), oracle.LoginAccepted, answered(oracle.NoRows, 200, ""), 1},
+		"its kind in capitals": {
+			json(200, `{"access_token":"`+accessToken+`","token_type":"BEARER"}`), oracle.LoginAccepted,
+			answered(oracle.NoRows, 200, ""), 1,
+		},
+		"a life as a text": {
+			json(200, `{"access_token":"`+accessToken+`","expires_in":"3600"}`), oracle.LoginAccepted,
+			answered(oracle.NoRows, 200, ""), 1,
+		},
+		"of another kind":      {json(200, `{"access_token":"`+accessToken+`","token_type":"MAC"}`), oracle.LoginUnproved, odd, 1},
+		"no token":             {json(200, `{"token_type":"Bearer","detail":"`+accessToken+`"}`), oracle.LoginUnproved, odd, 1},
+		"an empty token":       {json(200, `{"access_token":""}`), oracle.LoginUnproved, odd, 1},
+		"a token of two lines": {json(200, `{"access_token":"a\r\nX-Evil: 1"}`), oracle.LoginUnproved, odd, 1},
+		"a token with a space": {json(200, `{"access_token":"a b"}`), oracle.LoginUnproved, odd, 1},
+		"a token that is huge": {json(200, `{"access_token":"`+strings.Repeat("x", 16<<10+1)+`"}`), oracle.LoginUnproved, odd, 1},
+		"a token as a number":  {json(200, `{"access_token":7}`), oracle.LoginUnproved, odd, 1},
+		"a token in capitals":  {json(200, `{"Access_Token":"`+accessToken+`"}`), oracle.LoginUnproved, odd, 1},
+		"a token called text":  {body(200, "text/plain", tokenAnswer), oracle.LoginUnproved, odd, 1},
+		"a token called HTML":  {body(200, "text/html", tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "HTML"), 1},
+		"a token with 201":     {json(201, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 201, hidden), 1},
+		"a token cut short":    {json(200, tokenAnswer[:60]), oracle.LoginUnproved, odd, 1},
+		"a token that breaks":  {breakInBody(200), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "broke during the answer"), 1},
+		"a sign-in page":       {body(200, "text/html", "<title>Sign In</title>"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "Sign In"), 1},
+		"a token with 400":     {json(400, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, ""), 1},
+		"401": {
+			json(401, `{"error":"invalid_client","error_description":"Client authentication failed."}`), oracle.LoginRefused,
+			answered(oracle.Refused, 401, "Client authentication failed."), 1,
+		},
+		"401 with a token":    {json(401, tokenAnswer), oracle.LoginRefused, answered(oracle.Refused, 401, ""), 1},
+		"401 with a page":     {body(401, "text/html", "<p>"), oracle.LoginRefused, answered(oracle.Refused, 401, "HTML"), 1},
+		"400, another client": {json(400, `{"error":"invalid_client"}`), oracle.LoginRefused, answered(oracle.Refused, 400, "invalid_client"), 1},
+		"400, another scope": {
+			json(400, `{"error":"invalid_scope","error_description":"No such scope."}`), oracle.LoginUnproved,
+			answered(oracle.Forbidden, 400, "No such scope."), 1,
+		},
+		"401, another scope":  {json(401, `{"error":"invalid_scope"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 401, "invalid_scope"), 1},
+		"400, another grant":  {json(400, `{"error":"unauthorized_client"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "unauthorized_client"), 1},
+		"403 of the firewall": {body(403, "text/plain", firewallText), oracle.LoginUnproved, answered(oracle.Firewall, 403, "W4S-402"), 1},
+		"400, another client in text": {
+			body(400, "text/plain", `{"error":"invalid_client"}`), oracle.LoginUnproved,
+			answered(oracle.UnexpectedContent, 400, "invalid_client"), 1,
+		},
+		"403":        {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Blocked, 403, "x"), 1},
+		"404":        {nil, oracle.LoginUnproved, answered(oracle.NotFound, 404, "not found"), 1},
+		"a redirect": {redirectTo("/x"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 302, "redirect"), 1},
 		"a redirect of the POST": {
 			func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/x", http.StatusTemporaryRedirect) },
 			oracle.LoginUnproved, answered(oracle.UnexpectedContent, 307, "redirect"), 1,
@@ -353,7 +368,8 @@ func TestForgetToken(t *testing.T) {
 	if c.CachedToken(owner) != "" || c.CachedToken(other) != "theirs" {
 		t.Errorf("after forgetting one, %q and %q", c.CachedToken(owner), c.CachedToken(other))
 	}
-	if look := c.LookUp(within(t, patience), owner, someone); look.Login != oracle.LoginAccepted || asked(p) != "token Basic, Users Bearer, token Basic, Users Bearer" {
+	look := c.LookUp(within(t, patience), owner, someone)
+	if look.Login != oracle.LoginAccepted || asked(p) != "token Basic, Users Bearer, token Basic, Users Bearer" {
 		t.Errorf("%+v after %s", look, asked(p))
 	}
 }

@@ -169,11 +169,13 @@ func WithView(v oracle.UserStatus) Change {
 
 // Ledgers for which the guard restricts logins a day after Start.
 var (
-	InFlightNow = account.Ledger{}.Charged(account.Charge{ID: "x", By: account.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second)})
-	HeldOnce    = Spent(EngineRefused)
-	HeldTwice   = Spent(EngineRefused, EngineRefused)
-	LostTwice   = Spent(EngineUnanswered, EngineUnanswered)
-	LiftedLate  = account.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
+	InFlightNow = account.Ledger{}.Charged(account.Charge{
+		ID: "x", By: account.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second),
+	})
+	HeldOnce   = Spent(EngineRefused)
+	HeldTwice  = Spent(EngineRefused, EngineRefused)
+	LostTwice  = Spent(EngineUnanswered, EngineUnanswered)
+	LiftedLate = account.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
 )
 
 // WithLedger sets the integration's ledger.

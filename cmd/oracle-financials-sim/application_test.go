@@ -47,7 +47,10 @@ func TestApplicationCommands(t *testing.T) {
 	for _, step := range []struct{ stdin, line, want string }{
 		{line: "application list", want: "app  active  secret  no certificate\n"},
 		{line: "certificate list", want: "the domain has no certificate\n"},
-		{stdin: "s", line: "application add b --secret-file - --inactive", want: "app  active    secret  no certificate\nb    inactive  secret  no certificate\n"},
+		{
+			stdin: "s", line: "application add b --secret-file - --inactive",
+			want: "app  active    secret  no certificate\nb    inactive  secret  no certificate\n",
+		},
 		{line: "application active b on", want: "app  active  secret  no certificate\nb    active  secret  no certificate\n"},
 		{stdin: asPEM, line: "certificate import one", want: "one  " + ends + "  trusted  no application  [0-9a-f]{64}\n"},
 		{line: "application assign app one --certificate-file " + file, want: "one  " + ends + "  trusted  app  [0-9a-f]{64}\n"},

@@ -29,7 +29,8 @@ func TestControlCommands(t *testing.T) {
 		}
 		var text strings.Builder
 		for _, key := range []string{
-			"name", "id", "domain_id", "disabled", "federated", "identity_admin", "must_change", "locked", "locked_until", "api_locked_until", "expired", "password_set_time",
+			"name", "id", "domain_id", "disabled", "federated", "identity_admin", "must_change", "locked", "locked_until",
+			"api_locked_until", "expired", "password_set_time",
 			"password_expiry_time", "failed_in_a_row", "refused_in_a_row_max", "locks",
 		} {
 			fmt.Fprintf(&text, "%s +%s\n", key, lines[key])
@@ -76,12 +77,17 @@ func TestControlCommands(t *testing.T) {
 		{line: "module remove FA", want: "FA answers 404\n"},
 		{line: "resource remove ledgersLOV", want: "ledgersLOV answers 404\n"},
 		{line: "resource add ledgersLOV GL", want: "ledgersLOV is served\n"},
-		{line: "switch set lock_threshold=3 lock_duration=10m forbidden_body=html", want: `(?s).*forbidden_body=html\n.*lock_duration=10m0s\n.*lock_threshold=3\n.*`},
+		{
+			line: "switch set lock_threshold=3 lock_duration=10m forbidden_body=html",
+			want: `(?s).*forbidden_body=html\n.*lock_duration=10m0s\n.*lock_threshold=3\n.*`,
+		},
 		{line: "switch show", want: `(?s).*api_lock_lag=1h0m0s\n.*lock_threshold=3\n.*`},
 		{line: "fault list", want: "no fault is armed\n"},
 		{
 			line: "fault add status --status 503 --body html --retry-after 30 --path /x --user U --skip 1 --count 2 --after-login",
-			want: regexp.QuoteMeta(`{"kind":"status","path":"/x","user":"U","skip":1,"count":2,"after_login":true,"status":503,"body":"html","retry_after":"30"}`) + "\n",
+			want: regexp.QuoteMeta(`{"kind":"status","path":"/x","user":"U","skip":1,"count":2,"after_login":true,"status":503,`+
+				`"body":"html","retry_after":"30"}`) +
+				"\n",
 		},
 		{line: "fault clear", want: "no fault is armed\n"},
 		{line: "fault add slow --delay 2s", want: `\{"kind":"slow","delay":"2s"\}\n`},
@@ -117,8 +123,9 @@ func TestControlCommandErrors(t *testing.T) {
 		"resource remove customers":     `the pod has no resource "customers"`,
 		"switch set lock=1":             `unknown field "lock"`,
 		"switch set lock_threshold=low": `field "lock_threshold" has the wrong type`,
-		"fault add explode":             `fault "explode": the kind is unknown: use status, sso_page, maintenance_page, redirect, truncated, huge, slow, hang, reset, lost_reply, late or drop`,
-		"fault add slow --delay 1":      `"1" is not a duration: use one such as 90m, 2h30m or 80d`,
+		"fault add explode": `fault "explode": the kind is unknown: use status, sso_page, maintenance_page, redirect, ` +
+			`truncated, huge, slow, hang, reset, lost_reply, late or drop`,
+		"fault add slow --delay 1": `"1" is not a duration: use one such as 90m, 2h30m or 80d`,
 	} {
 		args := append(strings.Fields(line), "--control", strings.TrimPrefix(s.control, "http://"))
 		got := runProgram(t, "", args...)

@@ -53,7 +53,8 @@ func TestDirectoryCommands(t *testing.T) {
 		{line: "domain down", want: s.domain + " refuses connections\n"},
 		{line: "domain up", want: s.domain + " serves\n"},
 		{
-			line: "fault add late --domain --method PUT --path /admin", want: regexp.QuoteMeta(`{"kind":"late","domain":true,"method":"PUT","path":"/admin"}`) + "\n",
+			line: "fault add late --domain --method PUT --path /admin",
+			want: regexp.QuoteMeta(`{"kind":"late","domain":true,"method":"PUT","path":"/admin"}`) + "\n",
 		},
 		{line: "fault clear", want: "no fault is armed\n"},
 		{line: "fault add late --count 1", want: `\{"kind":"late","count":1\}\n`},
@@ -65,7 +66,10 @@ func TestDirectoryCommands(t *testing.T) {
 			}, line: "fault release", want: "1 carried out\n",
 		},
 		{line: "logins INT_GL", want: instant + `  refused  federated  .*\n`},
-		{line: "switch set retry_after=30 maintenance=page lock_duration=0 forbidden_characters=12", want: line(`forbidden_characters=12\n.*lock_duration=1h0m0s\n.*maintenance=page\n.*retry_after=30`)},
+		{
+			line: "switch set retry_after=30 maintenance=page lock_duration=0 forbidden_characters=12",
+			want: line(`forbidden_characters=12\n.*lock_duration=1h0m0s\n.*maintenance=page\n.*retry_after=30`),
+		},
 		{line: "switch set maintenance= password_max_age=never", want: line(`maintenance=off\n.*password_max_age=never`)},
 	}
 	for _, step := range steps {

@@ -25,27 +25,41 @@ func TestUsageErrors(t *testing.T) {
 		args []string
 		want string // all of standard error, without the program's name
 	}{
-		"unknown command":                   {[]string{"start"}, `unknown command "start": oracle-financials-sim --help lists the commands`},
-		"missing subcommand":                {[]string{"clock"}, `"clock" needs one of: advance, show`},
-		"unknown subcommand":                {[]string{"fault", "remove"}, `"fault" needs one of: add, list, clear, release`},
-		"missing argument":                  {[]string{"clock", "advance"}, "usage: oracle-financials-sim clock advance DURATION [FLAGS]"},
-		"too many arguments":                {[]string{"down", "now"}, "usage: oracle-financials-sim down [FLAGS]"},
-		"no switch":                         {[]string{"switch", "set"}, "usage: oracle-financials-sim switch set KEY=VALUE... [FLAGS]"},
-		"switch without value":              {[]string{"switch", "set", "lock_threshold"}, `"lock_threshold" is not KEY=VALUE`},
-		"unknown flag":                      {[]string{"down", "--hard"}, "flag provided but not defined: -hard: see oracle-financials-sim down --help"},
-		"flag of the wrong type":            {[]string{"fault", "add", "hang", "--count", "x"}, `invalid value "x" for flag -count: parse error: see oracle-financials-sim fault add --help`},
-		"user without password":             {[]string{"serve", "--user", "X"}, "--user and --password-file go together"},
-		"password without user":             {[]string{"serve", "--password-file", "X"}, "--user and --password-file go together"},
-		"client without secret":             {[]string{"serve", "--client", "X"}, "--client and --client-secret-file go together"},
-		"client without domain":             {[]string{"serve", "--client", "X", "--client-secret-file", "X"}, "--client needs --domain"},
-		"one input for two":                 {[]string{"serve", "--user", "U", "--password-file", "-", "--domain", ":0", "--client", "X", "--client-secret-file", "-"}, "standard input can hold only one secret: read the password or the client's secret from a file"},
-		"secret of no application":          {[]string{"serve", "--application-secret-file", "X"}, "--application-secret-file needs --application"},
-		"application, no domain":            {[]string{"serve", "--application", "X"}, "--application needs --domain"},
-		"one input for the application too": {[]string{"serve", "--user", "U", "--password-file", "-", "--domain", ":0", "--application", "X", "--application-secret-file", "-"}, "standard input can hold only one secret: read the application's secret from a file"},
-		"identity admin without user":       {[]string{"serve", "--identity-admin"}, "--identity-admin needs --user"},
-		"neither on nor off":                {[]string{"user", "must-change", "X", "yes"}, `"yes" is neither on nor off`},
-		"odd access":                        {[]string{"user", "add", "X", "--access", "GL"}, `--access "GL" is not a list of MODULE=ACCESS`},
-		"odd control":                       {[]string{"down", "--control", "a b"}, `control address "a b" is not HOST:PORT`},
+		"unknown command":      {[]string{"start"}, `unknown command "start": oracle-financials-sim --help lists the commands`},
+		"missing subcommand":   {[]string{"clock"}, `"clock" needs one of: advance, show`},
+		"unknown subcommand":   {[]string{"fault", "remove"}, `"fault" needs one of: add, list, clear, release`},
+		"missing argument":     {[]string{"clock", "advance"}, "usage: oracle-financials-sim clock advance DURATION [FLAGS]"},
+		"too many arguments":   {[]string{"down", "now"}, "usage: oracle-financials-sim down [FLAGS]"},
+		"no switch":            {[]string{"switch", "set"}, "usage: oracle-financials-sim switch set KEY=VALUE... [FLAGS]"},
+		"switch without value": {[]string{"switch", "set", "lock_threshold"}, `"lock_threshold" is not KEY=VALUE`},
+		"unknown flag":         {[]string{"down", "--hard"}, "flag provided but not defined: -hard: see oracle-financials-sim down --help"},
+		"flag of the wrong type": {
+			[]string{"fault", "add", "hang", "--count", "x"},
+			`invalid value "x" for flag -count: parse error: see oracle-financials-sim fault add --help`,
+		},
+		"user without password": {[]string{"serve", "--user", "X"}, "--user and --password-file go together"},
+		"password without user": {[]string{"serve", "--password-file", "X"}, "--user and --password-file go together"},
+		"client without secret": {[]string{"serve", "--client", "X"}, "--client and --client-secret-file go together"},
+		"client without domain": {[]string{"serve", "--client", "X", "--client-secret-file", "X"}, "--client needs --domain"},
+		"one input for two": {
+			[]string{
+				"serve", "--user", "U", "--password-file", "-", "--domain", ":0", "--client", "X", "--client-secret-file", "-",
+			},
+			"standard input can hold only one secret: read the password or the client's secret from a file",
+		},
+		"secret of no application": {[]string{"serve", "--application-secret-file", "X"}, "--application-secret-file needs --application"},
+		"application, no domain":   {[]string{"serve", "--application", "X"}, "--application needs --domain"},
+		"one input for the application too": {
+			[]string{
+				"serve", "--user", "U", "--password-file", "-", "--domain", ":0", "--application", "X",
+				"--application-secret-file", "-",
+			},
+			"standard input can hold only one secret: read the application's secret from a file",
+		},
+		"identity admin without user": {[]string{"serve", "--identity-admin"}, "--identity-admin needs --user"},
+		"neither on nor off":          {[]string{"user", "must-change", "X", "yes"}, `"yes" is neither on nor off`},
+		"odd access":                  {[]string{"user", "add", "X", "--access", "GL"}, `--access "GL" is not a list of MODULE=ACCESS`},
+		"odd control":                 {[]string{"down", "--control", "a b"}, `control address "a b" is not HOST:PORT`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -150,7 +150,8 @@ func TestServeWithDomain(t *testing.T) {
 	if got := runProgram(t, "", "user", "show", "INT_GL", "--control", s.control); !strings.Contains(got.out, "identity_admin        true\n") {
 		t.Errorf("got %+v", got)
 	}
-	if got := runProgram(t, "", "client", "list", "--control", s.control); got.out != "app  read_users,change_passwords,change_state,manage_certificates  0 valid tokens\n" {
+	got := runProgram(t, "", "client", "list", "--control", s.control)
+	if got.out != "app  read_users,change_passwords,change_state,manage_certificates  0 valid tokens\n" {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -122,8 +122,14 @@ func TestJudgeSOAP(t *testing.T) {
 		"fault with 200":      {200, xml, fault11("s:Server", ""), nothing, unknown},
 		"error page":          {500, "text/html", "<html>", nothing, unknown},
 		"outage":              {503, "text/html", "<html>", nothing, nothing},
-		"valid login":         {200, xml, envelope(`<validateLoginResponse><validateLoginReturn>true</validateLoginReturn></validateLoginResponse>`), nothing, nothing},
-		"invalid login":       {200, xml, envelope(`<validateLoginResponse><validateLoginReturn>false</validateLoginReturn></validateLoginResponse>`), nothing, unknown},
+		"valid login": {
+			200, xml, envelope(`<validateLoginResponse><validateLoginReturn>true</validateLoginReturn></validateLoginResponse>`),
+			nothing, nothing,
+		},
+		"invalid login": {
+			200, xml, envelope(`<validateLoginResponse><validateLoginReturn>false</validateLoginReturn></validateLoginResponse>`),
+			nothing, unknown,
+		},
 	} {
 		for bodyLogin, want := range map[bool]evidence.Verdict{false: tc.headerLogin, true: tc.bodyLogin} {
 			x := evidence.Exchange{

@@ -28,7 +28,9 @@ func IsFusionError(contentType string, body []byte) bool {
 		title, status string
 	)
 	// A member of another type is left empty.
-	_, _, _ = json.Unmarshal(members["schemas"], &schemas), json.Unmarshal(members["title"], &title), json.Unmarshal(members["status"], &status)
+	_ = json.Unmarshal(members["schemas"], &schemas)
+	_ = json.Unmarshal(members["title"], &title)
+	_ = json.Unmarshal(members["status"], &status)
 	return strings.HasPrefix(media, "application/vnd.oracle.") || isList(members["o:errorDetails"]) || isList(members["Errors"]) ||
 		slices.ContainsFunc(schemas, func(schema string) bool { return strings.Contains(schema, ":scim:") }) || title != "" && status == "403"
 }

@@ -60,11 +60,13 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 		}
 		switch token := token.(type) {
 		case xml.StartElement:
-			if open = append(open, token.Name.Local); open[0] != "Envelope" {
+			open = append(open, token.Name.Local)
+			if open[0] != "Envelope" {
 				return answer
 			}
 			if len(open) == 3 && open[1] == "Body" {
-				if answer.element = open[2]; answer.element != "Fault" && !testsLogin(answer.element) {
+				answer.element = open[2]
+				if answer.element != "Fault" && !testsLogin(answer.element) {
 					return answer
 				}
 			}

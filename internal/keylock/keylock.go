@@ -47,7 +47,8 @@ func (l *Locks[Key]) Lock(ctx context.Context, key Key) (unlock func(), err erro
 func (l *Locks[Key]) leave(key Key, held *lock) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if held.users--; held.users == 0 {
+	held.users--
+	if held.users == 0 {
 		delete(l.locks, key)
 	}
 }

@@ -101,7 +101,8 @@ func (c *conn) set(at time.Time, deadlines ...*deadline) error {
 			if d.timer != nil {
 				d.timer.Stop()
 			}
-			if d.at = at; time.Until(at) > 0 {
+			d.at = at
+			if time.Until(at) > 0 {
 				d.timer = time.AfterFunc(time.Until(at), func() { c.update(func() {}) })
 			}
 		}

@@ -176,7 +176,8 @@ func TestReplayedAssertionIsRefused(t *testing.T) {
 	once := userGrant(assertionFor(sim, user).with(object{"jti": "one"}).sign(t))
 	wantGrant(t, requestToken(t, sim, app, appSecret, once), 0, "", "", "")
 	wantGrant(t, requestToken(t, sim, app, appSecret, once), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
-	both := withClientAssertion(userGrant(assertionFor(sim, user).with(object{"jti": "two"}).sign(t)), assertionFor(sim, app).with(object{"jti": "two"}).sign(t))
+	both := withClientAssertion(userGrant(assertionFor(sim, user).with(object{"jti": "two"}).sign(t)),
+		assertionFor(sim, app).with(object{"jti": "two"}).sign(t))
 	wantGrant(t, requestToken(t, sim, "", "", both), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
 	sim.Pod().AdvanceClock(5 * time.Minute)
 	again := userGrant(assertionFor(sim, user).with(object{"jti": "one"}).sign(t))

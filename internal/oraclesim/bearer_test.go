@@ -38,8 +38,11 @@ func TestBearerTokenValidity(t *testing.T) {
 		"no application":     {change: func(p pod) error { return p.Domain.RemoveApplication(app) }, want: oraclesim.BearerAccepted, whose: user},
 		"inactive":           {change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) }, want: oraclesim.BearerAccepted, whose: user},
 		"no certificate":     {change: func(p pod) error { return p.Domain.RemoveCertificate(alias) }, want: oraclesim.BearerAccepted, whose: user},
-		"clients' revoked":   {change: func(p pod) error { p.Domain.RevokeTokens(); return nil }, want: oraclesim.BearerAccepted, whose: user},
-		"locked":             {change: func(p pod) error { return p.Lock(user) }, want: oraclesim.BearerAccepted, whose: user},
+		"clients' revoked": {change: func(p pod) error {
+			p.Domain.RevokeTokens()
+			return nil
+		}, want: oraclesim.BearerAccepted, whose: user},
+		"locked": {change: func(p pod) error { return p.Lock(user) }, want: oraclesim.BearerAccepted, whose: user},
 		"locked, switch": {
 			change: func(p pod) error { return p.Lock(user) }, switches: switches{LockedUserTokenRefused: true},
 			want: oraclesim.BearerLocked, whose: user,
@@ -53,8 +56,14 @@ func TestBearerTokenValidity(t *testing.T) {
 		"not locked, switch": {switches: switches{LockedUserTokenRefused: true}, want: oraclesim.BearerAccepted, whose: user},
 		"disabled":           {change: func(p pod) error { return p.Disable(user) }, want: oraclesim.BearerDisabled, whose: user},
 		"removed":            {change: func(p pod) error { return p.RemoveUser(user) }, want: oraclesim.BearerUnknownUser, whose: user},
-		"expired":            {change: func(p pod) error { p.AdvanceClock(5 * time.Minute); return nil }, want: oraclesim.BearerExpired, whose: user},
-		"revoked":            {change: func(p pod) error { p.Domain.RevokeUserTokens(); return nil }, want: oraclesim.BearerRevoked, whose: user},
+		"expired": {change: func(p pod) error {
+			p.AdvanceClock(5 * time.Minute)
+			return nil
+		}, want: oraclesim.BearerExpired, whose: user},
+		"revoked": {change: func(p pod) error {
+			p.Domain.RevokeUserTokens()
+			return nil
+		}, want: oraclesim.BearerRevoked, whose: user},
 		"no token": {
 			token: func(*testing.T, *oraclesim.Server) string { return "abc" }, want: oraclesim.BearerForeign,
 		},
@@ -109,7 +118,10 @@ func TestBearerTokenValidity(t *testing.T) {
 				pod := sim.Pod()
 				present := userToken
 				if test.token != nil {
-					present = func(t *testing.T, sim *oraclesim.Server, _ string) string { t.Helper(); return test.token(t, sim) }
+					present = func(t *testing.T, sim *oraclesim.Server, _ string) string {
+						t.Helper()
+						return test.token(t, sim)
+					}
 				}
 				value := present(t, sim, user)
 				if test.change != nil {
@@ -124,7 +136,8 @@ func TestBearerTokenValidity(t *testing.T) {
 					t.Errorf("refused by %d %q %v", got.status, got.body, got.header)
 				}
 				log := pod.BearerRequests(test.whose)
-				if len(log) != 1 || log[0].Reason != test.want || log[0].Accepted != accepted || log[0].Path != ledgers || log[0].Method != "GET" || !log[0].Time.Equal(pod.Now()) {
+				if len(log) != 1 || log[0].Reason != test.want || log[0].Accepted != accepted || log[0].Path != ledgers ||
+					log[0].Method != "GET" || !log[0].Time.Equal(pod.Now()) {
 					t.Errorf("log = %+v, want one that is %s", log, test.want)
 				}
 				if named := log[0].TokenID != ""; named != (test.whose != "") {

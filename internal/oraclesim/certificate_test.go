@@ -62,13 +62,16 @@ func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 		err  error
 		want string
 	}{
-		"no id":                  {pod.Domain.AddApplication(oraclesim.Application{}), `application id "" must be non-empty and hold no colon`},
-		"a colon":                {pod.Domain.AddApplication(oraclesim.Application{ID: "a:b"}), `application id "a:b" must be non-empty and hold no colon`},
-		"there already":          {pod.Domain.AddApplication(oraclesim.Application{ID: app}), `application "signer-app" exists already`},
-		"removing none":          {pod.Domain.RemoveApplication("x"), `application "x": the domain has no such application`},
-		"activating none":        {pod.Domain.SetApplicationActive("x", true), `application "x": the domain has no such application`},
-		"no alias":               {pod.Domain.ImportCertificate("", good), `certificate alias "" must have 1 to 255 characters`},
-		"long alias":             {pod.Domain.ImportCertificate(strings.Repeat("x", 256), good), fmt.Sprintf("certificate alias %q must have 1 to 255 characters", strings.Repeat("x", 256))},
+		"no id":           {pod.Domain.AddApplication(oraclesim.Application{}), `application id "" must be non-empty and hold no colon`},
+		"a colon":         {pod.Domain.AddApplication(oraclesim.Application{ID: "a:b"}), `application id "a:b" must be non-empty and hold no colon`},
+		"there already":   {pod.Domain.AddApplication(oraclesim.Application{ID: app}), `application "signer-app" exists already`},
+		"removing none":   {pod.Domain.RemoveApplication("x"), `application "x": the domain has no such application`},
+		"activating none": {pod.Domain.SetApplicationActive("x", true), `application "x": the domain has no such application`},
+		"no alias":        {pod.Domain.ImportCertificate("", good), `certificate alias "" must have 1 to 255 characters`},
+		"long alias": {
+			pod.Domain.ImportCertificate(strings.Repeat("x", 256), good),
+			fmt.Sprintf("certificate alias %q must have 1 to 255 characters", strings.Repeat("x", 256)),
+		},
 		"taken alias":            {pod.Domain.ImportCertificate(strings.ToUpper(alias), other), `certificate "SIGNER-1": the alias is taken`},
 		"nothing":                {pod.Domain.ImportCertificate("x", nil), noX509},
 		"no certificate":         {pod.Domain.ImportCertificate("x", []byte("Canary")), noX509},
@@ -83,9 +86,15 @@ func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 		"assigning to nobody":    {pod.Domain.AssignCertificate("x", alias, good), `application "x": the domain has no such application`},
 		"taking what is not had": {pod.Domain.UnassignCertificate(app, "x"), `application "signer-app": certificate "x": there is no such certificate`},
 		"taking from nobody":     {pod.Domain.UnassignCertificate("x", alias), `application "x": the domain has no such application`},
-		"odd audience":           {pod.SetSwitches(oraclesim.Switches{DomainAudience: "all"}), `domain audience "all" is unknown: use domain or generic, or leave it empty for either`},
-		"odd error form":         {pod.SetSwitches(oraclesim.Switches{DomainErrorForm: "html"}), `domain error form "html" is unknown: use bare, or leave it empty for JSON`},
-		"negative life":          {pod.SetSwitches(oraclesim.Switches{DomainTokenLife: -1}), "domain token life must not be negative"},
+		"odd audience": {
+			pod.SetSwitches(oraclesim.Switches{DomainAudience: "all"}),
+			`domain audience "all" is unknown: use domain or generic, or leave it empty for either`,
+		},
+		"odd error form": {
+			pod.SetSwitches(oraclesim.Switches{DomainErrorForm: "html"}),
+			`domain error form "html" is unknown: use bare, or leave it empty for JSON`,
+		},
+		"negative life": {pod.SetSwitches(oraclesim.Switches{DomainTokenLife: -1}), "domain token life must not be negative"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -44,7 +44,8 @@ func TestControlOfTokens(t *testing.T) {
 	equal("POST /applications/signer-app/active", `{"on": true}`, application(true, true))
 	mustControl(t, sim, "POST /certificates", string(pem))
 	equal("GET /certificates", "", known(true))
-	mustControl(t, sim, "POST /applications/signer-app/certificates", fmt.Sprintf(`{"alias": %q, "certificate": %q}`, alias, base64.StdEncoding.EncodeToString(der)))
+	mustControl(t, sim, "POST /applications/signer-app/certificates",
+		fmt.Sprintf(`{"alias": %q, "certificate": %q}`, alias, base64.StdEncoding.EncodeToString(der)))
 	equal("GET /certificates", "", known(true, app))
 	equal("GET /applications", "", application(true, true, alias))
 
@@ -76,17 +77,25 @@ func TestControlOfTokensRefusesBadInput(t *testing.T) {
 		status     int
 		want       string
 	}{
-		"no id":                               {"POST /applications", "{}", 400, `application id "" must be non-empty and hold no colon`},
-		"no such application":                 {"DELETE /applications/x", "", 404, `application "x": the domain has no such application`},
-		"activating an unknown application":   {"POST /applications/x/active", `{"on": true}`, 404, `application "x": the domain has no such application`},
-		"active without on":                   {"POST /applications/signer-app/active", "", 400, "on is needed, true or false"},
-		"no certificate":                      {"POST /certificates", `{"alias": "x"}`, 400, `certificate "x" is not one X.509 certificate, as PEM or DER`},
-		"a list as certificate":               {"POST /certificates", `{"alias": "x", "certificate": []}`, 400, `field "certificate" has the wrong type`},
-		"assigning to an unknown application": {"POST /applications/x/certificates", `{"alias": "x"}`, 404, `application "x": the domain has no such application`},
-		"no such certificate":                 {"DELETE /certificates/x", "", 404, `certificate "x": there is no such certificate`},
-		"not the application's":               {"DELETE /applications/signer-app/certificates/x", "", 404, `application "signer-app": certificate "x": there is no such certificate`},
-		"requests of nobody":                  {"GET /users/NOBODY/bearer-requests", "", 404, `user "NOBODY": the pod has no such user`},
-		"odd audience":                        {"PATCH /switches", `{"domain_audience": "all"}`, 400, `domain audience "all" is unknown: use domain or generic, or leave it empty for either`},
+		"no id":                             {"POST /applications", "{}", 400, `application id "" must be non-empty and hold no colon`},
+		"no such application":               {"DELETE /applications/x", "", 404, `application "x": the domain has no such application`},
+		"activating an unknown application": {"POST /applications/x/active", `{"on": true}`, 404, `application "x": the domain has no such application`},
+		"active without on":                 {"POST /applications/signer-app/active", "", 400, "on is needed, true or false"},
+		"no certificate":                    {"POST /certificates", `{"alias": "x"}`, 400, `certificate "x" is not one X.509 certificate, as PEM or DER`},
+		"a list as certificate":             {"POST /certificates", `{"alias": "x", "certificate": []}`, 400, `field "certificate" has the wrong type`},
+		"assigning to an unknown application": {
+			"POST /applications/x/certificates", `{"alias": "x"}`, 404, `application "x": the domain has no such application`,
+		},
+		"no such certificate": {"DELETE /certificates/x", "", 404, `certificate "x": there is no such certificate`},
+		"not the application's": {
+			"DELETE /applications/signer-app/certificates/x", "", 404,
+			`application "signer-app": certificate "x": there is no such certificate`,
+		},
+		"requests of nobody": {"GET /users/NOBODY/bearer-requests", "", 404, `user "NOBODY": the pod has no such user`},
+		"odd audience": {
+			"PATCH /switches", `{"domain_audience": "all"}`, 400,
+			`domain audience "all" is unknown: use domain or generic, or leave it empty for either`,
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -115,7 +124,8 @@ func TestTokensAreNotLeaked(t *testing.T) {
 	pod.AdvanceClock(time.Minute)
 	secrets := []string{appSecret, good}
 	for _, a := range []assertion{
-		assertionFor(sim, user), assertionFor(sim, "NOBODY"), assertionFor(sim, user).with(object{"iss": "x"}), assertionFor(sim, user).with(object{"exp": "x"}),
+		assertionFor(sim, user), assertionFor(sim, "NOBODY"), assertionFor(sim, user).with(object{"iss": "x"}),
+		assertionFor(sim, user).with(object{"exp": "x"}),
 		assertionFor(sim, user).under(object{"kid": 7}), assertionFor(sim, user).under(object{"alg": "x"}), assertionFor(sim, user).under(object{"x5c": "x"}),
 	} {
 		signed, own := a.sign(t), a.with(object{"sub": app, "jti": "x"}).sign(t)

@@ -108,12 +108,15 @@ func TestControlOfDirectoriesRefusesBadInput(t *testing.T) {
 		"odd role":                  {"POST /users", `{"name": "X", "password": "x", "roles": [{"name": "R"}]}`, 400, `user "X": a role needs a code`},
 		"no secret":                 {"POST /clients", `{"id": "c"}`, 400, `client "c" needs a secret`},
 		"secret as a number":        {"POST /clients", `{"id": "c", "secret": 1}`, 400, `field "secret" has the wrong type`},
-		"odd client right":          {"POST /clients", `{"id": "c", "secret": "s", "rights": ["all"]}`, 400, `client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`},
-		"no such client":            {"DELETE /clients/c", "", 404, `client "c": the domain has no such client`},
-		"secret of nobody":          {"POST /clients/c/secret", `{"secret": "s"}`, 404, `client "c": the domain has no such client`},
-		"odd maintenance":           {"PATCH /switches", `{"maintenance": "soon"}`, 400, `maintenance "soon" is unknown: use off, unavailable, page or redirect`},
-		"odd max age":               {"PATCH /switches", `{"password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
-		"inner wrong type":          {"PATCH /switches", `{"rate_limit": "1"}`, 400, `field "rate_limit" has the wrong type`},
+		"odd client right": {
+			"POST /clients", `{"id": "c", "secret": "s", "rights": ["all"]}`, 400,
+			`client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`,
+		},
+		"no such client":   {"DELETE /clients/c", "", 404, `client "c": the domain has no such client`},
+		"secret of nobody": {"POST /clients/c/secret", `{"secret": "s"}`, 404, `client "c": the domain has no such client`},
+		"odd maintenance":  {"PATCH /switches", `{"maintenance": "soon"}`, 400, `maintenance "soon" is unknown: use off, unavailable, page or redirect`},
+		"odd max age":      {"PATCH /switches", `{"password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
+		"inner wrong type": {"PATCH /switches", `{"rate_limit": "1"}`, 400, `field "rate_limit" has the wrong type`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -227,7 +227,8 @@ func TestControlOfFaults(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	faults := map[string]oraclesim.Fault{
-		`{"kind":"status","domain":true,"method":"PUT","path":"/a","user":"U","skip":1,"count":2,"after_login":true,"status":503,"body":"html","retry_after":"9"}`: {
+		`{"kind":"status","domain":true,"method":"PUT","path":"/a","user":"U","skip":1,"count":2,"after_login":true,` +
+			`"status":503,"body":"html","retry_after":"9"}`: {
 			Kind: oraclesim.FaultStatus, Domain: true, Method: "PUT", Path: "/a", User: "U", Skip: 1, Count: 2, AfterLogin: true,
 			Status: 503, Body: oraclesim.BodyHTML, RetryAfter: "9",
 		},
@@ -258,18 +259,27 @@ func TestControlRefusesBadInput(t *testing.T) {
 		status     int
 		want       string
 	}{
-		"unknown field":        {"POST /users", `{"name": "X", "pasword": "Canary-7Zq!"}`, 400, `unknown field "pasword"`},
-		"wrong type":           {"POST /users", `{"name": ["Canary-7Zq!"]}`, 400, `field "name" has the wrong type`},
-		"wrong inner type":     {"POST /users", `{"access": {"GL": 1}}`, 400, `field "access" has the wrong type`},
-		"not an object":        {"POST /users", `"Canary-7Zq!"`, 400, "the body is not a JSON object"},
-		"not JSON":             {"POST /users", `{"name": Canary-7Zq!}`, 400, "the body is not valid JSON"},
-		"cut short":            {"POST /users", `{"name": "Canary-7Zq!`, 400, "the body is not valid JSON"},
-		"two values":           {"POST /users", `{"name": "X", "password": "x"} {}`, 400, "the body has more than one JSON value"},
-		"too large":            {"POST /users", strings.Repeat(" ", 1<<20+1), 400, "the body cannot be read or is larger than 1 MiB"},
-		"no body":              {"POST /users", "", 400, "a user needs a name"},
-		"bad age":              {"POST /users", `{"name": "X", "password": "x", "password_age": "80 days"}`, 400, `"80 days" is not a duration: use one such as 90m, 2h30m or 80d`},
-		"bad maximum age":      {"POST /users", `{"name": "X", "password": "x", "password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
-		"maximum age of zero":  {"POST /users", `{"name": "X", "password": "x", "password_max_age": "0s"}`, 400, `password_max_age "0s" must be positive, or never`},
+		"unknown field":    {"POST /users", `{"name": "X", "pasword": "Canary-7Zq!"}`, 400, `unknown field "pasword"`},
+		"wrong type":       {"POST /users", `{"name": ["Canary-7Zq!"]}`, 400, `field "name" has the wrong type`},
+		"wrong inner type": {"POST /users", `{"access": {"GL": 1}}`, 400, `field "access" has the wrong type`},
+		"not an object":    {"POST /users", `"Canary-7Zq!"`, 400, "the body is not a JSON object"},
+		"not JSON":         {"POST /users", `{"name": Canary-7Zq!}`, 400, "the body is not valid JSON"},
+		"cut short":        {"POST /users", `{"name": "Canary-7Zq!`, 400, "the body is not valid JSON"},
+		"two values":       {"POST /users", `{"name": "X", "password": "x"} {}`, 400, "the body has more than one JSON value"},
+		"too large":        {"POST /users", strings.Repeat(" ", 1<<20+1), 400, "the body cannot be read or is larger than 1 MiB"},
+		"no body":          {"POST /users", "", 400, "a user needs a name"},
+		"bad age": {
+			"POST /users", `{"name": "X", "password": "x", "password_age": "80 days"}`, 400,
+			`"80 days" is not a duration: use one such as 90m, 2h30m or 80d`,
+		},
+		"bad maximum age": {
+			"POST /users", `{"name": "X", "password": "x", "password_max_age": "always"}`, 400,
+			`"always" is not a duration: use one such as 90m, 2h30m or 80d`,
+		},
+		"maximum age of zero": {
+			"POST /users", `{"name": "X", "password": "x", "password_max_age": "0s"}`, 400,
+			`password_max_age "0s" must be positive, or never`,
+		},
 		"existing user":        {"POST /users", `{"name": "int_gl", "password": "x"}`, 400, `user "int_gl" exists already`},
 		"state of nobody":      {"GET /users/NOBODY", "", 404, `user "NOBODY": the pod has no such user`},
 		"lock of nobody":       {"POST /users/NOBODY/lock", "", 404, `user "NOBODY": the pod has no such user`},
@@ -278,18 +288,27 @@ func TestControlRefusesBadInput(t *testing.T) {
 		"no password":          {"POST /users/INT_GL/password", `{}`, 400, `user "INT_GL" needs a password`},
 		"password as a number": {"POST /users/INT_GL/password", `{"password": 4711}`, 400, `field "password" has the wrong type`},
 		"body where none is":   {"POST /users/INT_GL/lock", `{"for": "1h"}`, 400, `unknown field "for"`},
-		"odd access":           {"POST /users/INT_GL/privilege", `{"module": "GL", "access": "all"}`, 400, `access "all" is unknown: use granted, denied or no_data`},
-		"no advance":           {"POST /clock", `{}`, 400, `advance is needed, such as "80d"`},
-		"advance as a number":  {"POST /clock", `{"advance": 80}`, 400, `field "advance" has the wrong type`},
-		"odd module":           {"DELETE /modules/XX", "", 400, `module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
-		"no such resource":     {"DELETE /resources/customers", "", 400, `the pod has no resource "customers"`},
-		"odd resource":         {"POST /resources", `{"name": "x", "module": "XX"}`, 400, `resource "x": module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
-		"odd fault":            {"POST /faults", `{"kind": "status"}`, 400, `fault "status": it needs a status from 200 to 599`},
-		"unknown fault field":  {"POST /faults", `{"kind": "hang", "times": 2}`, 400, `unknown field "times"`},
-		"odd switch":           {"PATCH /switches", `{"lock_threshold": -1}`, 400, "lock threshold, lock duration, api lock lag and page limit must not be negative"},
-		"unknown switch":       {"PATCH /switches", `{"lock": 1}`, 400, `unknown field "lock"`},
-		"unknown path":         {"GET /nothing", "", 404, "there is no GET /nothing here: GET / lists what there is"},
-		"wrong method":         {"GET /report", "", 404, "there is no GET /report here: GET / lists what there is"},
+		"odd access": {
+			"POST /users/INT_GL/privilege", `{"module": "GL", "access": "all"}`, 400,
+			`access "all" is unknown: use granted, denied or no_data`,
+		},
+		"no advance":          {"POST /clock", `{}`, 400, `advance is needed, such as "80d"`},
+		"advance as a number": {"POST /clock", `{"advance": 80}`, 400, `field "advance" has the wrong type`},
+		"odd module":          {"DELETE /modules/XX", "", 400, `module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
+		"no such resource":    {"DELETE /resources/customers", "", 400, `the pod has no resource "customers"`},
+		"odd resource": {
+			"POST /resources", `{"name": "x", "module": "XX"}`, 400,
+			`resource "x": module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`,
+		},
+		"odd fault":           {"POST /faults", `{"kind": "status"}`, 400, `fault "status": it needs a status from 200 to 599`},
+		"unknown fault field": {"POST /faults", `{"kind": "hang", "times": 2}`, 400, `unknown field "times"`},
+		"odd switch": {
+			"PATCH /switches", `{"lock_threshold": -1}`, 400,
+			"lock threshold, lock duration, api lock lag and page limit must not be negative",
+		},
+		"unknown switch": {"PATCH /switches", `{"lock": 1}`, 400, `unknown field "lock"`},
+		"unknown path":   {"GET /nothing", "", 404, "there is no GET /nothing here: GET / lists what there is"},
+		"wrong method":   {"GET /report", "", 404, "there is no GET /report here: GET / lists what there is"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -56,11 +56,14 @@ func TestTokens(t *testing.T) {
 			call:   call{method: "POST", path: "/oauth2/v1/token", domain: true, user: "other", password: clientSecret, body: goodGrant},
 			status: 401, error: "invalid_client",
 		},
-		"no header":    {call: call{method: "POST", path: "/oauth2/v1/token", domain: true, body: goodGrant}, status: 401, error: "invalid_client"},
-		"another user": {call: call{method: "POST", path: "/oauth2/v1/token", domain: true, user: user, password: password}, status: 401, error: "invalid_client"},
-		"odd grant":    {call: tokenCall(clientSecret, "grant_type=password&scope=urn:opc:idm:__myscopes__"), status: 400, error: "unsupported_grant_type"},
-		"odd scope":    {call: tokenCall(clientSecret, "grant_type=client_credentials&scope=all"), status: 400, error: "invalid_scope"},
-		"GET":          {call: call{path: "/oauth2/v1/token", domain: true, user: client, password: clientSecret}, status: 405, error: "invalid_request"},
+		"no header": {call: call{method: "POST", path: "/oauth2/v1/token", domain: true, body: goodGrant}, status: 401, error: "invalid_client"},
+		"another user": {
+			call: call{method: "POST", path: "/oauth2/v1/token", domain: true, user: user, password: password}, status: 401,
+			error: "invalid_client",
+		},
+		"odd grant": {call: tokenCall(clientSecret, "grant_type=password&scope=urn:opc:idm:__myscopes__"), status: 400, error: "unsupported_grant_type"},
+		"odd scope": {call: tokenCall(clientSecret, "grant_type=client_credentials&scope=all"), status: 400, error: "invalid_scope"},
+		"GET":       {call: call{path: "/oauth2/v1/token", domain: true, user: client, password: clientSecret}, status: 405, error: "invalid_request"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -89,13 +92,28 @@ func TestClientTokenValidity(t *testing.T) {
 		end      func(*oraclesim.Pod) error
 		status   int
 	}{
-		"good":              {status: 200},
-		"nearly expired":    {end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Hour - time.Second); return nil }, status: 200},
-		"expired":           {end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Hour); return nil }, status: 401},
-		"expired by switch": {switches: oraclesim.Switches{TokenLifetime: time.Minute}, end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Minute); return nil }, status: 401},
-		"revoked":           {end: func(p *oraclesim.Pod) error { p.Domain.RevokeTokens(); return nil }, status: 401},
-		"client removed":    {end: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(client) }, status: 401},
-		"secret replaced":   {end: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(client, "x") }, status: 200},
+		"good": {status: 200},
+		"nearly expired": {end: func(p *oraclesim.Pod) error {
+			p.AdvanceClock(time.Hour - time.Second)
+			return nil
+		}, status: 200},
+		"expired": {end: func(p *oraclesim.Pod) error {
+			p.AdvanceClock(time.Hour)
+			return nil
+		}, status: 401},
+		"expired by switch": {
+			switches: oraclesim.Switches{TokenLifetime: time.Minute},
+			end: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(time.Minute)
+				return nil
+			}, status: 401,
+		},
+		"revoked": {end: func(p *oraclesim.Pod) error {
+			p.Domain.RevokeTokens()
+			return nil
+		}, status: 401},
+		"client removed":  {end: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(client) }, status: 401},
+		"secret replaced": {end: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(client, "x") }, status: 200},
 		"the domain was away": {end: func(p *oraclesim.Pod) error {
 			if err := p.SetDomainDown(true); err != nil {
 				return err
@@ -194,25 +212,45 @@ func TestDomainErrors(t *testing.T) {
 		detail     string
 		messageID  string
 	}{
-		"no resource":       {"GET /admin/v1/Groups", "", "404", "No such resource.", ""},
-		"elsewhere":         {"GET /other", "", "404", "No such resource.", ""},
-		"too deep":          {"GET /admin/v1/Users/1/2", "", "404", "No such resource.", ""},
-		"no such user":      {"GET /admin/v1/Users/1", "", "404", "Resource with id 1 does not exist.", ""},
-		"id of the pod":     {"GET /admin/v1/Users/" + state(t, sim, user).ID, "", "404", "Resource with id " + state(t, sim, user).ID + " does not exist.", ""},
-		"no policy":         {"GET /admin/v1/PasswordPolicies", "", "403", "You do not have permission to perform this operation.", ""},
-		"method":            {"DELETE /admin/v1/Users/" + id, "", "405", "The simulator does not serve DELETE here.", ""},
-		"no id":             {"PUT /admin/v1/UserStatusChanger", "{}", "405", "The simulator does not serve PUT here.", ""},
-		"an id too many":    {"POST /admin/v1/UserLockedStateChanger/" + id, "{}", "405", "The simulator does not serve POST here.", ""},
-		"filter":            {"GET /admin/v1/Users?filter=x", "", "400", `Invalid filter: the filter is not of the form attribute eq "value".`, ""},
-		"count":             {"GET /admin/v1/Users?count=x", "", "400", "Invalid request: startIndex and count must be whole numbers.", ""},
-		"password missing":  {"PUT " + changer + id, "{" + schemas + "}", "400", "Missing required attribute(s): password.", "error.common.validation.missingReqAttributes"},
-		"schemas missing":   {"PUT " + changer + id, `{"password":"x"}`, "400", "Missing required attribute(s): schemas.", "error.common.validation.missingReqAttributes"},
-		"not JSON":          {"PUT " + changer + id, `{"password":"Canary`, "400", "Invalid request: the body is not JSON.", ""},
-		"password policy":   {"PUT " + changer + id, "{" + schemas + `,"password":"short"}`, "400", "The password does not meet the password policy: it has fewer than 8 characters.", ""},
-		"password of whom":  {"PUT " + changer + "1", "{" + schemas + `,"password":"abcdefg1"}`, "404", "Resource with id 1 does not exist.", ""},
-		"lock of nobody":    {"POST /admin/v1/UserLockedStateChanger", `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"],"userId":"7","locked":false}`, "404", "Resource with id 7 does not exist.", ""},
-		"lock without user": {"POST /admin/v1/UserLockedStateChanger", `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"]}`, "400", "Missing required attribute(s): userId,locked.", "error.common.validation.missingReqAttributes"},
-		"status without":    {"PUT /admin/v1/UserStatusChanger/" + id, `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserStatusChanger"]}`, "400", "Missing required attribute(s): active.", "error.common.validation.missingReqAttributes"},
+		"no resource":    {"GET /admin/v1/Groups", "", "404", "No such resource.", ""},
+		"elsewhere":      {"GET /other", "", "404", "No such resource.", ""},
+		"too deep":       {"GET /admin/v1/Users/1/2", "", "404", "No such resource.", ""},
+		"no such user":   {"GET /admin/v1/Users/1", "", "404", "Resource with id 1 does not exist.", ""},
+		"id of the pod":  {"GET /admin/v1/Users/" + state(t, sim, user).ID, "", "404", "Resource with id " + state(t, sim, user).ID + " does not exist.", ""},
+		"no policy":      {"GET /admin/v1/PasswordPolicies", "", "403", "You do not have permission to perform this operation.", ""},
+		"method":         {"DELETE /admin/v1/Users/" + id, "", "405", "The simulator does not serve DELETE here.", ""},
+		"no id":          {"PUT /admin/v1/UserStatusChanger", "{}", "405", "The simulator does not serve PUT here.", ""},
+		"an id too many": {"POST /admin/v1/UserLockedStateChanger/" + id, "{}", "405", "The simulator does not serve POST here.", ""},
+		"filter":         {"GET /admin/v1/Users?filter=x", "", "400", `Invalid filter: the filter is not of the form attribute eq "value".`, ""},
+		"count":          {"GET /admin/v1/Users?count=x", "", "400", "Invalid request: startIndex and count must be whole numbers.", ""},
+		"password missing": {
+			"PUT " + changer + id, "{" + schemas + "}", "400", "Missing required attribute(s): password.",
+			"error.common.validation.missingReqAttributes",
+		},
+		"schemas missing": {
+			"PUT " + changer + id, `{"password":"x"}`, "400", "Missing required attribute(s): schemas.",
+			"error.common.validation.missingReqAttributes",
+		},
+		"not JSON": {"PUT " + changer + id, `{"password":"Canary`, "400", "Invalid request: the body is not JSON.", ""},
+		"password policy": {
+			"PUT " + changer + id, "{" + schemas + `,"password":"short"}`, "400",
+			"The password does not meet the password policy: it has fewer than 8 characters.", "",
+		},
+		"password of whom": {"PUT " + changer + "1", "{" + schemas + `,"password":"abcdefg1"}`, "404", "Resource with id 1 does not exist.", ""},
+		"lock of nobody": {
+			"POST /admin/v1/UserLockedStateChanger",
+			`{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"],"userId":"7","locked":false}`, "404",
+			"Resource with id 7 does not exist.", "",
+		},
+		"lock without user": {
+			"POST /admin/v1/UserLockedStateChanger",
+			`{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"]}`, "400",
+			"Missing required attribute(s): userId,locked.", "error.common.validation.missingReqAttributes",
+		},
+		"status without": {
+			"PUT /admin/v1/UserStatusChanger/" + id, `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserStatusChanger"]}`,
+			"400", "Missing required attribute(s): active.", "error.common.validation.missingReqAttributes",
+		},
 	}
 	const extension = "urn:ietf:params:scim:api:oracle:idcs:extension:messages:Error"
 	for name, test := range tests {
@@ -225,7 +263,8 @@ func TestDomainErrors(t *testing.T) {
 			if test.messageID != "" {
 				want[extension] = map[string]any{"messageId": test.messageID}
 			}
-			if diff := cmp.Diff(want, decodeJSON(t, got.body)); diff != "" || http.StatusText(got.status) == "" || got.header.Get("Content-Type") != "application/scim+json" {
+			diff := cmp.Diff(want, decodeJSON(t, got.body))
+			if diff != "" || http.StatusText(got.status) == "" || got.header.Get("Content-Type") != "application/scim+json" {
 				t.Errorf("%d (-want +got):\n%s", got.status, diff)
 			}
 		})

@@ -144,24 +144,47 @@ func TestCertificateAPIRefusesBadInput(t *testing.T) {
 		status     int
 		detail     string
 	}{
-		"taken":                {"POST " + partners, newCertificate(t, partners, "SIGNER-1", der), 409, `Invalid request: certificate "SIGNER-1": the alias is taken.`},
-		"taken at the other":   {"POST " + clients, newCertificate(t, clients, alias, der), 409, `Invalid request: certificate "signer-1": the alias is taken.`},
-		"PEM":                  {"POST " + clients, newCertificate(t, clients, "x", asPEM(der)), 400, `Invalid request: certificate "x" is not one X.509 certificate, as PEM or DER.`},
-		"ended":                {"POST " + clients, newCertificate(t, clients, "x", certificateOf(t, otherKey(), 365*day)), 400, `Invalid request: certificate "x" ended on 2026-01-01.`},
-		"no alias":             {"POST " + clients, newCertificate(t, clients, "", der), 400, "Missing required attribute(s): certificateAlias,x509Base64Certificate."},
-		"the other's schema":   {"POST " + clients, newCertificate(t, partners, "x", der), 400, "Missing required attribute(s): schemas."},
-		"no such certificate":  {"DELETE " + partners + "/1", "", 404, "Resource with id 1 does not exist."},
-		"all certificates":     {"DELETE " + partners, "", 405, "The simulator does not serve DELETE here."},
-		"odd filter":           {"GET " + filtered(partners, `name eq "x"`), "", 400, "Invalid filter: the attribute name cannot be filtered by."},
-		"no such application":  {"PATCH " + apps + "/1", patch(""), 404, "Resource with id 1 does not exist."},
-		"all applications":     {"PATCH " + apps, patch(""), 405, "The simulator does not serve PATCH here."},
-		"no PatchOp":           {"PATCH " + apps + "/" + id, "{}", 400, "Missing required attribute(s): schemas."},
-		"unknown alias":        {"PATCH " + apps + "/" + id, patch(`{"op":"remove","path":"certificates[certAlias eq \"signer-1\"]"},{"op":"add","path":"certificates","value":[{"certAlias":"x"}]}`), 400, "Invalid request: no client certificate has the alias."},
-		"another attribute":    {"PATCH " + apps + "/" + id, patch(`{"op":"add","path":"active"}`), 400, only},
-		"another operation":    {"PATCH " + apps + "/" + id, patch(`{"op":"replace","path":"certificates","value":[]}`), 400, only},
-		"removing all":         {"PATCH " + apps + "/" + id, patch(`{"op":"remove","path":"certificates"}`), 400, only},
-		"removing by its id":   {"PATCH " + apps + "/" + id, patch(`{"op":"remove","path":"certificates[id eq \"1\"]"}`), 400, `Invalid request: the path is not of the form certificates[certAlias eq "value"].`},
-		"a value of odd form":  {"PATCH " + apps + "/" + id, patch(`{"op":"add","path":"certificates","value":"signer-1"}`), 400, "Invalid request: the body is no object of the right form."},
+		"taken": {
+			"POST " + partners, newCertificate(t, partners, "SIGNER-1", der), 409,
+			`Invalid request: certificate "SIGNER-1": the alias is taken.`,
+		},
+		"taken at the other": {"POST " + clients, newCertificate(t, clients, alias, der), 409, `Invalid request: certificate "signer-1": the alias is taken.`},
+		"PEM": {
+			"POST " + clients, newCertificate(t, clients, "x", asPEM(der)), 400,
+			`Invalid request: certificate "x" is not one X.509 certificate, as PEM or DER.`,
+		},
+		"ended": {
+			"POST " + clients, newCertificate(t, clients, "x", certificateOf(t, otherKey(), 365*day)), 400,
+			`Invalid request: certificate "x" ended on 2026-01-01.`,
+		},
+		"no alias": {
+			"POST " + clients, newCertificate(t, clients, "", der), 400,
+			"Missing required attribute(s): certificateAlias,x509Base64Certificate.",
+		},
+		"the other's schema":  {"POST " + clients, newCertificate(t, partners, "x", der), 400, "Missing required attribute(s): schemas."},
+		"no such certificate": {"DELETE " + partners + "/1", "", 404, "Resource with id 1 does not exist."},
+		"all certificates":    {"DELETE " + partners, "", 405, "The simulator does not serve DELETE here."},
+		"odd filter":          {"GET " + filtered(partners, `name eq "x"`), "", 400, "Invalid filter: the attribute name cannot be filtered by."},
+		"no such application": {"PATCH " + apps + "/1", patch(""), 404, "Resource with id 1 does not exist."},
+		"all applications":    {"PATCH " + apps, patch(""), 405, "The simulator does not serve PATCH here."},
+		"no PatchOp":          {"PATCH " + apps + "/" + id, "{}", 400, "Missing required attribute(s): schemas."},
+		"unknown alias": {
+			"PATCH " + apps + "/" + id,
+			patch(`{"op":"remove","path":"certificates[certAlias eq \"signer-1\"]"},{"op":"add","path":"certificates",` +
+				`"value":[{"certAlias":"x"}]}`),
+			400, "Invalid request: no client certificate has the alias.",
+		},
+		"another attribute": {"PATCH " + apps + "/" + id, patch(`{"op":"add","path":"active"}`), 400, only},
+		"another operation": {"PATCH " + apps + "/" + id, patch(`{"op":"replace","path":"certificates","value":[]}`), 400, only},
+		"removing all":      {"PATCH " + apps + "/" + id, patch(`{"op":"remove","path":"certificates"}`), 400, only},
+		"removing by its id": {
+			"PATCH " + apps + "/" + id, patch(`{"op":"remove","path":"certificates[id eq \"1\"]"}`), 400,
+			`Invalid request: the path is not of the form certificates[certAlias eq "value"].`,
+		},
+		"a value of odd form": {
+			"PATCH " + apps + "/" + id, patch(`{"op":"add","path":"certificates","value":"signer-1"}`), 400,
+			"Invalid request: the body is no object of the right form.",
+		},
 		"deleting application": {"DELETE " + apps + "/" + id, "", 405, "The simulator does not serve DELETE here."},
 	}
 	for name, test := range tests {

@@ -54,8 +54,11 @@ func TestDomainChanges(t *testing.T) {
 		old, now int         // logins with the old and the new password
 		by       []string
 	}{
-		"password":       {changes: [][2]string{{"UserPasswordChanger", setNew}}, old: 401, now: 200, by: []string{"domain:vault-app"}},
-		"password twice": {changes: [][2]string{{"UserPasswordChanger", setNew}, {"UserPasswordChanger", setNew}}, old: 401, now: 200, by: []string{"domain:vault-app", "domain:vault-app"}},
+		"password": {changes: [][2]string{{"UserPasswordChanger", setNew}}, old: 401, now: 200, by: []string{"domain:vault-app"}},
+		"password twice": {
+			changes: [][2]string{{"UserPasswordChanger", setNew}, {"UserPasswordChanger", setNew}}, old: 401, now: 200,
+			by: []string{"domain:vault-app", "domain:vault-app"},
+		},
 		"password to be changed": {
 			switches: oraclesim.Switches{ResetForcesChange: true},
 			changes:  [][2]string{{"UserPasswordChanger", setNew}}, old: 401, now: 401, by: []string{"domain:vault-app"},
@@ -64,11 +67,17 @@ func TestDomainChanges(t *testing.T) {
 			before: func(p *oraclesim.Pod) error { return p.Lock(user) }, changes: [][2]string{{"UserPasswordChanger", setNew}},
 			old: 401, now: 401, by: []string{"domain:vault-app"},
 		},
-		"random password":  {changes: [][2]string{{"UserPasswordResetter", ""}}, old: 401, now: 401, by: []string{"reset:vault-app"}},
-		"deactivated":      {changes: [][2]string{{"UserStatusChanger", `"active":false`}}, old: 401, now: 401, by: []string{}},
-		"activated":        {before: func(p *oraclesim.Pod) error { return p.Disable(user) }, changes: [][2]string{{"UserStatusChanger", `"active":true`}}, old: 200, now: 401, by: []string{}},
-		"locked":           {changes: [][2]string{{"UserLockedStateChanger", `"locked":true`}}, old: 401, now: 401, by: []string{}},
-		"unlocked, in lag": {before: func(p *oraclesim.Pod) error { return p.Lock(user) }, changes: [][2]string{{"UserLockedStateChanger", `"locked":false`}}, old: 401, now: 401, by: []string{}},
+		"random password": {changes: [][2]string{{"UserPasswordResetter", ""}}, old: 401, now: 401, by: []string{"reset:vault-app"}},
+		"deactivated":     {changes: [][2]string{{"UserStatusChanger", `"active":false`}}, old: 401, now: 401, by: []string{}},
+		"activated": {
+			before:  func(p *oraclesim.Pod) error { return p.Disable(user) },
+			changes: [][2]string{{"UserStatusChanger", `"active":true`}}, old: 200, now: 401, by: []string{},
+		},
+		"locked": {changes: [][2]string{{"UserLockedStateChanger", `"locked":true`}}, old: 401, now: 401, by: []string{}},
+		"unlocked, in lag": {
+			before:  func(p *oraclesim.Pod) error { return p.Lock(user) },
+			changes: [][2]string{{"UserLockedStateChanger", `"locked":false`}}, old: 401, now: 401, by: []string{},
+		},
 		"unlocked": {
 			switches: oraclesim.Switches{NoAPILockLag: true}, before: func(p *oraclesim.Pod) error { return p.Lock(user) },
 			changes: [][2]string{{"UserLockedStateChanger", `"locked":false`}}, old: 200, now: 401, by: []string{},
@@ -208,7 +217,8 @@ func TestAuthenticationCodes(t *testing.T) {
 				if got.status != 200 || answer["status"] != "success" {
 					t.Errorf("%d %v", got.status, answer)
 				}
-			} else if cause := answer["cause"].([]any)[0].(map[string]any); got.status != 401 || cause["code"] != test.want || answer["status"] != "failed" || answer["requestState"] != "s" {
+			} else if cause := answer["cause"].([]any)[0].(map[string]any); got.status != 401 || cause["code"] != test.want ||
+				answer["status"] != "failed" || answer["requestState"] != "s" {
 				t.Errorf("%d %v, want %s", got.status, answer, test.want)
 			}
 			if got := len(sim.Pod().Logins(test.user)); test.user == user && got != 1 {

@@ -30,12 +30,17 @@ func TestDomainRules(t *testing.T) {
 		"minUniqueChars":   {oraclesim.DomainRules{MinUniqueChars: 3}, 3.0, "aabbcc123", []string{"aabbcc1122", "aabbcc112"}},
 		"maxRepeatedChars": {oraclesim.DomainRules{MaxRepeatedChars: 2}, 2.0, "aabbccA1", []string{"aaabcdef1", "abacadef1"}},
 
-		"startsWithAlphabet":   {oraclesim.DomainRules{StartsWithAlphabet: true}, true, "a1234567", []string{"1abcdefg", "-abcdef1"}},
-		"allowedChars":         {oraclesim.DomainRules{AllowedChars: "abc123"}, "abc123", "abcabc123", []string{"abcabcd123"}},
-		"disallowedChars":      {oraclesim.DomainRules{DisallowedChars: "x-"}, "x-", "abcdefg1", []string{"abcdefx1", "abcdef-1"}},
-		"requiredChars":        {oraclesim.DomainRules{RequiredChars: "#-"}, "#-", "abcde-1#", []string{"abcdef1#", "abcdef1-"}},
-		"disallowedSubstrings": {oraclesim.DomainRules{DisallowedSubstrings: []string{"Pod", "x"}}, []any{"Pod", "x"}, "pomddfg1", []string{"abcPODe1", "abcdefX1"}},
-		"userNameDisallowed":   {oraclesim.DomainRules{UserNameDisallowed: true}, true, "int_g1l-", []string{"xint_gl1", "INT_GL12"}},
+		"startsWithAlphabet": {oraclesim.DomainRules{StartsWithAlphabet: true}, true, "a1234567", []string{"1abcdefg", "-abcdef1"}},
+		"allowedChars":       {oraclesim.DomainRules{AllowedChars: "abc123"}, "abc123", "abcabc123", []string{"abcabcd123"}},
+		"disallowedChars":    {oraclesim.DomainRules{DisallowedChars: "x-"}, "x-", "abcdefg1", []string{"abcdefx1", "abcdef-1"}},
+		"requiredChars":      {oraclesim.DomainRules{RequiredChars: "#-"}, "#-", "abcde-1#", []string{"abcdef1#", "abcdef1-"}},
+		"disallowedSubstrings": {
+			oraclesim.DomainRules{DisallowedSubstrings: []string{"Pod", "x"}},
+			[]any{"Pod", "x"},
+			"pomddfg1",
+			[]string{"abcPODe1", "abcdefX1"},
+		},
+		"userNameDisallowed": {oraclesim.DomainRules{UserNameDisallowed: true}, true, "int_g1l-", []string{"xint_gl1", "INT_GL12"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -109,31 +109,55 @@ func TestDomainShowsAccountState(t *testing.T) {
 		}
 	}
 	pod := func(f func(*oraclesim.Pod) error) func(*testing.T, *oraclesim.Server) {
-		return func(t *testing.T, sim *oraclesim.Server) { t.Helper(); must(t, f(sim.Pod())) }
+		return func(t *testing.T, sim *oraclesim.Server) {
+			t.Helper()
+			must(t, f(sim.Pod()))
+		}
 	}
 	tests := map[string]struct {
 		change func(*testing.T, *oraclesim.Server)
 		want   map[string]any // differences from a new account
 	}{
-		"new":             {},
-		"two failed":      {wrong(2), map[string]any{"loginAttempts": 2.0, "lastFailedLoginDate": "2026-01-01T12:00:00.000Z"}},
-		"locked by them":  {wrong(5), map[string]any{"loginAttempts": 5.0, "lastFailedLoginDate": "2026-01-01T12:00:00.000Z", "on": true, "reason": 0.0, "lockDate": "2026-01-01T12:00:00.000Z"}},
-		"locked by admin": {pod(func(p *oraclesim.Pod) error { return p.Lock(user) }), map[string]any{"on": true, "reason": 1.0, "lockDate": "2026-01-01T12:00:00.000Z"}},
-		"locked by admin, then by failed logins": {func(t *testing.T, sim *oraclesim.Server) {
-			t.Helper()
-			must(t, sim.Pod().Lock(user))
-			sim.Pod().AdvanceClock(time.Hour)
-			wrong(5)(t, sim)
-		}, map[string]any{"loginAttempts": 5.0, "lastFailedLoginDate": "2026-01-01T13:00:00.000Z", "on": true, "reason": 0.0, "lockDate": "2026-01-01T13:00:00.000Z"}},
+		"new":        {},
+		"two failed": {wrong(2), map[string]any{"loginAttempts": 2.0, "lastFailedLoginDate": "2026-01-01T12:00:00.000Z"}},
+		"locked by them": {
+			wrong(5),
+			map[string]any{
+				"loginAttempts": 5.0, "lastFailedLoginDate": "2026-01-01T12:00:00.000Z", "on": true, "reason": 0.0,
+				"lockDate": "2026-01-01T12:00:00.000Z",
+			},
+		},
+		"locked by admin": {
+			pod(func(p *oraclesim.Pod) error { return p.Lock(user) }),
+			map[string]any{"on": true, "reason": 1.0, "lockDate": "2026-01-01T12:00:00.000Z"},
+		},
+		"locked by admin, then by failed logins": {
+			func(t *testing.T, sim *oraclesim.Server) {
+				t.Helper()
+				must(t, sim.Pod().Lock(user))
+				sim.Pod().AdvanceClock(time.Hour)
+				wrong(5)(t, sim)
+			},
+			map[string]any{
+				"loginAttempts": 5.0, "lastFailedLoginDate": "2026-01-01T13:00:00.000Z", "on": true, "reason": 0.0,
+				"lockDate": "2026-01-01T13:00:00.000Z",
+			},
+		},
 		"lock ended": {pod(func(p *oraclesim.Pod) error {
 			err := p.Lock(user)
 			p.AdvanceClock(time.Hour)
 			return err
 		}), nil},
-		"expired":      {pod(func(p *oraclesim.Pod) error { return p.Expire(user) }), map[string]any{"locked.expired": true, "expired": true}},
-		"must change":  {pod(func(p *oraclesim.Pod) error { return p.SetMustChange(user, true) }), map[string]any{"mustChange": true}},
-		"suspended":    {pod(func(p *oraclesim.Pod) error { return p.Disable(user) }), map[string]any{"active": false}},
-		"new password": {pod(func(p *oraclesim.Pod) error { p.AdvanceClock(day); return p.SetPassword(user, "x") }), map[string]any{"lastSuccessfulSetDate": "2026-01-02T12:00:00.000Z"}},
+		"expired":     {pod(func(p *oraclesim.Pod) error { return p.Expire(user) }), map[string]any{"locked.expired": true, "expired": true}},
+		"must change": {pod(func(p *oraclesim.Pod) error { return p.SetMustChange(user, true) }), map[string]any{"mustChange": true}},
+		"suspended":   {pod(func(p *oraclesim.Pod) error { return p.Disable(user) }), map[string]any{"active": false}},
+		"new password": {
+			pod(func(p *oraclesim.Pod) error {
+				p.AdvanceClock(day)
+				return p.SetPassword(user, "x")
+			}),
+			map[string]any{"lastSuccessfulSetDate": "2026-01-02T12:00:00.000Z"},
+		},
 		"one login": {func(t *testing.T, sim *oraclesim.Server) {
 			t.Helper()
 			loginStatus(t, sim, password)

@@ -35,7 +35,10 @@ func TestFaultMatching(t *testing.T) {
 		"the domain":     {faults: []oraclesim.Fault{status(503, oraclesim.Fault{Domain: true})}, want: []int{200, 200, 200, 401, 200}, left: 1},
 		"a user":         {faults: []oraclesim.Fault{status(503, oraclesim.Fault{User: "int_gl"})}, want: []int{503, 503, 503, 401, 503}, left: 1},
 		"another user":   {faults: []oraclesim.Fault{status(503, oraclesim.Fault{User: "NOBODY"})}, want: []int{200, 200, 200, 401, 200}, left: 1},
-		"the first wins": {faults: []oraclesim.Fault{status(503, oraclesim.Fault{Count: 1}), status(500, oraclesim.Fault{Count: 1})}, want: []int{503, 500, 200, 401, 200}},
+		"the first wins": {
+			faults: []oraclesim.Fault{status(503, oraclesim.Fault{Count: 1}), status(500, oraclesim.Fault{Count: 1})},
+			want:   []int{503, 500, 200, 401, 200},
+		},
 		"a skip passes a request on to the next": {
 			faults: []oraclesim.Fault{status(503, oraclesim.Fault{Skip: 1}), status(500, oraclesim.Fault{Count: 1})},
 			want:   []int{500, 503, 503, 503, 503}, left: 1,
@@ -87,15 +90,24 @@ func TestInvalidFaultsAreRejected(t *testing.T) {
 	}{
 		"no kind": {oraclesim.Fault{}, `fault "": the kind is unknown: use status, sso_page, maintenance_page, redirect, ` +
 			`truncated, huge, slow, hang, reset, lost_reply, late or drop`},
-		"no status":         {oraclesim.Fault{Kind: "status"}, `fault "status": it needs a status from 200 to 599`},
-		"interim status":    {oraclesim.Fault{Kind: "status", Status: 100}, `fault "status": it needs a status from 200 to 599`},
-		"odd body":          {oraclesim.Fault{Kind: "status", Status: 500, Body: "xml"}, `fault "status": body form "xml" is unknown: use empty, adf_json, plain or html`},
-		"nowhere":           {oraclesim.Fault{Kind: "redirect"}, `fault "redirect": it needs a location`},
-		"no redirect":       {oraclesim.Fault{Kind: "redirect", Location: "/", Status: 200}, `fault "redirect": its status must be from 300 to 399`},
-		"no delay":          {oraclesim.Fault{Kind: "slow"}, `fault "slow": it needs a delay`},
-		"no size":           {oraclesim.Fault{Kind: "huge"}, `fault "huge": it needs a size in MiB`},
-		"drop of a path":    {oraclesim.Fault{Kind: "drop", Path: "/"}, `fault "drop": it comes before the request is read, so it takes no method, path, user or login`},
-		"lost after login":  {oraclesim.Fault{Kind: "lost_reply", AfterLogin: true}, `fault "lost_reply": its request logs in anyway, so it takes no login before it`},
+		"no status":      {oraclesim.Fault{Kind: "status"}, `fault "status": it needs a status from 200 to 599`},
+		"interim status": {oraclesim.Fault{Kind: "status", Status: 100}, `fault "status": it needs a status from 200 to 599`},
+		"odd body": {
+			oraclesim.Fault{Kind: "status", Status: 500, Body: "xml"},
+			`fault "status": body form "xml" is unknown: use empty, adf_json, plain or html`,
+		},
+		"nowhere":     {oraclesim.Fault{Kind: "redirect"}, `fault "redirect": it needs a location`},
+		"no redirect": {oraclesim.Fault{Kind: "redirect", Location: "/", Status: 200}, `fault "redirect": its status must be from 300 to 399`},
+		"no delay":    {oraclesim.Fault{Kind: "slow"}, `fault "slow": it needs a delay`},
+		"no size":     {oraclesim.Fault{Kind: "huge"}, `fault "huge": it needs a size in MiB`},
+		"drop of a path": {
+			oraclesim.Fault{Kind: "drop", Path: "/"},
+			`fault "drop": it comes before the request is read, so it takes no method, path, user or login`,
+		},
+		"lost after login": {
+			oraclesim.Fault{Kind: "lost_reply", AfterLogin: true},
+			`fault "lost_reply": its request logs in anyway, so it takes no login before it`,
+		},
 		"negative count":    {oraclesim.Fault{Kind: "reset", Count: -1}, `fault "reset": skip and count must not be negative`},
 		"relative path":     {oraclesim.Fault{Kind: "reset", Path: "x"}, `fault "reset": path "x" must begin with a slash`},
 		"unused status":     {oraclesim.Fault{Kind: "hang", Status: 503}, `fault "hang": it takes no status`},

@@ -215,8 +215,11 @@ func TestCloseAbortsDelayedRequests(t *testing.T) {
 		{Kind: oraclesim.FaultSlow, Delay: time.Hour},
 	} {
 		for name, end := range map[string]func(*oraclesim.Server) error{
-			"close": func(sim *oraclesim.Server) error { sim.Close(); return nil },
-			"down":  func(sim *oraclesim.Server) error { return sim.Pod().SetDown(true) },
+			"close": func(sim *oraclesim.Server) error {
+				sim.Close()
+				return nil
+			},
+			"down": func(sim *oraclesim.Server) error { return sim.Pod().SetDown(true) },
 		} {
 			t.Run(fmt.Sprint(fault.Kind, " ", name), func(t *testing.T) {
 				t.Parallel()

@@ -32,16 +32,31 @@ func TestGrants(t *testing.T) {
 		code        string
 		description string
 	}{
-		"by assertion":                 {status: 200},
-		"by assertion with its id":     {form: set("client_id", app), status: 200},
-		"by secret":                    {id: app, secret: appSecret, form: withSecret, status: 200},
-		"by assertion and another id":  {form: set("client_id", "x"), status: 401, code: "invalid_client", description: "The client assertion names another client."},
-		"by an assertion about a user": {form: func(f url.Values) { f.Set("client_assertion", f.Get("assertion")) }, status: 401, code: "invalid_client", description: "The client assertion names another client."},
-		"by an odd type":               {form: set("client_assertion_type", "jwt"), status: 401, code: "invalid_client", description: "The client assertion type must be urn:ietf:params:oauth:client-assertion-type:jwt-bearer."},
-		"by a wrong secret":            {id: app, secret: "x", form: withSecret, status: 401, code: "invalid_client", description: "Client authentication failed."},
-		"by nothing":                   {form: withSecret, status: 401, code: "invalid_client", description: "Client authentication failed."},
-		"by both":                      {id: app, secret: appSecret, status: 400, code: "invalid_request", description: "The client must prove itself in one way, and not in two."},
-		"by another client":            {id: client, secret: clientSecret, form: withSecret, status: 400, code: "unauthorized_client", description: "The client may not name users."},
+		"by assertion":             {status: 200},
+		"by assertion with its id": {form: set("client_id", app), status: 200},
+		"by secret":                {id: app, secret: appSecret, form: withSecret, status: 200},
+		"by assertion and another id": {
+			form: set("client_id", "x"), status: 401, code: "invalid_client",
+			description: "The client assertion names another client.",
+		},
+		"by an assertion about a user": {
+			form: func(f url.Values) { f.Set("client_assertion", f.Get("assertion")) }, status: 401, code: "invalid_client",
+			description: "The client assertion names another client.",
+		},
+		"by an odd type": {
+			form: set("client_assertion_type", "jwt"), status: 401, code: "invalid_client",
+			description: "The client assertion type must be urn:ietf:params:oauth:client-assertion-type:jwt-bearer.",
+		},
+		"by a wrong secret": {id: app, secret: "x", form: withSecret, status: 401, code: "invalid_client", description: "Client authentication failed."},
+		"by nothing":        {form: withSecret, status: 401, code: "invalid_client", description: "Client authentication failed."},
+		"by both": {
+			id: app, secret: appSecret, status: 400, code: "invalid_request",
+			description: "The client must prove itself in one way, and not in two.",
+		},
+		"by another client": {
+			id: client, secret: clientSecret, form: withSecret, status: 400, code: "unauthorized_client",
+			description: "The client may not name users.",
+		},
 		"for another application": {
 			change: func(p pod) error { return p.Domain.AddApplication(oraclesim.Application{ID: "b", Secret: "b"}) },
 			id:     "b", secret: "b", form: withSecret, status: 400, code: "invalid_grant", description: "The assertion is issued by another client.",
@@ -58,20 +73,35 @@ func TestGrants(t *testing.T) {
 			change: func(p pod) error { return p.Domain.RemoveApplication(app) },
 			status: 401, code: "invalid_client", description: "The client assertion is issued by no application of this domain.",
 		},
-		"no scope":             {form: without("scope"), status: 400, code: "invalid_scope", description: "The scope must be " + scope + "."},
-		"a scope with a space": {form: set("scope", "urn:opc:resource:faaas:fa:SYSTEM urn:opc:resource:consumer::all"), status: 400, code: "invalid_scope", description: "The scope must be " + scope + "."},
-		"the clients' scope":   {form: set("scope", "urn:opc:idm:__myscopes__"), status: 400, code: "invalid_scope", description: "The scope must be " + scope + "."},
-		"no grant type":        {form: without("grant_type"), status: 400, code: "unsupported_grant_type", description: "The grant type must be client_credentials or urn:ietf:params:oauth:grant-type:jwt-bearer."},
+		"no scope": {form: without("scope"), status: 400, code: "invalid_scope", description: "The scope must be " + scope + "."},
+		"a scope with a space": {
+			form: set("scope", "urn:opc:resource:faaas:fa:SYSTEM urn:opc:resource:consumer::all"), status: 400,
+			code: "invalid_scope", description: "The scope must be " + scope + ".",
+		},
+		"the clients' scope": {
+			form: set("scope", "urn:opc:idm:__myscopes__"), status: 400, code: "invalid_scope",
+			description: "The scope must be " + scope + ".",
+		},
+		"no grant type": {
+			form: without("grant_type"), status: 400, code: "unsupported_grant_type",
+			description: "The grant type must be client_credentials or urn:ietf:params:oauth:grant-type:jwt-bearer.",
+		},
 		"administration": {form: func(f url.Values) {
 			f.Set("grant_type", "client_credentials")
 			f.Set("scope", "urn:opc:idm:__myscopes__")
 		}, status: 400, code: "unauthorized_client", description: "The client has no right to administer the domain."},
-		"another spelling":      {subject: "int_gl", status: 400, code: "invalid_grant", description: "The assertion names no user of the domain."},
-		"nobody":                {subject: "NOBODY", status: 400, code: "invalid_grant", description: "The assertion names no user of the domain."},
-		"a disabled user":       {change: func(p pod) error { return p.Disable(user) }, status: 400, code: "invalid_grant", description: notActive},
-		"a locked user":         {change: func(p pod) error { return p.Lock(user) }, status: 400, code: "invalid_grant", description: "The assertion names a user who is locked."},
-		"a locked one, switch":  {change: func(p pod) error { return p.Lock(user) }, switches: oraclesim.Switches{DomainLockedUserGetsToken: true}, status: 200},
-		"disabled, switch":      {change: func(p pod) error { return p.Disable(user) }, switches: oraclesim.Switches{DomainLockedUserGetsToken: true}, status: 400, code: "invalid_grant", description: notActive},
+		"another spelling": {subject: "int_gl", status: 400, code: "invalid_grant", description: "The assertion names no user of the domain."},
+		"nobody":           {subject: "NOBODY", status: 400, code: "invalid_grant", description: "The assertion names no user of the domain."},
+		"a disabled user":  {change: func(p pod) error { return p.Disable(user) }, status: 400, code: "invalid_grant", description: notActive},
+		"a locked user": {
+			change: func(p pod) error { return p.Lock(user) }, status: 400, code: "invalid_grant",
+			description: "The assertion names a user who is locked.",
+		},
+		"a locked one, switch": {change: func(p pod) error { return p.Lock(user) }, switches: oraclesim.Switches{DomainLockedUserGetsToken: true}, status: 200},
+		"disabled, switch": {
+			change: func(p pod) error { return p.Disable(user) }, switches: oraclesim.Switches{DomainLockedUserGetsToken: true},
+			status: 400, code: "invalid_grant", description: notActive,
+		},
 		"disabled in the pod":   {change: func(p pod) error { return p.Disable(user) }, switches: oraclesim.Switches{DomainNotLoginStore: true}, status: 200},
 		"an expired password":   {change: func(p pod) error { return p.Expire(user) }, status: 200},
 		"a password to change":  {change: func(p pod) error { return p.SetMustChange(user, true) }, status: 200},

@@ -77,8 +77,15 @@ func TestRateLimits(t *testing.T) {
 		"off":        {want: []int{200, 200, 200, 200, 200, 200}, domain: []int{200, 200, 200, 200, 200, 200}},
 		"per second": {switches: oraclesim.Switches{RateLimit: 2}, want: []int{200, 200, 429, 429, 429, 200}, domain: []int{200, 200, 200, 200, 200, 200}},
 		"every":      {switches: oraclesim.Switches{RateLimitEvery: 3}, want: []int{200, 200, 429, 200, 200, 429}, domain: []int{200, 200, 200, 200, 200, 200}},
-		"domain":     {switches: oraclesim.Switches{DomainRateLimit: 4}, want: []int{200, 200, 200, 200, 200, 200}, domain: []int{200, 200, 200, 429, 429, 200}}, // the token request counts too
-		"retry":      {switches: oraclesim.Switches{DomainRateLimit: 1, RateLimit: 1, RetryAfter: "1"}, want: []int{200, 429, 429, 429, 429, 200}, domain: []int{429, 429, 429, 429, 429, 200}},
+		// The token request counts too.
+		"domain": {
+			switches: oraclesim.Switches{DomainRateLimit: 4}, want: []int{200, 200, 200, 200, 200, 200},
+			domain: []int{200, 200, 200, 429, 429, 200},
+		},
+		"retry": {
+			switches: oraclesim.Switches{DomainRateLimit: 1, RateLimit: 1, RetryAfter: "1"},
+			want:     []int{200, 429, 429, 429, 429, 200}, domain: []int{429, 429, 429, 429, 429, 200},
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -79,25 +79,37 @@ func TestUserStates(t *testing.T) {
 			change: func(p *oraclesim.Pod) error { return p.Expire(user) }, want: oraclesim.ReasonExpired,
 		},
 		"one hour before 90 days": {
-			change: func(p *oraclesim.Pod) error { p.AdvanceClock(90*day - time.Hour); return nil },
-			want:   oraclesim.ReasonAccepted,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(90*day - time.Hour)
+				return nil
+			},
+			want: oraclesim.ReasonAccepted,
 		},
 		"after 90 days": {
-			change: func(p *oraclesim.Pod) error { p.AdvanceClock(90 * day); return nil },
-			want:   oraclesim.ReasonExpired,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(90 * day)
+				return nil
+			},
+			want: oraclesim.ReasonExpired,
 		},
 		"a password that was old already": {
 			user: oraclesim.User{PasswordSet: newFakeClock().Now().Add(-91 * day)}, want: oraclesim.ReasonExpired,
 		},
 		"a password without end": {
-			user:   oraclesim.User{PasswordMaxAge: oraclesim.NeverExpires},
-			change: func(p *oraclesim.Pod) error { p.AdvanceClock(9999 * day); return nil },
-			want:   oraclesim.ReasonAccepted,
+			user: oraclesim.User{PasswordMaxAge: oraclesim.NeverExpires},
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(9999 * day)
+				return nil
+			},
+			want: oraclesim.ReasonAccepted,
 		},
 		"an age of its own": {
-			user:   oraclesim.User{PasswordMaxAge: 30 * day},
-			change: func(p *oraclesim.Pod) error { p.AdvanceClock(31 * day); return nil },
-			want:   oraclesim.ReasonExpired,
+			user: oraclesim.User{PasswordMaxAge: 30 * day},
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(31 * day)
+				return nil
+			},
+			want: oraclesim.ReasonExpired,
 		},
 		"a new password starts its age anew": {
 			change: func(p *oraclesim.Pod) error {
@@ -109,28 +121,46 @@ func TestUserStates(t *testing.T) {
 			want: oraclesim.ReasonAccepted,
 		},
 		"expired, after the report": {
-			change: func(p *oraclesim.Pod) error { p.AdvanceClock(91 * day); p.RunExpiryReport(); return nil },
-			want:   oraclesim.ReasonWrongPassword,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(91 * day)
+				p.RunExpiryReport()
+				return nil
+			},
+			want: oraclesim.ReasonWrongPassword,
 		},
 		"expired and accepted, until the report": {
 			switches: oraclesim.Switches{ExpiredAcceptedUntilReport: true},
-			change:   func(p *oraclesim.Pod) error { p.AdvanceClock(91 * day); p.RunExpiryReport(); return nil },
-			want:     oraclesim.ReasonWrongPassword,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(91 * day)
+				p.RunExpiryReport()
+				return nil
+			},
+			want: oraclesim.ReasonWrongPassword,
 		},
 		"expired, and the report is off": {
 			switches: oraclesim.Switches{ExpiryReportOff: true},
-			change:   func(p *oraclesim.Pod) error { p.AdvanceClock(91 * day); p.RunExpiryReport(); return nil },
-			want:     oraclesim.ReasonExpired,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(91 * day)
+				p.RunExpiryReport()
+				return nil
+			},
+			want: oraclesim.ReasonExpired,
 		},
 		"expired at noon, before the nightly report": {
 			switches: oraclesim.Switches{DailyExpiryReport: true},
-			change:   func(p *oraclesim.Pod) error { p.AdvanceClock(90*day + 11*time.Hour); return nil },
-			want:     oraclesim.ReasonExpired,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(90*day + 11*time.Hour)
+				return nil
+			},
+			want: oraclesim.ReasonExpired,
 		},
 		"expired at noon, after the nightly report": {
 			switches: oraclesim.Switches{DailyExpiryReport: true},
-			change:   func(p *oraclesim.Pod) error { p.AdvanceClock(90*day + 12*time.Hour); return nil },
-			want:     oraclesim.ReasonWrongPassword,
+			change: func(p *oraclesim.Pod) error {
+				p.AdvanceClock(90*day + 12*time.Hour)
+				return nil
+			},
+			want: oraclesim.ReasonWrongPassword,
 		},
 	}
 	for name, test := range tests {
@@ -183,11 +213,17 @@ func TestBadInputIsRefused(t *testing.T) {
 		err  error
 		want string
 	}{
-		"user without a name":       {pod.AddUser(oraclesim.User{Password: "x"}), "a user needs a name"},
-		"user with a colon":         {pod.AddUser(oraclesim.User{Name: "a:b", Password: "x"}), `user name "a:b" holds a colon, which a Basic header cannot carry`},
-		"user without a password":   {pod.AddUser(oraclesim.User{Name: "X"}), `user "X" needs a password`},
-		"user there already":        {pod.AddUser(oraclesim.User{Name: "int_gl", Password: "x"}), `user "int_gl" exists already`},
-		"user with an odd module":   {pod.AddUser(oraclesim.User{Name: "X", Password: "x", Access: map[oraclesim.Module]oraclesim.Access{"XX": "granted"}}), `user "X": module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
+		"user without a name": {pod.AddUser(oraclesim.User{Password: "x"}), "a user needs a name"},
+		"user with a colon": {
+			pod.AddUser(oraclesim.User{Name: "a:b", Password: "x"}),
+			`user name "a:b" holds a colon, which a Basic header cannot carry`,
+		},
+		"user without a password": {pod.AddUser(oraclesim.User{Name: "X"}), `user "X" needs a password`},
+		"user there already":      {pod.AddUser(oraclesim.User{Name: "int_gl", Password: "x"}), `user "int_gl" exists already`},
+		"user with an odd module": {
+			pod.AddUser(oraclesim.User{Name: "X", Password: "x", Access: map[oraclesim.Module]oraclesim.Access{"XX": "granted"}}),
+			`user "X": module "XX" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`,
+		},
 		"empty password":            {pod.SetPassword(user, ""), `user "INT_GL" needs a password`},
 		"password of nobody":        {pod.SetPassword("NOBODY", "x"), `user "NOBODY": the pod has no such user`},
 		"odd access":                {pod.SetPrivilege(user, "GL", "all"), `access "all" is unknown: use granted, denied or no_data`},
@@ -195,9 +231,18 @@ func TestBadInputIsRefused(t *testing.T) {
 		"removing an odd module":    {pod.RemoveModule("gl"), `module "gl" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
 		"removing no such resource": {pod.RemoveResource("customers"), `the pod has no resource "customers"`},
 		"adding a path":             {pod.AddResource(oraclesim.Resource{Name: "a/b", Module: "GL"}), `resource name "a/b" must be one non-empty path segment`},
-		"adding to no module":       {pod.AddResource(oraclesim.Resource{Name: "a"}), `resource "a": module "" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`},
-		"negative switch":           {pod.SetSwitches(oraclesim.Switches{LockThreshold: -1}), "lock threshold, lock duration, api lock lag and page limit must not be negative"},
-		"odd body form":             {pod.SetSwitches(oraclesim.Switches{ForbiddenBody: "xml"}), `forbidden body: body form "xml" is unknown: use empty, adf_json, plain or html`},
+		"adding to no module": {
+			pod.AddResource(oraclesim.Resource{Name: "a"}),
+			`resource "a": module "" is unknown: use GL, AP, AR, FA, CM, PA, PO or COMMON`,
+		},
+		"negative switch": {
+			pod.SetSwitches(oraclesim.Switches{LockThreshold: -1}),
+			"lock threshold, lock duration, api lock lag and page limit must not be negative",
+		},
+		"odd body form": {
+			pod.SetSwitches(oraclesim.Switches{ForbiddenBody: "xml"}),
+			`forbidden body: body form "xml" is unknown: use empty, adf_json, plain or html`,
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

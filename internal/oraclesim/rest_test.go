@@ -91,35 +91,70 @@ func TestResources(t *testing.T) {
 		"suppliers, granted":           {path: root + "/suppliers", change: access("PO", "granted"), status: 200, contentType: adfCollection},
 		"business units need no right": {path: root + "/businessUnitsLOV", status: 200, contentType: adfCollection},
 
-		"balances need a finder":    {path: root + "/ledgerBalances", accept: bothErrors, status: 400, contentType: adfError, body: `"status":"400"`},
-		"balances with a finder":    {path: root + "/ledgerBalances?finder=AccountBalanceFinder;ledgerName=LedgerName+2", status: 200, contentType: adfCollection, body: `"count":1,`},
-		"balances, the other guess": {path: root + "/ledgerBalances", switches: oraclesim.Switches{BareFinderEmpty: true}, status: 200, contentType: adfCollection, body: `"items":[],"count":0`},
+		"balances need a finder": {path: root + "/ledgerBalances", accept: bothErrors, status: 400, contentType: adfError, body: `"status":"400"`},
+		"balances with a finder": {
+			path: root + "/ledgerBalances?finder=AccountBalanceFinder;ledgerName=LedgerName+2", status: 200,
+			contentType: adfCollection, body: `"count":1,`,
+		},
+		"balances, the other guess": {
+			path: root + "/ledgerBalances", switches: oraclesim.Switches{BareFinderEmpty: true}, status: 200,
+			contentType: adfCollection, body: `"items":[],"count":0`,
+		},
 
 		"the guides' wrong name": {path: root + "/chartOfAccounts", status: 404, contentType: plainText},
 		"the other wrong name":   {path: root + "/customers", status: 404, contentType: plainText},
 		"an old pod that has it": {path: root + "/chartOfAccounts", change: func(p *oraclesim.Pod) error {
 			return p.AddResource(oraclesim.Resource{Name: "chartOfAccounts", Module: "GL"})
 		}, status: 200, contentType: adfCollection, body: `"Id":`},
-		"a module that is missing":   {path: root + "/projects", change: func(p *oraclesim.Pod) error { return p.RemoveModule("PA") }, status: 404, contentType: plainText},
-		"a resource that is missing": {path: ledgers, change: func(p *oraclesim.Pod) error { return p.RemoveResource("ledgersLOV") }, status: 404, contentType: plainText},
-		"a neighbour stays":          {path: root + "/cashBanks", change: func(p *oraclesim.Pod) error { return p.RemoveResource("cashBankAccounts") }, status: 200, contentType: adfCollection},
-		"an item":                    {path: ledgers + "/1", status: 404, contentType: plainText},
-		"a path outside REST":        {path: "/index.html", status: 404, contentType: plainText},
+		"a module that is missing": {
+			path: root + "/projects", change: func(p *oraclesim.Pod) error { return p.RemoveModule("PA") }, status: 404,
+			contentType: plainText,
+		},
+		"a resource that is missing": {
+			path: ledgers, change: func(p *oraclesim.Pod) error { return p.RemoveResource("ledgersLOV") }, status: 404,
+			contentType: plainText,
+		},
+		"a neighbour stays": {
+			path: root + "/cashBanks", change: func(p *oraclesim.Pod) error { return p.RemoveResource("cashBankAccounts") },
+			status: 200, contentType: adfCollection,
+		},
+		"an item":             {path: ledgers + "/1", status: 404, contentType: plainText},
+		"a path outside REST": {path: "/index.html", status: 404, contentType: plainText},
 
-		"no privilege, text":      {path: ledgers, change: access("GL", "denied"), status: 403, contentType: plainText, body: "You may not have the necessary roles and privileges"},
-		"no privilege, ADF":       {path: ledgers, accept: bothErrors, change: access("GL", "denied"), status: 403, contentType: adfError, body: `{"title":"Forbidden","status":"403","o:errorDetails":[{"detail":"You may not`},
-		"no privilege, empty":     {path: ledgers, accept: bothErrors, switches: oraclesim.Switches{ForbiddenBody: "empty"}, change: access("GL", "denied"), status: 403},
-		"no privilege, HTML":      {path: ledgers, accept: bothErrors, switches: oraclesim.Switches{ForbiddenBody: "html"}, change: access("GL", "denied"), status: 403, contentType: "text/html;charset=UTF-8", body: "<html>"},
-		"privilege of another":    {path: ledgers, change: access("AP", "denied"), status: 200, contentType: adfCollection},
-		"no data security policy": {path: ledgers, change: access("GL", "no_data"), status: 200, contentType: adfCollection, body: `{"items":[],"count":0,"hasMore":false,`},
+		"no privilege, text": {
+			path: ledgers, change: access("GL", "denied"), status: 403, contentType: plainText,
+			body: "You may not have the necessary roles and privileges",
+		},
+		"no privilege, ADF": {
+			path: ledgers, accept: bothErrors, change: access("GL", "denied"), status: 403, contentType: adfError,
+			body: `{"title":"Forbidden","status":"403","o:errorDetails":[{"detail":"You may not`,
+		},
+		"no privilege, empty": {
+			path: ledgers, accept: bothErrors, switches: oraclesim.Switches{ForbiddenBody: "empty"},
+			change: access("GL", "denied"), status: 403,
+		},
+		"no privilege, HTML": {
+			path: ledgers, accept: bothErrors, switches: oraclesim.Switches{ForbiddenBody: "html"},
+			change: access("GL", "denied"), status: 403, contentType: "text/html;charset=UTF-8", body: "<html>",
+		},
+		"privilege of another": {path: ledgers, change: access("AP", "denied"), status: 200, contentType: adfCollection},
+		"no data security policy": {
+			path: ledgers, change: access("GL", "no_data"), status: 200, contentType: adfCollection,
+			body: `{"items":[],"count":0,"hasMore":false,`,
+		},
 
-		"describe":                         {path: ledgers + "/describe", status: 200, contentType: adfDescription, body: `{"Resources":{"ledgersLOV":`},
-		"describe as JSON":                 {path: ledgers + "/describe", accept: "application/json", status: 200, contentType: "application/json"},
-		"describe without a privilege":     {path: ledgers + "/describe", change: access("GL", "denied"), status: 403, contentType: plainText},
-		"describe, the other guess":        {path: ledgers + "/describe", switches: oraclesim.Switches{DescribeWithoutPrivilege: true}, change: access("GL", "denied"), status: 200, contentType: adfDescription},
-		"describe of nothing":              {path: root + "/customers/describe", status: 404, contentType: plainText},
-		"catalogue":                        {path: "/fscmRestApi/resources", status: 200, contentType: adfCollection, body: `"version":"11.13.18.05"`},
-		"catalogue with slash":             {path: "/fscmRestApi/resources/", status: 200, contentType: adfCollection, body: `"allowedFrameworkVersions":["1","2"`},
+		"describe":                     {path: ledgers + "/describe", status: 200, contentType: adfDescription, body: `{"Resources":{"ledgersLOV":`},
+		"describe as JSON":             {path: ledgers + "/describe", accept: "application/json", status: 200, contentType: "application/json"},
+		"describe without a privilege": {path: ledgers + "/describe", change: access("GL", "denied"), status: 403, contentType: plainText},
+		"describe, the other guess": {
+			path: ledgers + "/describe", switches: oraclesim.Switches{DescribeWithoutPrivilege: true},
+			change: access("GL", "denied"), status: 200, contentType: adfDescription,
+		},
+		"describe of nothing": {path: root + "/customers/describe", status: 404, contentType: plainText},
+		"catalogue":           {path: "/fscmRestApi/resources", status: 200, contentType: adfCollection, body: `"version":"11.13.18.05"`},
+		"catalogue with slash": {
+			path: "/fscmRestApi/resources/", status: 200, contentType: adfCollection, body: `"allowedFrameworkVersions":["1","2"`,
+		},
 		"accept JSON":                      {path: ledgers, accept: "application/json", status: 200, contentType: "application/json"},
 		"accept anything":                  {path: ledgers, accept: "*/*", status: 200, contentType: adfCollection},
 		"accept the exact type":            {path: ledgers, accept: "application/json;q=0.5, " + adfCollection, status: 200, contentType: adfCollection},
@@ -232,7 +267,9 @@ func TestEnvelope(t *testing.T) {
 			}
 			wantLinks := []any{map[string]any{"rel": "self", "href": sim.URL() + ledgers, "name": "ledgersLOV", "kind": "collection"}}
 			if test.next != "" {
-				wantLinks = append(wantLinks, map[string]any{"rel": "next", "href": sim.URL() + ledgers + test.next, "name": "ledgersLOV", "kind": "collection"})
+				wantLinks = append(wantLinks, map[string]any{
+					"rel": "next", "href": sim.URL() + ledgers + test.next, "name": "ledgersLOV", "kind": "collection",
+				})
 			}
 			if diff := cmp.Diff(wantLinks, got["links"]); diff != "" {
 				t.Errorf("links (-want +got):\n%s", diff)

@@ -257,7 +257,8 @@ func TestIDsAreStableAndDiffer(t *testing.T) {
 	must(t, one.Pod().RemoveUser(user))
 	must(t, one.Pod().AddUser(oraclesim.User{Name: user, Password: password}))
 	ids := []string{first.ID, first.DomainID, state(t, one, user).ID, state(t, one, user).DomainID, state(t, one, admin).ID}
-	if slices.Sort(ids); len(slices.Compact(ids)) != 5 {
+	slices.Sort(ids)
+	if len(slices.Compact(ids)) != 5 {
 		t.Errorf("some users share an id: %v", ids)
 	}
 }

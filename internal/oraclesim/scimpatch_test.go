@@ -79,19 +79,37 @@ func TestSCIMPatchRefused(t *testing.T) {
 		status                int
 		want                  string
 	}{
-		"policy":           {body: `{"schemas":["` + scimURN + `"],"password":"short1"}`, status: 400, want: refusedBody},
-		"empty password":   {body: `{"schemas":["` + scimURN + `"],"password":""}`, status: 400, want: refusedBody},
-		"policy, suspend":  {body: `{"schemas":["` + scimURN + `"],"password":"short1","active":false}`, status: 400, want: refusedBody},
-		"no schemas":       {body: `{"password":"x"}`, status: 400, want: invalid("schemas must hold " + scimURN)},
-		"another schema":   {body: `{"schemas":["urn:ietf:params:scim:schemas:core:2.0:User"],"password":"x"}`, status: 400, want: invalid("schemas must hold " + scimURN)},
-		"operations":       {body: `{"schemas":["` + scimURN + `"],"Operations":[]}`, status: 400, want: invalid("the body must be a partial resource, not a list of operations")},
-		"nothing":          {body: `{"schemas":["` + scimURN + `"]}`, status: 400, want: invalid("the simulator changes password and active only")},
-		"not JSON":         {body: `{"password":"Canary`, status: 400, want: invalid("the body is not JSON")},
-		"password a list":  {body: `{"schemas":["` + scimURN + `"],"password":["Canary"]}`, status: 400, want: invalid("the body is no object of the right form")},
-		"odd active":       {body: `{"schemas":["` + scimURN + `"],"active":"maybe"}`, status: 400, want: invalid("the body is no object of the right form")},
-		"as a form":        {body: `{"schemas":["` + scimURN + `"],"active":false}`, contentType: "application/x-www-form-urlencoded", status: 400, want: invalid("the Content-Type must be application/json")},
-		"an unknown user":  {id: "0123", body: `{"schemas":["` + scimURN + `"],"active":false}`, status: 404, want: `{"Errors":[{"description":"User \"0123\" not found","code":"404"}]}` + "\n"},
-		"id of the domain": {id: state(t, sim, user).DomainID, body: `{"schemas":["` + scimURN + `"],"active":false}`, status: 404, want: `{"Errors":[{"description":"User \"` + state(t, sim, user).DomainID + `\" not found","code":"404"}]}` + "\n"},
+		"policy":          {body: `{"schemas":["` + scimURN + `"],"password":"short1"}`, status: 400, want: refusedBody},
+		"empty password":  {body: `{"schemas":["` + scimURN + `"],"password":""}`, status: 400, want: refusedBody},
+		"policy, suspend": {body: `{"schemas":["` + scimURN + `"],"password":"short1","active":false}`, status: 400, want: refusedBody},
+		"no schemas":      {body: `{"password":"x"}`, status: 400, want: invalid("schemas must hold " + scimURN)},
+		"another schema": {
+			body: `{"schemas":["urn:ietf:params:scim:schemas:core:2.0:User"],"password":"x"}`, status: 400,
+			want: invalid("schemas must hold " + scimURN),
+		},
+		"operations": {
+			body: `{"schemas":["` + scimURN + `"],"Operations":[]}`, status: 400,
+			want: invalid("the body must be a partial resource, not a list of operations"),
+		},
+		"nothing":  {body: `{"schemas":["` + scimURN + `"]}`, status: 400, want: invalid("the simulator changes password and active only")},
+		"not JSON": {body: `{"password":"Canary`, status: 400, want: invalid("the body is not JSON")},
+		"password a list": {
+			body: `{"schemas":["` + scimURN + `"],"password":["Canary"]}`, status: 400,
+			want: invalid("the body is no object of the right form"),
+		},
+		"odd active": {body: `{"schemas":["` + scimURN + `"],"active":"maybe"}`, status: 400, want: invalid("the body is no object of the right form")},
+		"as a form": {
+			body: `{"schemas":["` + scimURN + `"],"active":false}`, contentType: "application/x-www-form-urlencoded", status: 400,
+			want: invalid("the Content-Type must be application/json"),
+		},
+		"an unknown user": {
+			id: "0123", body: `{"schemas":["` + scimURN + `"],"active":false}`, status: 404,
+			want: `{"Errors":[{"description":"User \"0123\" not found","code":"404"}]}` + "\n",
+		},
+		"id of the domain": {
+			id: state(t, sim, user).DomainID, body: `{"schemas":["` + scimURN + `"],"active":false}`, status: 404,
+			want: `{"Errors":[{"description":"User \"` + state(t, sim, user).DomainID + `\" not found","code":"404"}]}` + "\n",
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -126,9 +144,12 @@ func TestPasswordChangeSideEffects(t *testing.T) {
 		must     bool
 		changes  []string
 	}{
-		"nothing":           {login: 200, changes: []string{"scim:ROTATOR"}},
-		"locked":            {change: lock, login: 401, locked: true, changes: []string{"scim:ROTATOR"}},
-		"unlocks":           {switches: oraclesim.Switches{PatchUnlocks: true, NoAPILockLag: true}, change: lock, login: 200, changes: []string{"scim:ROTATOR"}},
+		"nothing": {login: 200, changes: []string{"scim:ROTATOR"}},
+		"locked":  {change: lock, login: 401, locked: true, changes: []string{"scim:ROTATOR"}},
+		"unlocks": {
+			switches: oraclesim.Switches{PatchUnlocks: true, NoAPILockLag: true}, change: lock, login: 200,
+			changes: []string{"scim:ROTATOR"},
+		},
 		"clears the count":  {switches: oraclesim.Switches{PatchUnlocks: true}, login: 200, changes: []string{"scim:ROTATOR"}},
 		"unlocks, with lag": {switches: oraclesim.Switches{PatchUnlocks: true}, change: lock, login: 401, changes: []string{"scim:ROTATOR"}},
 		"to be changed before": {
@@ -181,11 +202,14 @@ func TestSelfChange(t *testing.T) {
 		status     int
 		login      int // with the new password
 	}{
-		"with the privilege":       {privileged: true, body: set, status: 200, login: 200},
-		"no change is forced":      {privileged: true, switches: oraclesim.Switches{ResetForcesChange: true}, body: set, status: 200, login: 200},
-		"without the privilege":    {body: set, status: 403, login: 401},
-		"where none is needed":     {switches: oraclesim.Switches{SelfChangeWithoutPrivilege: true}, body: set, status: 200, login: 200},
-		"but not to enable itself": {switches: oraclesim.Switches{SelfChangeWithoutPrivilege: true}, body: `{"schemas":["` + scimURN + `"],"active":true}`, status: 403, login: 401},
+		"with the privilege":    {privileged: true, body: set, status: 200, login: 200},
+		"no change is forced":   {privileged: true, switches: oraclesim.Switches{ResetForcesChange: true}, body: set, status: 200, login: 200},
+		"without the privilege": {body: set, status: 403, login: 401},
+		"where none is needed":  {switches: oraclesim.Switches{SelfChangeWithoutPrivilege: true}, body: set, status: 200, login: 200},
+		"but not to enable itself": {
+			switches: oraclesim.Switches{SelfChangeWithoutPrivilege: true}, body: `{"schemas":["` + scimURN + `"],"active":true}`,
+			status: 403, login: 401,
+		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -218,7 +242,10 @@ func TestSCIMActive(t *testing.T) {
 			wantStatus(t, asAdmin("PATCH", scimUsers+"/"+state(t, sim, user).ID, body).do(t, sim), http.StatusOK)
 		}
 	}
-	lock := func(t *testing.T, sim *oraclesim.Server) { t.Helper(); must(t, sim.Pod().Lock(user)) }
+	lock := func(t *testing.T, sim *oraclesim.Server) {
+		t.Helper()
+		must(t, sim.Pod().Lock(user))
+	}
 	tests := map[string]struct {
 		switches         oraclesim.Switches
 		steps            []func(*testing.T, *oraclesim.Server)
@@ -259,23 +286,32 @@ func TestPasswordRules(t *testing.T) {
 		set      []string
 		refused  []string // after set
 	}{
-		"simple":       {set: []string{"abcdefg1"}, refused: []string{"abcdefgh", "abcde1", ""}},
-		"complex":      {switches: oraclesim.Switches{PasswordPolicy: "complex"}, set: []string{"Abcdefg1"}, refused: []string{"abcdefg1", "Abcdefgh", "Abcde1"}},
-		"very complex": {switches: oraclesim.Switches{PasswordPolicy: "very_complex"}, set: []string{"Abcdef1#"}, refused: []string{"Abcdefg1", "abcdef1#", "Abcdefg#", "Abcd1#"}},
+		"simple":  {set: []string{"abcdefg1"}, refused: []string{"abcdefgh", "abcde1", ""}},
+		"complex": {switches: oraclesim.Switches{PasswordPolicy: "complex"}, set: []string{"Abcdefg1"}, refused: []string{"abcdefg1", "Abcdefgh", "Abcde1"}},
+		"very complex": {
+			switches: oraclesim.Switches{PasswordPolicy: "very_complex"}, set: []string{"Abcdef1#"},
+			refused: []string{"Abcdefg1", "abcdef1#", "Abcdefg#", "Abcd1#"},
+		},
 		"custom": {
 			switches: oraclesim.Switches{PasswordPolicy: "custom", PasswordMinLength: 12}, set: []string{"abcdefghijkl", "ÄÖÜäöüßäöüßß"},
 			refused: []string{"abcdefghijk", "Abcdef1#"},
 		},
-		"custom of eight":      {switches: oraclesim.Switches{PasswordPolicy: "custom"}, set: []string{"abcdefgh"}, refused: []string{"abcdefg"}},
-		"forbidden characters": {switches: oraclesim.Switches{ForbiddenCharacters: `<"`}, set: []string{"abcdefg1>"}, refused: []string{"abcdefg1<", `"abcdefg1`}},
-		"no history":           {set: []string{"abcdefg1", "abcdefg1", password}},
-		"not the last":         {switches: oraclesim.Switches{PasswordHistory: 1}, set: []string{"abcdefg1", password, "abcdefg1"}, refused: []string{"abcdefg1"}},
-		"not the first one":    {switches: oraclesim.Switches{PasswordHistory: 1}, refused: []string{password}},
-		"not the last three":   {switches: oraclesim.Switches{PasswordHistory: 3}, set: []string{"abcdefg1", "abcdefg2", "abcdefg3", password}, refused: []string{"abcdefg2", "abcdefg3", password}},
-		"a longest history":    {switches: oraclesim.Switches{PasswordHistory: 24}, set: numbered(1, 24), refused: numbered(1, 24)},
-		"beyond the longest":   {switches: oraclesim.Switches{PasswordHistory: 24}, set: append(numbered(1, 25), "abcdefg1")},
-		"minimum age":          {switches: oraclesim.Switches{PasswordMinAge: 2 * time.Hour}, refused: []string{"abcdefg1"}},
-		"minimum age reached":  {switches: oraclesim.Switches{PasswordMinAge: time.Hour}, set: []string{"abcdefg1", "abcdefg2"}},
+		"custom of eight": {switches: oraclesim.Switches{PasswordPolicy: "custom"}, set: []string{"abcdefgh"}, refused: []string{"abcdefg"}},
+		"forbidden characters": {
+			switches: oraclesim.Switches{ForbiddenCharacters: `<"`}, set: []string{"abcdefg1>"},
+			refused: []string{"abcdefg1<", `"abcdefg1`},
+		},
+		"no history":        {set: []string{"abcdefg1", "abcdefg1", password}},
+		"not the last":      {switches: oraclesim.Switches{PasswordHistory: 1}, set: []string{"abcdefg1", password, "abcdefg1"}, refused: []string{"abcdefg1"}},
+		"not the first one": {switches: oraclesim.Switches{PasswordHistory: 1}, refused: []string{password}},
+		"not the last three": {
+			switches: oraclesim.Switches{PasswordHistory: 3}, set: []string{"abcdefg1", "abcdefg2", "abcdefg3", password},
+			refused: []string{"abcdefg2", "abcdefg3", password},
+		},
+		"a longest history":   {switches: oraclesim.Switches{PasswordHistory: 24}, set: numbered(1, 24), refused: numbered(1, 24)},
+		"beyond the longest":  {switches: oraclesim.Switches{PasswordHistory: 24}, set: append(numbered(1, 25), "abcdefg1")},
+		"minimum age":         {switches: oraclesim.Switches{PasswordMinAge: 2 * time.Hour}, refused: []string{"abcdefg1"}},
+		"minimum age reached": {switches: oraclesim.Switches{PasswordMinAge: time.Hour}, set: []string{"abcdefg1", "abcdefg2"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

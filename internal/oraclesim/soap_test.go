@@ -22,7 +22,9 @@ const service = "/fscmService/ErpIntegrationService"
 func message(user, password string, length int) string {
 	security := ""
 	if user != "" {
-		security = fmt.Sprintf(`<w:Security xmlns:w="w"><w:UsernameToken><w:Username>%s</w:Username><w:Password Type="text">%s</w:Password></w:UsernameToken></w:Security>`, user, password)
+		security = fmt.Sprintf(`<w:Security xmlns:w="w"><w:UsernameToken><w:Username>%s</w:Username>`+
+			`<w:Password Type="text">%s</w:Password></w:UsernameToken></w:Security>`,
+			user, password)
 	}
 	return `<s:Envelope xmlns:s="s"><s:Header>` + security + `</s:Header><s:Body><Content>` + strings.Repeat("x", length) + `</Content></s:Body></s:Envelope>`
 }

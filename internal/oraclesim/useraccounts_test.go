@@ -76,10 +76,16 @@ func TestUserAccountsErrors(t *testing.T) {
 		call   call
 		status int
 	}{
-		"no privilege":     {get(userAccounts), 403},
-		"no such account":  {asAdmin("GET", userAccounts+"/0", ""), 404},
-		"no such action":   {act(t, sim, "explode", "{}"), 404},
-		"action of nobody": {call{method: "POST", path: userAccounts + "/0/action/resetPassword", body: "{}", user: admin, password: password, header: map[string]string{"Content-Type": adfAction}}, 404},
+		"no privilege":    {get(userAccounts), 403},
+		"no such account": {asAdmin("GET", userAccounts+"/0", ""), 404},
+		"no such action":  {act(t, sim, "explode", "{}"), 404},
+		"action of nobody": {
+			call{
+				method: "POST", path: userAccounts + "/0/action/resetPassword", body: "{}", user: admin, password: password,
+				header: map[string]string{"Content-Type": adfAction},
+			},
+			404,
+		},
 		"action as JSON":   {asAdmin("POST", userAccounts+"/"+id+"/action/resetPassword", "{}"), 415},
 		"not JSON":         {act(t, sim, "updatePassword", `{"password":"Canary`), 415},
 		"policy":           {act(t, sim, "updatePassword", `{"password":"short"}`), 400},

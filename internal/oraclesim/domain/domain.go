@@ -77,7 +77,8 @@ func (d *Domain) JudgePassword(user, password string) error {
 	rules := d.policyRules()
 	var refused error
 	known := d.users.Visit(scim.ByName(user), nil, func(a *users.Account, now time.Time) {
-		if refused = rules.Allow(password, a.Name, s); refused == nil {
+		refused = rules.Allow(password, a.Name, s)
+		if refused == nil {
 			refused = a.InDomain(s).Allows(password, now, s)
 		}
 	})

@@ -54,13 +54,15 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 	}
 	m := peekMessage(r)
 	if m.token != nil {
-		if user, accepted = a.users.LoginWith(m.token.Username, m.token.Password, r); !accepted {
+		user, accepted = a.users.LoginWith(m.token.Username, m.token.Password, r)
+		if !accepted {
 			writeFault(w, "wsse:FailedAuthentication", "FailedAuthentication : The security token cannot be authenticated.")
 			return
 		}
 	}
 	if isPublisher(r.URL.Path) {
-		if user, accepted = a.publisherLogin(m, r, user); !accepted {
+		user, accepted = a.publisherLogin(m, r, user)
+		if !accepted {
 			writeFault(w, "env:Server", "AccessDeniedException: Failed to log into BI Publisher: invalid username or password.")
 			return
 		}

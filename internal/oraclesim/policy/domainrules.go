@@ -94,7 +94,8 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 func countRepeats(password string, s switches.Switches) (unique, repeated int) {
 	run, before := 0, utf8.RuneError
 	for i, char := range password {
-		if run++; char != before {
+		run++
+		if char != before {
 			run, before = 1, char
 		}
 		times := strings.Count(password, string(char))

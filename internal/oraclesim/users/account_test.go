@@ -78,7 +78,8 @@ func TestAccountLogin(t *testing.T) {
 			switches: switches.Switches{LockEndsAtLogin: true, LockThreshold: 2}, steps: "wrong wrong +60m wrong right", want: w + w + w + "accepted",
 		},
 		"LockEndsAtLogin keeps the lock and count until a login": {
-			switches: switches.Switches{LockEndsAtLogin: true}, steps: "wrong wrong wrong wrong wrong +600h", want: w + w + w + w + strings.TrimSpace(w), wantFailed: 5, wantLocked: true,
+			switches: switches.Switches{LockEndsAtLogin: true}, steps: "wrong wrong wrong wrong wrong +600h",
+			want: w + w + w + w + strings.TrimSpace(w), wantFailed: 5, wantLocked: true,
 		},
 		"LockEndsAtLogin does not end a lock early": {
 			switches: switches.Switches{LockEndsAtLogin: true}, steps: "lock +59m right", want: "locked", wantFailed: 1, wantLocked: true,
