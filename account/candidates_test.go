@@ -1,0 +1,142 @@
+package account_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// A candidate is dropped by the first login that comes more than a day after its request. If Oracle confirmed setting it, the day
+// starts at the first login with the stored password instead.
+func TestCandidateLifetime(t *testing.T) {
+	t.Parallel()
+	tests := map[string]struct {
+		acknowledged bool
+		logins       []time.Duration // after the request's deadline
+		kept         bool
+	}{
+		"logins within a day":                    {false, []time.Duration{time.Hour, account.Day}, true},
+		"login after more than a day":            {false, []time.Duration{account.Day + 1}, false},
+		"acknowledged, one login":                {true, []time.Duration{1000 * time.Hour}, true},
+		"acknowledged, second login after a day": {true, []time.Duration{1000 * time.Hour, 1024 * time.Hour}, true},
+		"acknowledged, second login later":       {true, []time.Duration{1000 * time.Hour, 1025 * time.Hour}, false},
+	}
+	for name, tt := range tests {
+		p := account.Passwords{Candidates: []account.Candidate{{Deadline: accounttest.Start, Acknowledged: tt.acknowledged}}}
+		for _, after := range tt.logins {
+			p = p.Verified(accounttest.Start.Add(after))
+		}
+		if kept := len(p.Candidates) == 1; kept != tt.kept {
+			t.Errorf("%s: kept %v, want %v", name, kept, tt.kept)
+		}
+	}
+}
+
+func TestKeptUntil(t *testing.T) {
+	t.Parallel()
+	hour := func(n int) time.Time { return accounttest.Start.Add(time.Duration(n) * time.Hour) }
+	var never time.Time
+	tests := map[string]struct {
+		deadlines  []int
+		last, full time.Time
+	}{
+		"none":            {nil, never, never},
+		"one":             {[]int{3}, hour(27), never},
+		"four":            {[]int{1, 2, 3, 4}, hour(28), never},
+		"five":            {[]int{1, 2, 3, 4, 5}, hour(29), hour(25)},
+		"six":             {[]int{1, 2, 3, 4, 5, 6}, hour(30), hour(26)},
+		"unordered":       {[]int{9, 2}, hour(33), never},
+		"five, unordered": {[]int{9, 2, 3, 4, 5}, hour(33), hour(33)},
+	}
+	for name, tt := range tests {
+		var candidates []account.Candidate
+		for _, n := range tt.deadlines {
+			candidates = append(candidates, account.Candidate{Deadline: hour(n)})
+		}
+		if last, full := account.KeptUntil(candidates); !last.Equal(tt.last) || !full.Equal(tt.full) {
+			t.Errorf("%s: got %v, %v, want %v, %v", name, last, full, tt.last, tt.full)
+		}
+	}
+	last, _ := account.KeptUntil([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}})
+	if last.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
+		t.Errorf("an acknowledged candidate expires at %v", last)
+	}
+}
+
+// A replaced password becomes Previous only if it has worked, and is otherwise kept as a candidate. The new password also stays a
+// candidate if a request to set it got no answer, because Oracle may apply that request after the next rotation.
+func TestReplacingPasswordKeepsCandidates(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start
+	oldPassword, newPassword := secret.New("old"), secret.New("new")
+	tests := map[string]struct {
+		loggedIn, own bool // of the old password
+		lost          bool
+		verified      bool // a login verified the new password; otherwise Oracle only confirmed the change
+		want          account.Candidate
+	}{
+		"verified":                   {loggedIn: true, verified: true},
+		"confirmed":                  {loggedIn: true},
+		"verified, lost request":     {loggedIn: true, lost: true, verified: true, want: account.Candidate{Password: newPassword}},
+		"confirmed, lost request":    {loggedIn: true, lost: true, want: account.Candidate{Password: newPassword}},
+		"verified, old was written":  {verified: true, want: account.Candidate{Password: oldPassword}},
+		"confirmed, old was written": {want: account.Candidate{Password: oldPassword}},
+		"verified, old was set":      {own: true, verified: true, want: account.Candidate{Password: oldPassword, Own: true}},
+		"confirmed, old was set":     {own: true, want: account.Candidate{Password: oldPassword, Own: true, Acknowledged: true}},
+	}
+	for name, tt := range tests {
+		c := account.Credential{
+			Current:   account.Passwords{Stored: oldPassword, Previous: secret.New("older"), LoggedIn: tt.loggedIn, Own: tt.own},
+			Progress:  account.Progress{Phase: account.PhaseSent, Password: newPassword, Lost: tt.lost, Deadline: now},
+			Rotations: account.Rotations{VerifiedBy: "idm"}, SetBy: "idm",
+		}
+		p := c.Unverified(false, now).Current
+		if tt.verified {
+			p = c.Promoted(newPassword, now, now).Current
+		}
+		if !p.Stored.Equal(newPassword) || p.LoggedIn != tt.verified || p.Previous.Equal(oldPassword) != tt.loggedIn || p.Previous.IsZero() {
+			t.Errorf("%s: stored %q, logged in %v, previous %q", name, p.Stored.Reveal(), p.LoggedIn, p.Previous.Reveal())
+		}
+		var got account.Candidate
+		if len(p.Candidates) > 0 {
+			got = p.Candidates[0]
+		}
+		if len(p.Candidates) > 1 || !got.Password.Equal(tt.want.Password) || got.Own != tt.want.Own || got.Acknowledged != tt.want.Acknowledged {
+			t.Errorf("%s: candidates %+v, the first is %q", name, p.Candidates, got.Password.Reveal())
+		}
+	}
+}
+
+func TestRebasedCorrectsFutureTimestamps(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start
+	candidate := func(p *account.Passwords) *time.Time {
+		p.Candidates = append(p.Candidates, account.Candidate{})
+		return &p.Candidates[0].Deadline
+	}
+	tests := map[string]struct {
+		field func(*account.Credential) *time.Time
+		want  time.Time
+	}{
+		"deadline":          {func(c *account.Credential) *time.Time { return &c.Progress.Deadline }, now.Add(account.SetTime)},
+		"start":             {func(c *account.Credential) *time.Time { return &c.Progress.Began }, now},
+		"refusal":           {func(c *account.Credential) *time.Time { return &c.Progress.RefusedAt }, now},
+		"candidate":         {func(c *account.Credential) *time.Time { return candidate(&c.Current) }, now},
+		"standby candidate": {func(c *account.Credential) *time.Time { return candidate(c.Standby) }, now},
+	}
+	for name, tt := range tests {
+		c := account.Credential{Standby: &account.Passwords{}}
+		*tt.field(&c) = tt.want.Add(5 * time.Minute)
+		if c.HasFutureTimestamps(now) {
+			t.Errorf("%s: a clock that is five minutes ahead is not tolerated", name)
+		}
+		*tt.field(&c) = now.Add(365 * account.Day)
+		rebased := c.Rebased(now)
+		if got := *tt.field(&rebased); !c.HasFutureTimestamps(now) || !got.Equal(tt.want) {
+			t.Errorf("%s: detected %v, corrected to %v, want %v", name, c.HasFutureTimestamps(now), got, tt.want)
+		}
+	}
+}
