@@ -1,0 +1,86 @@
+package rotations_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// lastEvent returns the integration's newest event, and checks that it is the only one since the event with number seq.
+func (f *fixture) lastEvent(seq any) fields {
+	f.T.Helper()
+	events := f.ConsistentEvents("history")
+	last := events[len(events)-1]
+	if last["seq"] != seq.(int64)+1 {
+		f.T.Errorf("want one event after number %v: %v", seq, events)
+	}
+	return last
+}
+
+// stopRetries stores the result of ten failed rotations.
+func (f *fixture) stopRetries() {
+	f.edit(func(entry fields) {
+		rotation, _ := entry["rotation"].(fields)
+		failed := fields{"retry": account.Retry{Failures: account.MaxRotationRetries, Stopped: true}, "error": account.NotDone}
+		entry["rotation"] = mounttest.Merge(failed, rotation)
+	})
+}
+
+func (f *fixture) expectNoRetries() {
+	f.T.Helper()
+	if retry := f.Entry(f.key)["rotation"].(fields)["retry"]; retry != nil {
+		f.T.Errorf("the retries were not reset: %v", retry)
+	}
+}
+
+func TestSuccessfulRotationIsRecorded(t *testing.T) {
+	t.Parallel()
+	for mode, want := range map[mounttest.RotationMode]struct{ logins, state string }{
+		fusion:        {"+", "idle | new1 previous=old"},
+		domain:        {"+", "idle | new1 previous=old"},
+		self:          {"+++", "idle | new1 previous=old"},
+		pair:          {"+", "idle | new1 previous=old2 | old"},
+		directoryUser: {"+++", "idle | new1 previous=old"},
+	} {
+		runTest(t, "after failures", mode, func(f *fixture) {
+			f.stopRetries()
+			f.Advance(time.Hour)
+			seq := f.Read("status/gl")["event_seq"]
+			answer := f.Ok(write, f.path("rotate"), nil).Data
+			f.expect(want.logins, want.state)
+			f.expectInOracle("new1")
+			f.expectNoRetries()
+			now := mounttest.FormatTime(time.Now())
+			mounttest.AssertFields(f.T, "answer", answer, fields{"last_rotation_time": now, "last_success_time": now, "password_set_time": now})
+			if mode == directoryUser {
+				return
+			}
+			mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation", "time": now})
+			mounttest.AssertFields(f.T, "entry", f.Entry(f.key), fields{"password_set_source": "engine", "own": true, "known_user": true})
+		})
+	}
+}
+
+func TestFailedRotationIsRecorded(t *testing.T) {
+	t.Parallel()
+	runTest(t, "HTTP 401", domain, func(f *fixture) {
+		before := f.Read("status/gl")
+		f.failChanges(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401})
+		f.rotateOnSchedule()
+		f.expect("", "idle | old | directory_refused")
+		mounttest.AssertFields(f.T, "event", f.lastEvent(before["event_seq"]), fields{"kind": "rotation", "actor": account.ActorEngine})
+		f.setPolicy(fields{"rotation_period": "1h"})
+		status := f.Read("status/gl")
+		mounttest.AssertFields(f.T, "status", status, fields{"last_rotation_time": nil, "last_success_time": before["last_success_time"]})
+		if text := status["last_rotation_error"].(string); !strings.Contains(text, "HTTP 401") {
+			f.T.Errorf("last_rotation_error is %q", text)
+		}
+		if wait := time.Until(f.statusTime("next_rotation_time")); wait < 40*time.Second || wait > 80*time.Second {
+			f.T.Errorf("the retry is in %v, want about a minute", wait)
+		}
+	})
+}
