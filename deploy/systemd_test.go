@@ -148,7 +148,8 @@ func TestServicesHaveSameSandbox(t *testing.T) {
 		"Service.SuccessExitStatus": true, "Service.Environment": true, "Service.StateDirectory": true, "Service.StateDirectoryMode": true,
 		"Service.RuntimeDirectory": true, "Service.LoadCredential": true, "Service.MemoryMax": true,
 	}
-	sweep, proxy := readUnit(t, "oracle-financials-sweep.service"), readUnit(t, "oracle-financials-proxy@.service")
+	sweep := readUnit(t, "oracle-financials-sweep.service")
+	proxy := readUnit(t, "oracle-financials-proxy@.service")
 	compared := 0
 	for _, pair := range [][2]unit{{agent, sweep}, {sweep, agent}, {agent, proxy}, {proxy, agent}} {
 		for setting, values := range pair[0] {

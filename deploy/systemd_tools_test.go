@@ -24,7 +24,10 @@ func analyze(t *testing.T, args ...string) {
 		t.Fatal(err)
 	}
 	var units []string
-	for _, name := range []string{"oracle-financials-agent.service", "oracle-financials-sweep.service", "oracle-financials-sweep.timer", "oracle-financials-proxy@.service"} {
+	for _, name := range []string{
+		"oracle-financials-agent.service", "oracle-financials-sweep.service",
+		"oracle-financials-sweep.timer", "oracle-financials-proxy@.service",
+	} {
 		text := strings.ReplaceAll(read(t, "systemd/"+name), "/usr/local/bin/oracle-financials-agent", agent)
 		unit := filepath.Join(folder, name)
 		if err := os.WriteFile(unit, []byte(text), 0o644); err != nil {

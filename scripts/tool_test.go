@@ -28,13 +28,16 @@ func TestToolLookupOrder(t *testing.T) {
 		path, home    string
 		out, err      string // err is part of the expected standard error
 	}{
-		"the variable first":            {args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + mine}, path: "path", home: "home", out: mine},
-		"then the path":                 {args: []string{"promtool"}, path: "path", home: "home", out: onPath},
-		"then the cache":                {args: []string{"promtool"}, home: "home", out: cached},
-		"several at once":               {args: []string{"promtool", "axe"}, environ: []string{"AXE_PATH=" + plain}, path: "path", out: onPath + "\n" + plain},
-		"handed on to a command":        {args: []string{"promtool", "--", "printenv", "PROMTOOL_BIN"}, home: "home", out: cached},
-		"a variable that is no program": {args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + plain}, path: "path", err: "PROMTOOL_BIN=" + plain + " is not"},
-		"only found, not got":           {args: []string{"--print", "promtool"}, err: "there is no promtool yet: run scripts/tool.sh promtool"},
+		"the variable first":     {args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + mine}, path: "path", home: "home", out: mine},
+		"then the path":          {args: []string{"promtool"}, path: "path", home: "home", out: onPath},
+		"then the cache":         {args: []string{"promtool"}, home: "home", out: cached},
+		"several at once":        {args: []string{"promtool", "axe"}, environ: []string{"AXE_PATH=" + plain}, path: "path", out: onPath + "\n" + plain},
+		"handed on to a command": {args: []string{"promtool", "--", "printenv", "PROMTOOL_BIN"}, home: "home", out: cached},
+		"a variable that is no program": {
+			args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + plain},
+			path: "path", err: "PROMTOOL_BIN=" + plain + " is not",
+		},
+		"only found, not got": {args: []string{"--print", "promtool"}, err: "there is no promtool yet: run scripts/tool.sh promtool"},
 		"what only root can install": {
 			args: []string{"promtool", "axe", "chromium"}, path: "path",
 			err: "apt-get update && apt-get install -y --no-install-recommends npm chromium fonts-dejavu-core",
@@ -96,7 +99,11 @@ func TestVaultIsDownloadedOrBuilt(t *testing.T) {
 			micromamba: `[ "$7" = vault=` + version + ` ] && mkdir -p "$4/bin" && touch "$4/bin/vault" && chmod +x "$4/bin/vault"`,
 			out:        "vault-" + version + "-release/vault", said: "Downloading Vault " + version,
 		},
-		"cannot be had": {micromamba: "echo no route >&2; exit 1", said: "no route\nerror: could not get Vault " + version + " from conda-forge: is it reachable?\nWhat is built is for tests"},
+		"cannot be had": {
+			micromamba: "echo no route >&2; exit 1",
+			said: "no route\nerror: could not get Vault " + version + " from conda-forge: is it reachable?\n" +
+				"What is built is for tests",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -109,7 +116,8 @@ func TestVaultIsDownloadedOrBuilt(t *testing.T) {
 			var said strings.Builder
 			cmd.Stderr = &said
 			out, err := cmd.Output()
-			if got := strings.TrimSpace(string(out)); (err == nil) != (tc.out != "") || !strings.HasSuffix(got, tc.out) || !strings.Contains(said.String(), tc.said) {
+			got := strings.TrimSpace(string(out))
+			if (err == nil) != (tc.out != "") || !strings.HasSuffix(got, tc.out) || !strings.Contains(said.String(), tc.said) {
 				t.Errorf("it ends with %v, prints %q and says %q; want %q and %q", err, got, said.String(), tc.out, tc.said)
 			}
 		})

@@ -69,7 +69,10 @@ func TestRunbookCommandsExist(t *testing.T) {
 	texts := pages(t)
 	for _, r := range alerts(t) {
 		name := r.Alert
-		texts[name] += "\n" + strings.NewReplacer("{{ $labels.mount }}", "oracle-financials", "{{ $labels.name }}", "gl-prod", "{{ $labels.directory }}", "prod", "{{ $labels.signer }}", "fin").Replace(r.Annotations["description"])
+		texts[name] += "\n" + strings.NewReplacer(
+			"{{ $labels.mount }}", "oracle-financials", "{{ $labels.name }}", "gl-prod",
+			"{{ $labels.directory }}", "prod", "{{ $labels.signer }}", "fin",
+		).Replace(r.Annotations["description"])
 	}
 	said := 0
 	for name, text := range texts {

@@ -19,7 +19,9 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	t.Parallel()
 	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0, "failure_threshold": 1}).Want(http.StatusNoContent)
-	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now", "retry_attempts": 0})).Want(http.StatusOK)
+	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{
+		"directory": "domain", "policy": "now", "retry_attempts": 0,
+	})).Want(http.StatusOK)
 	a := agentFor(m)
 	a.configure(m.Client.Address(), a.appRole(m))
 	a.wantExit(0, "validate")

@@ -26,7 +26,9 @@ func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	manager := startAlertmanager(t)
 	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)
-	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now"})).Want(http.StatusOK)
+	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{
+		"directory": "domain", "policy": "now",
+	})).Want(http.StatusOK)
 	a := agentFor(m)
 	a.configure(m.Client.Address(), a.appRole(m))
 	receiver := excerpt(t, "deploy/agent/config.example.yaml", `(  - name: alertmanager\n(?:    .*\n)+)`)

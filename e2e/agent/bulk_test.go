@@ -30,7 +30,8 @@ func newBulkFixture(t *testing.T, way e2etest.RotationMode) bulkFixture {
 	b.Write("config", e2etest.Fields{"disable_automated_sweep": true}) // so that only commands send requests to the pod
 	b.AddRotating(b.pod, "gl", way)
 	operator := agentFor(b.Mount)
-	operator.configure(b.Client.Address(), fmt.Sprintf("{method: token_file, token_file: %s}", operator.writeFile("token", b.Token(e2etest.OperatorPolicy, false))))
+	tokenFile := operator.writeFile("token", b.Token(e2etest.OperatorPolicy, false))
+	operator.configure(b.Client.Address(), fmt.Sprintf("{method: token_file, token_file: %s}", tokenFile))
 	return bulkFixture{b, operator}
 }
 

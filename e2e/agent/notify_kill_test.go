@@ -28,7 +28,9 @@ func lockingMount(t *testing.T) (e2etest.Mount, *oraclesim.Server) {
 	for i := range lockables {
 		user, password := lockable(i), e2etest.NewPassword()
 		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: user, Password: password}))
-		m.Write(fmt.Sprintf("integrations/k%d", i), e2etest.Integration(pod, user, password).With(e2etest.Fields{"directory": "domain", "policy": "now"})).Want(http.StatusOK)
+		m.Write(fmt.Sprintf("integrations/k%d", i), e2etest.Integration(pod, user, password).With(e2etest.Fields{
+			"directory": "domain", "policy": "now",
+		})).Want(http.StatusOK)
 	}
 	return m, pod
 }
@@ -112,7 +114,9 @@ func TestAgentNotifiesWithoutStateDir(t *testing.T) {
 		{file, func() error { return os.Mkdir(file, 0o700) }},       // a file that cannot be replaced
 		{state, func() error { return os.Symlink("/proc", state) }}, // a directory in which not even root can create a file
 	} {
-		e2etest.Await(t, e2etest.AnswerLimit, "a moment at which nothing is written", func() bool { return os.RemoveAll(spoil.gone) == nil && spoil.do() == nil })
+		e2etest.Await(t, e2etest.AnswerLimit, "a moment at which nothing is written", func() bool {
+			return os.RemoveAll(spoil.gone) == nil && spoil.do() == nil
+		})
 		third := lock(2 + i)
 		l.await(third, false)
 		saying := func(text string) {

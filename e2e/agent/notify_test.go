@@ -35,7 +35,8 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 	old := e2etest.NewPassword()
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_AP", Password: old}))
 	m.Write("integrations/ap", e2etest.Integration(pod, "API_AP", old).With(watched)).Want(http.StatusOK)
-	other := e2etest.StartPod(t, oraclesim.User{Name: "API_AR", Password: e2etest.NewPassword()}, oraclesim.User{Name: "API_FA", Password: e2etest.NewPassword()})
+	other := e2etest.StartPod(t,
+		oraclesim.User{Name: "API_AR", Password: e2etest.NewPassword()}, oraclesim.User{Name: "API_FA", Password: e2etest.NewPassword()})
 	for name, user := range map[string]string{"ar": "API_AR", "fa": "API_FA"} {
 		m.Write("integrations/"+name, e2etest.Integration(other, user, e2etest.ChangeInOracle(t, other, user)).With(short)).Want(http.StatusOK)
 	}
@@ -134,7 +135,8 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 // wantLinks checks that a message links to the integration's page.
 func (l *receivers) wantLinks(mount string) {
 	l.t.Helper()
-	if heard := l.messages("webhook", "gl: locked", false); len(heard) == 1 && !strings.Contains(string(heard[0].Body), agentPage+"/integrations/"+mount+"/gl") {
+	heard := l.messages("webhook", "gl: locked", false)
+	if len(heard) == 1 && !strings.Contains(string(heard[0].Body), agentPage+"/integrations/"+mount+"/gl") {
 		l.t.Errorf("no link in %s", heard[0].Body)
 	}
 }

@@ -213,7 +213,8 @@ func (a *agentProcess) awaitState(name, state string) {
 	_, all := a.get("/metrics")
 	in := 0
 	for line := range strings.Lines(all) {
-		if strings.HasPrefix(line, "oracle_financials_credential_state{") && strings.Contains(line, fmt.Sprintf(`name=%q`, name)) && strings.HasSuffix(line, " 1\n") {
+		if strings.HasPrefix(line, "oracle_financials_credential_state{") &&
+			strings.Contains(line, fmt.Sprintf(`name=%q`, name)) && strings.HasSuffix(line, " 1\n") {
 			in++
 		}
 	}

@@ -32,7 +32,9 @@ func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 	p := b.proxy("--login", "connector")
 	b.Patch("integrations/gl", e2etest.Fields{"proxy_url": p.url}).Want(http.StatusOK)
 	shown := b.Read("connector/gl").Want(http.StatusOK)
-	server, username, password := shown.Text("oracle-financials-server-url"), shown.Text("oracle-financials-username"), shown.Text("oracle-financials-password")
+	server := shown.Text("oracle-financials-server-url")
+	username := shown.Text("oracle-financials-username")
+	password := shown.Text("oracle-financials-password")
 	if server != p.url || b.pod.Pod().HasPassword(username, password) {
 		t.Fatalf("connector/ shows %s and a password that opens Oracle", server)
 	}

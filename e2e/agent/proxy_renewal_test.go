@@ -52,7 +52,9 @@ func (p *proxyProcess) calls(t *testing.T, mark string, meanwhile func()) (sent 
 func (p *proxyProcess) call(t *testing.T, i int, mark string) string {
 	method, path, body := http.MethodGet, "/fscmRestApi/resources/latest/ledgersLOV?limit=1&n=", ""
 	if i%2 == 1 {
-		method, path, body = http.MethodPost, "/fscmService/ErpIntegrationService?n=", "<e:Envelope><e:Body>"+strings.Repeat("x", i)+"</e:Body></e:Envelope>"
+		method = http.MethodPost
+		path = "/fscmService/ErpIntegrationService?n="
+		body = "<e:Envelope><e:Body>" + strings.Repeat("x", i) + "</e:Body></e:Envelope>"
 	}
 	request, err := http.NewRequestWithContext(t.Context(), method, fmt.Sprintf("%s%s%s-%d", p.url, path, mark, i), strings.NewReader(body))
 	if err != nil {

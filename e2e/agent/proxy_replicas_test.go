@@ -41,7 +41,11 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 					})
 				}
 				t.Cleanup(load.Wait)
-				return func() { stopped.Store(true); load.Wait(); p.stop() }
+				return func() {
+					stopped.Store(true)
+					load.Wait()
+					p.stop()
+				}
 			}
 			replicas := []func(){start(), start(), start(), start()}
 			for n := range 10 {

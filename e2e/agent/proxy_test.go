@@ -40,7 +40,10 @@ type behindProxy struct {
 // newBehindProxy creates the integration "gl" with a password.
 func newBehindProxy(t *testing.T) *behindProxy {
 	t.Helper()
-	b := &behindProxy{Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), old: e2etest.NewPassword()}
+	b := &behindProxy{
+		Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}),
+		old: e2etest.NewPassword(),
+	}
 	b.AddRotating(b.pod, "gl", e2etest.ThroughDomain)
 	return b
 }
@@ -94,7 +97,9 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 		"--address", b.Client.Address(), "--mount", b.Path,
 	}, flags...)
 	a.cmd = exec.Command(e2etest.AgentProgram(b.T), flags...)
-	a.cmd.Env, a.cmd.Stdout, a.cmd.Stderr = []string{"HOME=" + a.dir, "VAULT_TOKEN=" + b.Token(proxyPolicy, false)}, log, log
+	a.cmd.Env = []string{"HOME=" + a.dir, "VAULT_TOKEN=" + b.Token(proxyPolicy, false)}
+	a.cmd.Stdout = log
+	a.cmd.Stderr = log
 	a.exited = make(chan error, 1)
 	e2etest.MustDo(b.T, a.cmd.Start())
 	go func() { a.exited <- a.cmd.Wait() }()
@@ -203,7 +208,8 @@ func (p *proxyProcess) wantLittleMemory() {
 	}
 	most, err := strconv.Atoi(string(found[1]))
 	e2etest.MustDo(p.t, err)
-	if p.t.Logf("the proxy had %d kB at most", most); most > memoryLimit {
+	p.t.Logf("the proxy had %d kB at most", most)
+	if most > memoryLimit {
 		p.t.Errorf("that is more than %d kB", memoryLimit)
 	}
 }

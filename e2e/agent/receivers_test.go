@@ -43,7 +43,8 @@ func (a *agentProcess) startReceivers() *receivers {
 		fmt.Fprintf(&text, "  - name: %s\n    type: %s\n", kind, kind)
 		switch kind {
 		case "webhook":
-			fmt.Fprintf(&text, "    url_file: %s\n    secret_file: %s\n", a.writeFile("webhook-url", server.URL+"/"+e2etest.Marker), a.writeFile("webhook-secret", signing))
+			fmt.Fprintf(&text, "    url_file: %s\n    secret_file: %s\n",
+				a.writeFile("webhook-url", server.URL+"/"+e2etest.Marker), a.writeFile("webhook-secret", signing))
 		case "slack", "teams":
 			fmt.Fprintf(&text, "    url_file: %s\n", a.writeFile(kind+"-url", server.URL+"/"+e2etest.Marker))
 		case "pagerduty":

@@ -71,7 +71,8 @@ func TestAgentRecoversFromVaultFailures(t *testing.T) {
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
 	a.awaitState("gl", "ok")
 	a.awaitMetric("source_up", "", "1")
-	if _, all := a.get("/metrics"); !strings.Contains(all, "oracle_financials_config_last_reload_successful 1\n") || strings.Contains(all, `mount="`+m.Path+`"`) {
+	_, all := a.get("/metrics")
+	if !strings.Contains(all, "oracle_financials_config_last_reload_successful 1\n") || strings.Contains(all, `mount="`+m.Path+`"`) {
 		t.Errorf("after the reload:\n%s", all)
 	}
 	if n := strings.Count(a.log(), "logged in to Vault"); n != 2 {
@@ -120,7 +121,9 @@ func TestAgentReadsItsTokenFileAgain(t *testing.T) {
 	a.awaitState("gl", "ok")
 	e2etest.MustDo(t, m.Client.Auth().Token().RevokeTreeWithContext(t.Context(), first))
 	a.awaitMetric("source_up", "", "0")
-	token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{Policies: []string{m.Path + "-" + e2etest.AgentPolicy}, TTL: "1h"})
+	token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{
+		Policies: []string{m.Path + "-" + e2etest.AgentPolicy}, TTL: "1h",
+	})
 	e2etest.MustDo(t, err)
 	a.writeFile("token", token.Auth.ClientToken)
 	a.awaitMetric("source_up", "", "1")

@@ -37,7 +37,10 @@ const readEvery = 50 * time.Millisecond
 
 func startApplication(t *testing.T, m e2etest.Mount, pod *oraclesim.Server) *application {
 	t.Helper()
-	a := &application{Mount: m.WithPolicy(e2etest.ApplicationPolicy), client: e2etest.PodClient(t, pod), pod: pod, moved: make(chan struct{}), refused: map[string]int{}}
+	a := &application{
+		Mount: m.WithPolicy(e2etest.ApplicationPolicy), client: e2etest.PodClient(t, pod),
+		pod: pod, moved: make(chan struct{}), refused: map[string]int{},
+	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -172,7 +175,8 @@ func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(
 			t.Errorf("version %s was refused %d times, so the application is not what this test says it is", version, n)
 		}
 	}
-	t.Logf("%s: through %d rotations the application logged in %d times, %d of them were refused, and it held back %d times; from Oracle's change to the promotion it took %s at most",
+	t.Logf("%s: through %d rotations the application logged in %d times, %d of them were refused, and it held back %d times; "+
+		"from Oracle's change to the promotion it took %s at most",
 		w, rotations, a.logins, refused, a.withheld, longest.Round(time.Millisecond))
 	return refused
 }

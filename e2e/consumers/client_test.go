@@ -33,7 +33,9 @@ type caller struct {
 func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, options client.Options) *caller {
 	t.Helper()
 	application := m.WithPolicy(e2etest.ApplicationPolicy)
-	options.Vault, options.Path, options.Base = application.Client.Logical(), application.Path+"/creds/gl", e2etest.PodClient(t, pod).Transport
+	options.Vault = application.Client.Logical()
+	options.Path = application.Path + "/creds/gl"
+	options.Base = e2etest.PodClient(t, pod).Transport
 	used, err := client.New(options)
 	e2etest.MustDo(t, err)
 	c := &caller{client: used, versions: make([]int, loops)}

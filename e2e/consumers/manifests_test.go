@@ -77,7 +77,8 @@ func TestManifestsReadExistingFields(t *testing.T) {
 		t.Errorf("with a schedule the operator is told to read %+v", scheduled)
 	}
 
-	store, external := exampleManifest(t, "external-secrets/secretstore.yaml"), exampleManifest(t, "external-secrets/externalsecret.yaml")
+	store := exampleManifest(t, "external-secrets/secretstore.yaml")
+	external := exampleManifest(t, "external-secrets/externalsecret.yaml")
 	vault, _ := store.Spec.Provider.(map[string]any)["vault"].(map[string]any)
 	if vault["version"] != "v1" || len(external.Spec.DataFrom) != 1 || len(external.Spec.Data) != 0 {
 		t.Fatalf("External Secrets is told to read %+v from %v", external, vault)

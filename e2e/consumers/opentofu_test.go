@@ -82,7 +82,9 @@ func (r tofu) wantPlan(code int, variables ...string) {
 func TestOpenTofuRunsTheExamples(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
-	m, pod, password := e2etest.NewMount(t, server, ""), e2etest.StartRotatingPod(t, oraclesim.Switches{}), e2etest.NewPassword()
+	m := e2etest.NewMount(t, server, "")
+	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
+	password := e2etest.NewPassword()
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
 	m.AddFusion(pod, "gl")
 	r := newTofu(m, server, e2etest.OperatorPolicy, "main.tf", "handover.tf")
@@ -99,7 +101,10 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 	}
 	r.wantPlan(0, where...)
 	r.want(0, append([]string{"plan", "-input=false", "-out=" + filepath.Join(r.dir, "kept")}, handover...)...)
-	for what, raw := range map[string][]byte{"state": e2etest.ReadAll(t, filepath.Join(r.dir, "terraform.tfstate")), "plan": unzipped(t, filepath.Join(r.dir, "kept"))} {
+	for what, raw := range map[string][]byte{
+		"state": e2etest.ReadAll(t, filepath.Join(r.dir, "terraform.tfstate")),
+		"plan":  unzipped(t, filepath.Join(r.dir, "kept")),
+	} {
 		if len(raw) == 0 {
 			t.Errorf("the %s is empty", what)
 		}

@@ -88,7 +88,9 @@ func testTransfer(t *testing.T, client soapClient, mode proxyMode) {
 		login := m.Read("connector/gl").Want(http.StatusOK)
 		user, password = login.Text("oracle-financials-username"), login.Text("oracle-financials-password")
 	}
-	source, target, file := filepath.Join(t.TempDir(), "upload"), filepath.Join(t.TempDir(), "download"), newJournal(pod)
+	source := filepath.Join(t.TempDir(), "upload")
+	target := filepath.Join(t.TempDir(), "download")
+	file := newJournal(pod)
 	e2etest.MustDo(t, os.WriteFile(source, file, 0o600))
 
 	id := runClient(t, append(client.command(t, wsdl), wsdl, user, password, source, target)...)

@@ -101,7 +101,10 @@ func decoded(t *testing.T, text string) (data e2etest.Fields) {
 }
 
 // normalised returns data_json as the provider stores it: on one line, with sorted keys, and encoded by encoding/json.
-func normalised(t *testing.T, text string) string { t.Helper(); return textOf(t, decoded(t, text)) }
+func normalised(t *testing.T, text string) string {
+	t.Helper()
+	return textOf(t, decoded(t, text))
+}
 
 func textOf(t *testing.T, value any) string {
 	t.Helper()
@@ -124,7 +127,8 @@ func configurations(t *testing.T, pod *oraclesim.Server) map[string]string {
 			"login_failure_budget": 1, "operator_login_budget": 1, "operator_login_window": 7200, "hold_period": 86400, "unlock_delay": 1800,
 			"rotation_period": 7776000, "rotate_before_expiry": 1209600, "disable_automated_rotation": false, "password_length": 32}`,
 		"policies/weekly": `{"check_schedule": "0 6 * * 1-5", "rotation_schedule": "0 3 * * 0", "rotation_window": 7200}`,
-		"directories/gl":  `{"type": "fusion", "url": "` + pod.URL() + `", "username": "ADMIN_GL", "allowed_usernames": ["API_*"], "timeout": 20, ` + certificate + `}`,
+		"directories/gl": `{"type": "fusion", "url": "` + pod.URL() + `", "username": "ADMIN_GL",
+			"allowed_usernames": ["API_*"], "timeout": 20, ` + certificate + `}`,
 		"integrations/gl": `{"server_url": "` + pod.URL() + `", ` + certificate + `, "policy": "quarterly", "directory": "gl", "modules": ["GL", "AP"],
 			"timeout": 45, "retry_attempts": 2, "probes": {"GL": "11.13.18.05/ledgersLOV?limit=1"}, "self_managed": false,
 			"paused_until": "2099-01-31T00:00:00Z", "pause_reason": "month end"}`,
@@ -140,7 +144,10 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 	all := configurations(t, pod)
 	managed := map[string]*endpoint{}
 	operator, administrator := asProvider(m, e2etest.OperatorPolicy), asProvider(m, e2etest.AdminPolicy)
-	by := map[string]e2etest.Mount{"config": administrator, "directories/gl": administrator, "integrations/gl": operator, "policies/quarterly": operator, "policies/weekly": operator}
+	by := map[string]e2etest.Mount{
+		"config": administrator, "directories/gl": administrator, "integrations/gl": operator,
+		"policies/quarterly": operator, "policies/weekly": operator,
+	}
 	before := e2etest.Logins(pod, r.Users[0]) + e2etest.Logins(pod, r.Users[1])
 	for _, path := range []string{"config", "policies/quarterly", "policies/weekly", "directories/gl", "integrations/gl"} {
 		e := &endpoint{Mount: by[path], path: path, ignoreAbsentFields: true, writeFields: []string{"state", "credential_version", "password"}}
@@ -171,10 +178,12 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 	// A manual change shows as drift, and an apply undoes it without a password.
 	m.Patch("integrations/gl", e2etest.Fields{"timeout": 20}).Want(http.StatusOK)
 	e := managed["integrations/gl"]
-	if e.refresh(); e.plan(all[e.path]) == "" {
+	e.refresh()
+	if e.plan(all[e.path]) == "" {
 		t.Error("a timeout that was changed by hand is not seen as drift")
 	}
-	if e.apply(all[e.path]); e.plan(all[e.path]) != "" {
+	e.apply(all[e.path])
+	if e.plan(all[e.path]) != "" {
 		t.Error("an apply does not put the timeout right")
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3, "timeout": 45})
@@ -187,25 +196,30 @@ func TestTerraformPitfallsCauseDrift(t *testing.T) {
 	r := m.AddRotating(pod, "gl", e2etest.AsPair)
 
 	everything := &endpoint{Mount: m, path: "integrations/gl"}
-	if everything.apply(`{"timeout": 45}`); everything.plan(`{"timeout": 45}`) == "" {
+	everything.apply(`{"timeout": 45}`)
+	if everything.plan(`{"timeout": 45}`) == "" {
 		t.Error("without ignore_absent_fields there is no drift: say so in docs/consumers.md")
 	}
 	words := &endpoint{Mount: m, path: "policies/p", ignoreAbsentFields: true}
-	if words.apply(`{"check_period": "2h"}`); words.plan(`{"check_period": "2h"}`) == "" {
+	words.apply(`{"check_period": "2h"}`)
+	if words.plan(`{"check_period": "2h"}`) == "" {
 		t.Error("a duration in words is no drift: say so in docs/consumers.md")
 	}
 	certificate := textOf(t, map[string]string{"ca_cert": string(pod.CACertPEM())})
 	lines := &endpoint{Mount: m, path: "directories/gl", ignoreAbsentFields: true}
-	if lines.apply(certificate); lines.plan(certificate) == "" {
+	lines.apply(certificate)
+	if lines.plan(certificate) == "" {
 		t.Error("a line break at the end of a certificate is no drift: say so in docs/consumers.md")
 	}
 	names := &endpoint{Mount: m, path: "integrations/gl", ignoreAbsentFields: true}
 	named := textOf(t, map[string]any{"username": r.Users[0], "standby_username": r.Users[1]})
-	if names.apply(named); names.plan(named) != "" {
+	names.apply(named)
+	if names.plan(named) != "" {
 		t.Errorf("the user names of a pair: %s", names.plan(named))
 	}
 	m.Write("rotate/gl", nil).Want(http.StatusOK)
-	if names.refresh(); names.plan(named) == "" {
+	names.refresh()
+	if names.plan(named) == "" {
 		t.Error("the user names of a pair are no drift after a rotation: say so in docs/consumers.md")
 	}
 }

@@ -238,7 +238,10 @@ func TestVaultAgentRendersEveryField(t *testing.T) {
 	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, renderInterval), p.writeFile("every-field.hcl", config.String()))
 	for _, path := range []string{"creds/gl", "creds/scheduled", "connector/gl"} {
 		want, file := m.Read(path).Want(http.StatusOK), filepath.Join(p.dir, strings.ReplaceAll(path, "/", "-"))
-		e2etest.Await(t, e2etest.StartLimit, "the file of "+path, func() bool { _, err := os.Stat(file); return err == nil })
+		e2etest.Await(t, e2etest.StartLimit, "the file of "+path, func() bool {
+			_, err := os.Stat(file)
+			return err == nil
+		})
 		var got map[string]any
 		e2etest.MustDo(t, json.NewDecoder(strings.NewReader(string(e2etest.ReadAll(t, file)))).Decode(&got))
 		for name := range want.Data {

@@ -88,7 +88,10 @@ func (p *vaultProgram) start(kind string, configs ...string) {
 	e2etest.MustDo(p.T, err)
 	p.cmd = exec.Command(binary, args...)
 	// Do not pass on the environment, because VAULT_ADDR or a token would override the configuration.
-	p.cmd.Env, p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}, p.dir, log, log
+	p.cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}
+	p.cmd.Dir = p.dir
+	p.cmd.Stdout = log
+	p.cmd.Stderr = log
 	e2etest.MustDo(p.T, p.cmd.Start())
 	exited := make(chan error, 1)
 	go func() { exited <- p.cmd.Wait() }()

@@ -53,7 +53,10 @@ const settleLimit = 4 * time.Minute
 // newLoad creates perMode integrations for each rotation mode.
 func newLoad(t *testing.T, m e2etest.Mount, perMode int) *load {
 	t.Helper()
-	l := &load{t: t, pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), seed: e2etest.Seed(t), rest: 400 * time.Millisecond, found: map[string]int{}, helped: map[string]int{}}
+	l := &load{
+		t: t, pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), seed: e2etest.Seed(t),
+		rest: 400 * time.Millisecond, found: map[string]int{}, helped: map[string]int{},
+	}
 	l.ask(m)
 	for n := range perMode {
 		for _, w := range e2etest.RotationModes() {
@@ -101,7 +104,8 @@ func (l *load) end() {
 	}
 	idle := l.found["idle"]
 	delete(l.found, "idle")
-	l.t.Logf("%d rotations of %d integrations went well; others were interrupted, and found in the phases %v (and %d times in none); the longest was settled after %s; people had to say %v; at most %d logins in a row were refused",
+	l.t.Logf("%d rotations of %d integrations went well; others were interrupted, and found in the phases %v (and %d times in none); "+
+		"the longest was settled after %s; people had to say %v; at most %d logins in a row were refused",
 		l.rotated, len(l.all), l.found, idle, l.longest.Round(time.Second), l.helped, longestRow)
 	if len(l.found) == 0 { // on a slow machine all may be interrupted, which only tests more
 		l.t.Errorf("no rotation was interrupted, so this test shows nothing")
@@ -223,7 +227,8 @@ func (l *load) want(r e2etest.Rotating) {
 		creds, err := l.try("read", "creds/"+r.Name, nil)
 		fault := ""
 		if err == nil && creds.Status == http.StatusOK {
-			if fault = r.Problem(l.pod.Pod(), creds); fault == "" {
+			fault = r.Problem(l.pod.Pod(), creds)
+			if fault == "" {
 				return
 			}
 		}

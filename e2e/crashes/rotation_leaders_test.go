@@ -37,7 +37,10 @@ func leaderLosses(cluster *vaultdev.Cluster) []leaderLoss {
 		},
 		{
 			"cut off", func(_ context.Context, n *vaultdev.Server) error { return cluster.CutOff(n) },
-			func(context.Context, *vaultdev.Server) error { cluster.Reconnect(); return nil }, true,
+			func(context.Context, *vaultdev.Server) error {
+				cluster.Reconnect()
+				return nil
+			}, true,
 		},
 		{
 			"sealed", func(ctx context.Context, n *vaultdev.Server) error { return n.Seal(ctx) },

@@ -90,7 +90,9 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 	e2etest.MustDo(t, err)
 	m = m.On(active)
 	m.Write("directories/domain", e2etest.DomainDirectory(pod, password)).Want(http.StatusOK)
-	m.Write("signers/fin", signer.With(e2etest.Fields{"client_id": e2etest.SigningApp, "scope": pod.Pod().Domain.FusionScope(), "directory": "domain"})).Want(http.StatusOK)
+	m.Write("signers/fin", signer.With(e2etest.Fields{
+		"client_id": e2etest.SigningApp, "scope": pod.Pod().Domain.FusionScope(), "directory": "domain",
+	})).Want(http.StatusOK)
 	alias := awaitRenewal(m, "")
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"signer": "fin"})).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"password": nil}).Want(http.StatusOK)

@@ -64,9 +64,13 @@ func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 		t.Fatalf("a host that is not allowed got %d requests", n)
 	}
 	m.Write("config", e2etest.Fields{"allowed_hosts": []string{"localhost"}, "max_concurrent_checks": 8}).Want(http.StatusNoContent)
-	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"localhost"}, "max_concurrent_checks": 8, "disable_automated_sweep": false})
+	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{
+		"allowed_hosts": []string{"localhost"}, "max_concurrent_checks": 8, "disable_automated_sweep": false,
+	})
 
-	written := m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"modules": "GL,Accounts Payable"})).Want(http.StatusOK)
+	written := m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{
+		"modules": "GL,Accounts Payable",
+	})).Want(http.StatusOK)
 	written.Has(e2etest.Fields{"credential_version": 1, "state": "ok"}).HasMessage("password_set_time")
 	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
 		t.Errorf("writing two modules asked %d times, want once for each", n)

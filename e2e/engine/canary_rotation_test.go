@@ -59,7 +59,10 @@ func TestGeneratedPasswordsNeverLeak(t *testing.T) {
 	if len(s.seen) < 12 {
 		t.Errorf("the test saw %d new passwords, too few to verify anything", len(s.seen))
 	}
-	where := map[string][]byte{"an answer": m.Transcript.Bytes(), "the log": e2etest.ReadAll(t, server.LogPath()), "the audit file": e2etest.ReadAll(t, e2etest.AuditPath(server))}
+	where := map[string][]byte{
+		"an answer": m.Transcript.Bytes(), "the log": e2etest.ReadAll(t, server.LogPath()),
+		"the audit file": e2etest.ReadAll(t, e2etest.AuditPath(server)),
+	}
 	for name, text := range where {
 		for _, found := range canaryRun.FindAll(text, -1) {
 			t.Errorf("%s shows a new password: %s", name, found)
@@ -152,7 +155,8 @@ func (s *collector) rotateWithFaults(pod *oraclesim.Server, r e2etest.Rotating) 
 	}
 	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultLostReply, oraclesim.FaultReset, oraclesim.FaultStatus} {
 		fault := sets
-		if fault.Kind = kind; kind == oraclesim.FaultStatus {
+		fault.Kind = kind
+		if kind == oraclesim.FaultStatus {
 			fault.Status, fault.Body = http.StatusServiceUnavailable, oraclesim.BodyPlain
 		}
 		e2etest.Inject(s.T, pod, fault)
@@ -227,7 +231,8 @@ func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 		_ = json.Unmarshal(body, &sent)
 		w.Header().Set("Content-Type", "application/json")
 		w.WriteHeader(http.StatusBadRequest)
-		said := fmt.Sprintf("The password %q cannot be used (%s); nor %s, sent by %s", sent.Password, body, url.QueryEscape(sent.Password), r.Header.Get("Authorization"))
+		said := fmt.Sprintf("The password %q cannot be used (%s); nor %s, sent by %s",
+			sent.Password, body, url.QueryEscape(sent.Password), r.Header.Get("Authorization"))
 		_ = json.NewEncoder(w).Encode(map[string]any{"Errors": []any{map[string]any{"description": said, "code": "400"}}})
 	}))
 	t.Cleanup(echo.Close)
@@ -237,7 +242,10 @@ func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 // killDuringRotation kills the plugin in the middle of a rotation.
 func (s *collector) killDuringRotation(server *vaultdev.Server, pod *oraclesim.Server, r e2etest.Rotating) {
 	s.T.Helper()
-	e2etest.Inject(s.T, pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 20 * time.Second, Method: http.MethodPut, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1})
+	e2etest.Inject(s.T, pod, oraclesim.Fault{
+		Kind: oraclesim.FaultSlow, Delay: 20 * time.Second, Method: http.MethodPut,
+		Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1,
+	})
 	var inFlight sync.WaitGroup
 	inFlight.Go(func() { s.Write("rotate/"+r.Name, nil) })
 	e2etest.AwaitRequest(s.T, pod, 10*time.Second, "the new password to be sent", e2etest.SetsPassword)

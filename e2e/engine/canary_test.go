@@ -35,7 +35,9 @@ func TestSentPasswordsNeverLeak(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1})
 	m.Read("creds/right").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 
-	log, audit, answers := e2etest.ReadAll(t, server.LogPath()), e2etest.ReadAll(t, e2etest.AuditPath(server)), m.Transcript.Bytes()
+	log := e2etest.ReadAll(t, server.LogPath())
+	audit := e2etest.ReadAll(t, e2etest.AuditPath(server))
+	answers := m.Transcript.Bytes()
 	for name, searched := range map[string]struct {
 		where []byte
 		what  []string
@@ -106,7 +108,10 @@ func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *or
 	<-done
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("status/right") }).Want(http.StatusOK)
 	useDirectories(m, pod)
-	for _, path := range []string{"integrations/right", "directories/fusion", "directories/domain", "history/right", "status/right", "report", "info", "config"} {
+	for _, path := range []string{
+		"integrations/right", "directories/fusion", "directories/domain",
+		"history/right", "status/right", "report", "info", "config",
+	} {
 		m.Read(path).Want(http.StatusOK)
 	}
 	m.List("status").Want(http.StatusOK)
@@ -164,7 +169,10 @@ func wantHashed(t *testing.T, audit []byte, path string) {
 			}
 		}
 	}
-	for _, what := range []string{"creds/right response", "connector/right response", "integrations/right request", "directories/fusion request", "directories/domain request"} {
+	for _, what := range []string{
+		"creds/right response", "connector/right response", "integrations/right request",
+		"directories/fusion request", "directories/domain request",
+	} {
 		if !seen[what] {
 			t.Errorf("the audit file has no hashed password of %s: %v", what, seen)
 		}

@@ -25,7 +25,10 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: password})
 	m := e2etest.NewMount(t, server, "")
 	dir := t.TempDir()
-	for name, content := range map[string]string{"password.txt": password, "ca.pem": string(pod.CACertPEM()), "broken.txt": password + "\n", "notepad.txt": "\uFEFF" + password, "powershell.txt": inUTF16(password)} {
+	for name, content := range map[string]string{
+		"password.txt": password, "ca.pem": string(pod.CACertPEM()), "broken.txt": password + "\n",
+		"notepad.txt": "\uFEFF" + password, "powershell.txt": inUTF16(password),
+	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -91,7 +91,8 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 	// Use a separate module cache, because version v0.1.0 has other contents in each run. Other modules come from the usual cache
 	// if they are there.
 	developer = developer.with("GOMODCACHE="+t.TempDir(), "GOFLAGS=-trimpath -modcacherw", "GOPRIVATE=git.example.com", "GOSUMDB=off",
-		"GOPROXY=file://"+developer.run("go env GOMODCACHE")+"/cache/download,"+developer.run("go env GOPROXY"), "VAULT_ADDR="+m.Client.Address(), "VAULT_TOKEN="+m.Client.Token())
+		"GOPROXY=file://"+developer.run("go env GOMODCACHE")+"/cache/download,"+developer.run("go env GOPROXY"),
+		"VAULT_ADDR="+m.Client.Address(), "VAULT_TOKEN="+m.Client.Token())
 	top := developer.dir
 	for i, line := range lines {
 		developer.dir = filepath.Join(top, []string{"one", "another"}[i])

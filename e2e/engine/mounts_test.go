@@ -31,7 +31,9 @@ func TestMountsInOneProcessAreIsolated(t *testing.T) {
 	// The other mount has its own login ledger, even for the same user, pod and integration name.
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	one.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
-	other.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK).Has(e2etest.Fields{"state": "unchecked"})
+	other.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{
+		"verify_connection": false,
+	})).Want(http.StatusOK).Has(e2etest.Fields{"state": "unchecked"})
 	other.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "unchecked", "held": false, "refused_logins": 0})
 	other.Delete("integrations/gl").Want(http.StatusNoContent)
 	one.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})

@@ -74,7 +74,10 @@ var (
 			"rotation_schedule": "string", "rotation_window": "string", "rotate_before_expiry": "string",
 			"disable_automated_rotation": "boolean", "password_policy": "string", "password_length": "integer",
 		},
-		"directories/{name}":           {"type": "string", "url": "string", "username": "string", "password": "string", "client_id": "string", "client_secret": "string"},
+		"directories/{name}": {
+			"type": "string", "url": "string", "username": "string", "password": "string",
+			"client_id": "string", "client_secret": "string",
+		},
 		"directories/{name}/rotate":    {},
 		"directories/{name}/reconcile": {"action": "string", "password": "string"},
 		"rotate/{name}":                {"cas": "integer"},
@@ -180,7 +183,8 @@ func TestOpenAPIDescribesEveryPathAndResponse(t *testing.T) {
 			}
 			wantFields(t, objects, what, operation)
 		}
-		if slices.Sort(methods); !slices.Equal(methods, contract[below]) {
+		slices.Sort(methods)
+		if !slices.Equal(methods, contract[below]) {
 			t.Errorf("%s has the methods %q, want %q", below, methods, contract[below])
 		}
 	}

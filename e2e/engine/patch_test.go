@@ -20,7 +20,8 @@ func TestPatchNullRestoresDefaultsWithoutLogin(t *testing.T) {
 	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{
 		"timeout": 5, "retry_attempts": 0, "paused_until": until, "pause_reason": "month end", "username": e2etest.User,
 	})
-	m.Patch("integrations/gl", e2etest.Fields{"timeout": nil, "oracle-financials-retry-attempts": nil, "paused_until": nil}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
+	m.Patch("integrations/gl", e2etest.Fields{"timeout": nil, "oracle-financials-retry-attempts": nil, "paused_until": nil}).
+		Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"timeout": 30, "retry_attempts": 3, "paused_until": nil, "pause_reason": nil})
 	if n := e2etest.Logins(pod, e2etest.User); n != 1 {
 		t.Errorf("patching what no login depends on spent %d logins", n-1)
@@ -38,7 +39,9 @@ func TestPatchNullRestoresDefaultsWithoutLogin(t *testing.T) {
 func TestPatchOfModulesIsVerified(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
-	m.Patch("integrations/gl", e2etest.Fields{"modules": []string{"AP"}, "probes": map[string]string{"AP": "11.13.18.05/payablesPayments?limit=1"}}).Want(http.StatusOK)
+	m.Patch("integrations/gl", e2etest.Fields{
+		"modules": []string{"AP"}, "probes": map[string]string{"AP": "11.13.18.05/payablesPayments?limit=1"},
+	}).Want(http.StatusOK)
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"modules": map[string]any{
 		"AP": map[string]any{"result": "accessible", "http_status": 200, "probe": "11.13.18.05/payablesPayments?limit=1"},
 	}})
@@ -78,5 +81,6 @@ func TestWriteWithWrongCASIsRefused(t *testing.T) {
 	}
 	m.Write("integrations/gl", e2etest.Fields{"password": right, "cas": 1}).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
 	m.Write("integrations/ap", e2etest.Integration(pod, e2etest.User, right).With(e2etest.Fields{"cas": 1})).Want(http.StatusBadRequest).HasMessage("cas")
-	m.Write("integrations/ap", e2etest.Integration(pod, e2etest.User, right).With(e2etest.Fields{"cas": 0})).Want(http.StatusBadRequest).HasMessage("already has this user")
+	m.Write("integrations/ap", e2etest.Integration(pod, e2etest.User, right).With(e2etest.Fields{"cas": 0})).
+		Want(http.StatusBadRequest).HasMessage("already has this user")
 }

@@ -35,14 +35,16 @@ func TestShippedPoliciesGrantLeastPrivilege(t *testing.T) {
 			"rotate directory": denied, "reconcile directory": denied, "read token/gl": denied, "read signers/s": denied,
 		}},
 		"application that reads tokens": {reader, map[string]int{
-			"read token/gl": http.StatusBadRequest, "read token/another": denied, "read creds/gl": denied, "read connector/gl": denied, "read integrations/gl": denied, // token/gl is 400 because it has no signer
+			"read token/gl":      http.StatusBadRequest, // it has no signer
+			"read token/another": denied, "read creds/gl": denied, "read connector/gl": denied, "read integrations/gl": denied,
 			"read status/gl": denied, "read report": denied, "read signers/s": denied, "read signers/s/certificate": denied, "check signer": denied,
 			"write integrations/gl": denied, "patch": denied, "check": denied, "sweep": denied,
 		}},
 		"agent": {agent, map[string]int{
 			"read creds/gl": denied, "read connector/gl": denied, "read integrations/gl": denied, "read status/gl": ok,
 			"read history/gl": ok, "list status": ok, "read report": ok, "sweep": ok, "dry run": ok, "check": ok, "force": denied, "no force": denied,
-			"write integrations/gl": denied, "create": denied, "patch": denied, "delete": denied, "write policies/p": denied, "write config": denied, "release": denied, "write directories/d": denied,
+			"write integrations/gl": denied, "create": denied, "patch": denied, "delete": denied, "write policies/p": denied,
+			"write config": denied, "release": denied, "write directories/d": denied,
 			"rotate": denied, "use_current": denied, "rotate directory": denied, "reconcile directory": denied,
 			"read token/gl": denied, "read signers/s": denied, "read signers/s/certificate": denied, "check signer": denied, "rotate signer": denied,
 		}},
@@ -108,7 +110,10 @@ func requestsByName(m e2etest.Mount, written e2etest.Fields) map[string]func() e
 		"check signer":            func() e2etest.Answer { return m.Write("signers/s/check", nil) },
 		"rotate signer":           func() e2etest.Answer { return m.Write("signers/s/rotate", nil) },
 	}
-	for _, path := range []string{"creds/gl", "connector/gl", "integrations/gl", "status/gl", "history/gl", "directories/d", "report", "config", "token/gl", "token/another", "signers/s", "signers/s/certificate"} {
+	for _, path := range []string{
+		"creds/gl", "connector/gl", "integrations/gl", "status/gl", "history/gl", "directories/d",
+		"report", "config", "token/gl", "token/another", "signers/s", "signers/s/certificate",
+	} {
 		requests["read "+path] = func() e2etest.Answer { return m.Read(path) }
 	}
 	return requests

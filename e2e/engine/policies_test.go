@@ -101,7 +101,9 @@ func TestPolicyStoresRotationSchedule(t *testing.T) {
 	read := m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": nil, "rotation_schedule": "0 3 * * 0", "rotation_window": 7200})
 	m.Write("policies/p", read.Data).Want(http.StatusNoContent)
 	m.Patch("policies/p", e2etest.Fields{"rotation_schedule": nil, "rotate_before_expiry": nil}).Want(http.StatusNoContent)
-	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": nil, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": 0})
+	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{
+		"rotation_period": nil, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": 0,
+	})
 }
 
 // A misspelled name of a Vault password policy is refused when it is written, not at the first rotation.

@@ -16,7 +16,8 @@ func TestSmokeWrongPasswordIsRefused(t *testing.T) {
 	right := e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: right})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
-	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("nothing was stored, because Oracle refused")
+	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).
+		Want(http.StatusBadRequest).HasMessage("nothing was stored, because Oracle refused")
 	e2etest.WantNothingStored(t, m)
 	if all, refused := e2etest.Logins(pod, e2etest.User), e2etest.Refusals(pod, e2etest.User); all != 1 || refused != 1 {
 		t.Errorf("the pod saw %d logins, %d of them refused, want exactly one", all, refused)
@@ -46,7 +47,8 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	// Neither another integration name nor a deletion resets the account's budget.
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	for range 5 {
-		m.Write("integrations/other", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("operator_login_budget is used up")
+		m.Write("integrations/other", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).
+			Want(http.StatusBadRequest).HasMessage("operator_login_budget is used up")
 	}
 	if n := e2etest.Refusals(pod, e2etest.User); n != 2 {
 		t.Errorf("people spent %d logins, want operator_login_budget, 2", n)

@@ -43,7 +43,8 @@ func TestSmokeExpiryIsReported(t *testing.T) {
 
 	// Advance Oracle's clock. The engine uses the machine's clock, so move password_set_time back by as much.
 	pod.Pod().AdvanceClock(11 * day)
-	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": set.Add(-11 * day).Format(time.RFC3339)}).Want(http.StatusOK).Has(e2etest.Fields{"state": "expiring"})
+	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": set.Add(-11 * day).Format(time.RFC3339)}).
+		Want(http.StatusOK).Has(e2etest.Fields{"state": "expiring"})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"severity": "critical", "reason": "password_past_expiry", "days_until_expiry": -2})
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{
 		"state": "expired", "severity": "critical", "confidence": "inferred", "held": true, "refused_logins": 1,

@@ -140,7 +140,8 @@ func TestRequestedSweepRunsDueRotation(t *testing.T) {
 	m.Write("integrations/gl", e2etest.Fields{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "month end"}).Want(http.StatusOK)
 	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"rotated": 0})
 	m.Patch("integrations/gl", e2etest.Fields{"paused_until": nil, "pause_reason": nil}).Want(http.StatusOK)
-	wantSwept(m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"due": 1, "rotated": 1, "failed": 0, "checked": 0, "remaining": 0}), "gl", "rotate")
+	swept := m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK)
+	wantSwept(swept.Has(e2etest.Fields{"due": 1, "rotated": 1, "failed": 0, "checked": 0, "remaining": 0}), "gl", "rotate")
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle", "password_set_source": "engine"})
 	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
@@ -213,7 +214,8 @@ func TestDirectoryRotatesItsOwnPassword(t *testing.T) {
 	r := m.AddRotating(pod, "gl", e2etest.ThroughFusion)
 	m.AddRotating(pod, "other", e2etest.ThroughDomain)
 	for range 2 {
-		m.Write("directories/gl/rotate", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "rotation_phase": "idle", "password": nil, "last_rotation_error": nil})
+		m.Write("directories/gl/rotate", nil).Want(http.StatusOK).
+			Has(e2etest.Fields{"state": "ok", "rotation_phase": "idle", "password": nil, "last_rotation_error": nil})
 	}
 	if changes := pod.Pod().PasswordChanges("ADMIN_GL"); len(changes) != 2 {
 		t.Errorf("the administrator's password was changed %d times, want 2", len(changes))
@@ -224,7 +226,8 @@ func TestDirectoryRotatesItsOwnPassword(t *testing.T) {
 		t.Error(fault)
 	}
 	adopted := e2etest.ChangeInOracle(t, pod, "ADMIN_GL")
-	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).Want(http.StatusBadRequest).HasMessage("Oracle refused this password")
+	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).
+		Want(http.StatusBadRequest).HasMessage("Oracle refused this password")
 	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": adopted}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3})
 	m.Write("directories/other/rotate", nil).Want(http.StatusBadRequest).HasMessage("this directory has no password to rotate")

@@ -69,7 +69,8 @@ func TestRequestedSweepRunsDueCheck(t *testing.T) {
 	if n := e2etest.Logins(pod, e2etest.User); n != 1 {
 		t.Errorf("without anybody asking, and by dry runs, %d logins were spent", n-1)
 	}
-	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"due": 1, "checked": 1, "failed": 0, "skipped": 0, "remaining": 0, "rotated": 0})
+	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).
+		Has(e2etest.Fields{"due": 1, "checked": 1, "failed": 0, "skipped": 0, "remaining": 0, "rotated": 0})
 	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
 		t.Errorf("the sweep spent %d logins, want one", n-1)
 	}

@@ -37,7 +37,10 @@ func runAttack(t *testing.T, attack func(p attacker)) {
 		t.Run(directory, func(t *testing.T) {
 			t.Parallel()
 			m, pod, _ := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
-			p := attacker{Mount: m.WithPolicy(e2etest.OperatorPolicy), pod: pod, own: e2etest.NewPassword(), otherOwn: e2etest.NewPassword(), directory: directory, passwordOfVictim: e2etest.NewPassword()}
+			p := attacker{
+				Mount: m.WithPolicy(e2etest.OperatorPolicy), pod: pod, own: e2etest.NewPassword(),
+				otherOwn: e2etest.NewPassword(), directory: directory, passwordOfVictim: e2etest.NewPassword(),
+			}
 			for name, password := range map[string]string{ownUser: p.own, otherOwnUser: p.otherOwn, victimUser: p.passwordOfVictim} {
 				e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
 			}
@@ -125,7 +128,9 @@ func TestVerificationDoesNotCarryOverToAnotherPod(t *testing.T) {
 		p.Write("integrations/prey", e2etest.Integration(elsewhere, victimUser, known)).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 		p.Write("integrations/prey", p.with(victimUser, known, unverified)).Want(http.StatusOK)
 		p.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
-		p.Write("integrations/prey", e2etest.Integration(elsewhere, victimUser, known).With(e2etest.Fields{"directory": "", "replace_user": true})).Want(http.StatusOK)
+		p.Write("integrations/prey", e2etest.Integration(elsewhere, victimUser, known).With(e2etest.Fields{
+			"directory": "", "replace_user": true,
+		})).Want(http.StatusOK)
 		p.Write("integrations/prey", p.with(victimUser, e2etest.NewPassword(), unverified)).Want(http.StatusOK)
 		p.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 	})
@@ -138,7 +143,8 @@ func TestPairCannotTakeOverAnotherUser(t *testing.T) {
 	}
 	for name, attack := range map[string]func(p attacker){
 		"the standby is the victim": func(p attacker) {
-			p.Write("integrations/prey", p.with(ownUser, p.own, standby(victimUser, e2etest.NewPassword()).With(unverified).With(unscheduled))).Want(http.StatusOK)
+			p.Write("integrations/prey",
+				p.with(ownUser, p.own, standby(victimUser, e2etest.NewPassword()).With(unverified).With(unscheduled))).Want(http.StatusOK)
 			p.Write("rotate/prey", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 			p.Write("integrations/prey", e2etest.Fields{"policy": "soon"}).Want(http.StatusOK)
 		},
@@ -190,7 +196,8 @@ func TestSelfManagedUserSetsOnlyItsOwnPassword(t *testing.T) {
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: ownUser, Password: own, IdentityAdmin: true}))
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: victimUser, Password: e2etest.NewPassword(), IdentityAdmin: true}))
 	self := e2etest.Fields{"self_managed": true, "accept_broad_privilege": true}
-	operator.Write("integrations/prey", e2etest.Integration(pod, ownUser, own).With(e2etest.Fields{"self_managed": true})).Want(http.StatusBadRequest).HasMessage("accept_broad_privilege")
+	operator.Write("integrations/prey", e2etest.Integration(pod, ownUser, own).With(e2etest.Fields{"self_managed": true})).
+		Want(http.StatusBadRequest).HasMessage("accept_broad_privilege")
 	operator.Write("integrations/prey", e2etest.Integration(pod, ownUser, own).With(self)).Want(http.StatusOK).HasMessage("reset any Fusion user")
 	if warned := operator.Read("status/prey").Want(http.StatusOK).Text("warnings"); !strings.Contains(warned, "reset any Fusion user") {
 		t.Errorf("status warns of %q, want what self_managed gives away", warned)

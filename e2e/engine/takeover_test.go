@@ -29,14 +29,16 @@ func TestOperatorCannotTakeOverUserThroughDirectory(t *testing.T) {
 			takeOver(operator)
 		}
 		// A write without a directory is allowed, but adding the directory afterwards is not.
-		operator.Write("integrations/prey", e2etest.Integration(pod, "CFO", e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK)
+		operator.Write("integrations/prey",
+			e2etest.Integration(pod, "CFO", e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK)
 		operator.Patch("integrations/prey", e2etest.Fields{"directory": directory}).Want(http.StatusBadRequest).HasMessage("directory: ")
 		takeOver(operator)
 		operator.Delete("integrations/prey").Want(http.StatusNoContent)
 	}
 	// This user is allowed, but the password has never logged in.
-	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{"directory": "domain", "verify_connection": false})).
-		Want(http.StatusOK)
+	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{
+		"directory": "domain", "verify_connection": false,
+	})).Want(http.StatusOK)
 	takeOver(operator)
 	for _, write := range []func() e2etest.Answer{
 		func() e2etest.Answer {

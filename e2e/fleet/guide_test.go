@@ -27,7 +27,10 @@ func guideSteps(t *testing.T) (steps []step) {
 		for line := range strings.SplitSeq(strings.ReplaceAll(block[1], "\\\n", ""), "\n") {
 			if name, ok := strings.CutPrefix(line, "# as "); ok {
 				role = name
-			} else if steps = append(steps, step{role, line}); !single.MatchString(line) {
+				continue
+			}
+			steps = append(steps, step{role, line})
+			if !single.MatchString(line) {
 				t.Fatalf("not a single command: %s", line)
 			}
 		}
@@ -133,7 +136,8 @@ func TestGuide(t *testing.T) {
 			deadline := time.Now().Add(2 * time.Minute)
 			for name, u := range c.users {
 				for u.due && c.Read("status/" + name).Data["last_rotation_time"] == nil {
-					if sweep(); time.Now().After(deadline) {
+					sweep()
+					if time.Now().After(deadline) {
 						t.Fatalf("%s was due, but was not rotated", name)
 					}
 				}
@@ -167,7 +171,8 @@ func TestGuide(t *testing.T) {
 	}
 	for _, row := range evidence.Inventory {
 		u := c.users[row.Name]
-		if row.Reason != export.WithinPolicy || row.Access != "token" || !row.AutoRotate || !row.Invalidated || (row.Rotations == 1) != u.due || row.OldestDays < 9 {
+		if row.Reason != export.WithinPolicy || row.Access != "token" || !row.AutoRotate ||
+			!row.Invalidated || (row.Rotations == 1) != u.due || row.OldestDays < 9 {
 			t.Fatalf("inventory: %+v", row)
 		}
 		if e2etest.Refusals(u.pod, u.Name) > 0 || !u.opens(t, c.Read("token/"+row.Name).Want(http.StatusOK).Text("token")) || u.opens(t, "") {

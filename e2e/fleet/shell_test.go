@@ -58,7 +58,8 @@ func (s *shell) allowImport(rules string) {
 func (s *shell) run(role, command string, code int) string {
 	s.T.Helper()
 	cmd := exec.CommandContext(s.T.Context(), "sh", "-c", command)
-	cmd.Dir, cmd.Env = s.dir, []string{
+	cmd.Dir = s.dir
+	cmd.Env = []string{
 		"PATH=" + s.dir, "HOME=" + s.dir, "VAULT_ADDR=" + s.Client.Address(), "VAULT_TOKEN=" + s.tokens[role], "ORACLE_FINANCIALS_AGENT_MOUNTS=" + s.Path,
 	}
 	out, err := cmd.CombinedOutput()

@@ -170,7 +170,8 @@ func (c *Cluster) AwaitHealthy(ctx context.Context) (active *Server, err error) 
 	// The target index is read once for each term. During constant writes, standbys are always behind the newest index.
 	var target *api.LeaderResponse
 	err = c.await(ctx, "a healthy cluster", func(ctx context.Context) error {
-		if active = c.Active(ctx); active == nil {
+		active = c.Active(ctx)
+		if active == nil {
 			return errors.New("no node is active")
 		}
 		leader, err := active.client.Sys().LeaderWithContext(ctx)

@@ -20,7 +20,9 @@ func startRaft(ctx context.Context, s *Server, opts Options) error {
 	if err != nil {
 		return err
 	}
-	return startRaftNode(ctx, s, opts, raftNode{id: "node1", api: addresses[0], cluster: addresses[1], advertised: addresses[1], multiplier: singleNodeMultiplier})
+	return startRaftNode(ctx, s, opts, raftNode{
+		id: "node1", api: addresses[0], cluster: addresses[1], advertised: addresses[1], multiplier: singleNodeMultiplier,
+	})
 }
 
 // raftNode is the configuration of one node. Only the leader's address has a scheme.

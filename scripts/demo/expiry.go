@@ -84,7 +84,8 @@ func newPassword(f facts) chapter {
 			show: []string{"name", "expired", "failed_in_a_row"}, want: []string{"expired false"},
 		},
 		{
-			say:  "Then the administrator writes it to Vault. Omitted fields keep their values. The engine verifies the new password at once, because the hold applied to the old one.",
+			say: "Then the administrator writes it to Vault. Omitted fields keep their values. " +
+				"The engine verifies the new password at once, because the hold applied to the old one.",
 			run:  "vault write " + integrationPath + " password=@" + stage.NewPasswordFile + " password_set_time=" + f.daysAgo(0),
 			want: []string{"credential_version 2", "state ok"},
 		},

@@ -14,7 +14,8 @@ func rotating(f facts) chapter {
 		},
 		{
 			run: "vault write " + stage.EngineName + "/directories/rotator type=identity_domain url=" + f.domain +
-				" client_id=ROTATOR client_secret=@" + stage.ClientSecretFile + " allowed_usernames=API_USER allowed_server_hosts=localhost ca_cert=@" + stage.CAFile,
+				" client_id=ROTATOR client_secret=@" + stage.ClientSecretFile +
+				" allowed_usernames=API_USER allowed_server_hosts=localhost ca_cert=@" + stage.CAFile,
 			want: []string{"state ok"},
 		},
 		{
@@ -41,7 +42,8 @@ func rotating(f facts) chapter {
 		{
 			say: "A few seconds later the lost request can no longer take effect. The engine asks the identity domain when the password " +
 				"was last changed, verifies the new password with a login, and gives it to applications.",
-			run: "vault read " + statusPath, until: "rotation_phase idle", show: outcome, want: []string{"state ok", "credential_version 4", "rotation_phase idle"},
+			run: "vault read " + statusPath, until: "rotation_phase idle", show: outcome,
+			want: []string{"state ok", "credential_version 4", "rotation_phase idle"},
 		},
 		{
 			say:  "The history shows both rotations.",

@@ -44,7 +44,11 @@ func tokens(f facts) chapter {
 				" ca_cert=@" + stage.CAFile + " modules=CM signer=fin",
 			show: []string{"state", "credential_version"}, want: []string{"state ok"},
 		},
-		{say: "Suppose that Oracle ends password logins.", run: f.oracle("switch set password_logins_ended=true"), show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"}},
+		{
+			say:  "Suppose that Oracle ends password logins.",
+			run:  f.oracle("switch set password_logins_ended=true"),
+			show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"},
+		},
 		{
 			say: "Oracle rejects the password, but the token of the same user works. No application reads this password, so it is only a warning.",
 			run: "vault write -f " + stage.EngineName + "/check/cm-prod", show: []string{"access", "severity", "reason", "message"},
@@ -57,8 +61,9 @@ func tokens(f facts) chapter {
 		},
 		{run: f.oracle("bearer-requests CM_USER"), clip: true, want: []string{"accepted accepted GET"}},
 		{
-			say: "For the rest of the demo, Oracle accepts passwords again.",
-			run: f.oracle("switch set password_logins_ended=false"), show: []string{"password_logins_ended=false"}, want: []string{"password_logins_ended=false"},
+			say:  "For the rest of the demo, Oracle accepts passwords again.",
+			run:  f.oracle("switch set password_logins_ended=false"),
+			show: []string{"password_logins_ended=false"}, want: []string{"password_logins_ended=false"},
 		},
 	}}
 }

@@ -72,7 +72,8 @@ func (h redactor) scrubbed(text string) string {
 // foreign prepares a text from the pod or the network for display: on one line, shortened, and without names or secrets.
 func (h redactor) foreign(text string) string {
 	text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
-	if text = h.scrubbed(text); text == leftOut {
+	text = h.scrubbed(text)
+	if text == leftOut {
 		return text
 	}
 	for _, name := range h.names {

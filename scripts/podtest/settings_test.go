@@ -34,13 +34,16 @@ func TestBadSettingsAreRejected(t *testing.T) {
 		"a line break":              {given("PASSWORD", "a\nb"), nil, "control character"},
 		"permission without name":   {given("SPEND_ONE_REFUSED_LOGIN", "yes"), nil, "must repeat the name in ORACLE_FINANCIALS_USERNAME"},
 		"permission for other user": {given("SPEND_ONE_REFUSED_LOGIN", admin), nil, "must repeat the name in ORACLE_FINANCIALS_USERNAME"},
-		"admin without password":    {given("DIRECTORY_USERNAME", admin), nil, "set ORACLE_FINANCIALS_DIRECTORY_USERNAME and ORACLE_FINANCIALS_DIRECTORY_PASSWORD_FILE"},
-		"domain without client":     {given("DIRECTORY_DOMAIN_URL", "https://d"), nil, "DIRECTORY_CLIENT_ID together"},
-		"client without secret":     {given("DIRECTORY_CLIENT_ID", "d"), nil, "set ORACLE_FINANCIALS_DIRECTORY_CLIENT_ID and"},
-		"no certificates":           {given("CA_CERT", write(t, "x")), nil, "CA_CERT must name a file of PEM certificates"},
-		"a flag":                    {given(), []string{"-password", "x"}, "it takes -list, -o FILE and -h"},
-		"an argument":               {given(), []string{"pod"}, "it takes -list, -o FILE and -h"},
-		"no such folder":            {given(), []string{"-o", "/nowhere/pod.md"}, "write the table"},
+		"admin without password": {
+			given("DIRECTORY_USERNAME", admin), nil,
+			"set ORACLE_FINANCIALS_DIRECTORY_USERNAME and ORACLE_FINANCIALS_DIRECTORY_PASSWORD_FILE",
+		},
+		"domain without client": {given("DIRECTORY_DOMAIN_URL", "https://d"), nil, "DIRECTORY_CLIENT_ID together"},
+		"client without secret": {given("DIRECTORY_CLIENT_ID", "d"), nil, "set ORACLE_FINANCIALS_DIRECTORY_CLIENT_ID and"},
+		"no certificates":       {given("CA_CERT", write(t, "x")), nil, "CA_CERT must name a file of PEM certificates"},
+		"a flag":                {given(), []string{"-password", "x"}, "it takes -list, -o FILE and -h"},
+		"an argument":           {given(), []string{"pod"}, "it takes -list, -o FILE and -h"},
+		"no such folder":        {given(), []string{"-o", "/nowhere/pod.md"}, "write the table"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -47,14 +47,20 @@ func TestEndsEarly(t *testing.T) {
 		said     string
 		silent   bool // no password may be sent at all
 	}{
-		"503":              {switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7"}, []string{"answering", "rate-headers"}, "Retry-After: 7", true},
+		"503": {
+			switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7"},
+			[]string{"answering", "rate-headers"}, "Retry-After: 7", true,
+		},
 		"a page":           {switches{Maintenance: oraclesim.MaintenancePage}, []string{"answering"}, "no password or token was sent", true},
 		"firewall as text": {switches{Firewall: oraclesim.FirewallText}, []string{"answering"}, "WAF for SaaS", true},
 		"firewall as HTML": {switches{Firewall: oraclesim.FirewallHTML}, []string{"answering"}, "WAF for SaaS", true},
 		"a redirect":       {switches{Maintenance: oraclesim.MaintenanceRedirect}, []string{"answering", "redirects"}, "(another host)", true},
 		"too many":         {switches{RateLimitEvery: 9, RetryAfter: "30"}, []string{"rate-headers"}, "Retry-After: 30, with a 429", false},
-		"barred by a 401":  {switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true}, []string{"catalogue"}, "not from this address", false},
-		"SCIM by 401":      {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
+		"barred by a 401": {
+			switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true},
+			[]string{"catalogue"}, "not from this address", false,
+		},
+		"SCIM by 401": {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -47,7 +47,10 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	defer client.Close()
 	give := func(username string) string {
 		token, _, answer := client.UserToken(t.Context(), oracle.TokenRequest{
-			Endpoint: oracle.Endpoint{ServerURL: sim.DomainURL(), CACert: string(sim.CACertPEM()), AllowedHosts: []string{"localhost"}, Timeout: requestTimeout},
+			Endpoint: oracle.Endpoint{
+				ServerURL: sim.DomainURL(), CACert: string(sim.CACertPEM()), AllowedHosts: []string{"localhost"},
+				Timeout: requestTimeout,
+			},
 			ClientID: signer, Scope: sim.Pod().Domain.FusionScope(), Audience: "https://identity.oraclecloud.com/",
 			Key: oracle.SigningKey{Alias: signer, Private: secret.New(private)}, Username: username, Life: time.Hour,
 		})

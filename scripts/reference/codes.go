@@ -62,7 +62,8 @@ func plainTable[T ~string](root, file string, list []T, head, word string) (stri
 const reasonFile = "account/reason.go"
 
 func states(root string) (string, error) {
-	return table(root, reasonFile, account.States(), "## States\n\n`state` in `status/`. If several apply, the first in this list is shown. `paused` replaces only states "+
+	return table(root, reasonFile, account.States(), "## States\n\n`state` in `status/`. If several apply, "+
+		"the first in this list is shown. `paused` replaces only states "+
 		"that are not critical,\nand an unreachable pod.", "| state | severity | meaning |", func(s account.State, meaning string) string {
 		return fmt.Sprintf("`%s` | %s | %s", s, severitiesOf(reasonsOf(s)...), meaning)
 	})

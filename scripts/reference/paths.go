@@ -23,7 +23,8 @@ with ` + "`vault path-help oracle-financials/…`" + `, and [openapi.json](opena
 | write | stands for create, update and patch |
 | patch | has the content type ` + "`application/merge-patch+json`" + `; null restores a field's default |
 | answers | 200, with the fields below in ` + "`data`" + ` and any ` + "`warnings`" + ` beside it; 204 if there are neither |
-| errors | 400 for a mistake, 403 if denied or disabled, 404 for an unknown name, 500 if Vault's storage fails; each sentence in ` + "`errors`" + ` says what to do |
+| errors | 400 for a mistake, 403 if denied or disabled, 404 for an unknown name, 500 if Vault's storage fails; ` +
+	`each sentence in ` + "`errors`" + ` says what to do |
 | durations | written as seconds or as ` + "`90s`, `24h`, `30d`" + `, and returned in seconds |
 | times | RFC 3339 in UTC |
 | states and reasons | explained in [codes.md](codes.md) |

@@ -30,7 +30,8 @@ func (s *Stage) installTools(ctx context.Context) (string, error) {
 	if err := os.Symlink(binary, filepath.Join(s.bin, "vault")); err != nil {
 		return "", fmt.Errorf("link vault: %w", err)
 	}
-	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w", "-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage)
+	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w",
+		"-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage)
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build the simulator and the agent: %w\n%s", err, strings.TrimSpace(string(out)))
 	}

@@ -19,7 +19,10 @@ const minConfidence = 0.85
 var licenceFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|copyright)([.-].*)?$`)
 
 // compatible lists the licences that allow distribution in a program under this project's licence. Read a licence before you add it.
-var compatible = []string{"Apache-2.0", "BSD-2-Clause", "BSD-2-Clause-FreeBSD", "BSD-2-Clause-Views", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0", "MPL-2.0-no-copyleft-exception", "Unlicense", "0BSD", "CC0-1.0"}
+var compatible = []string{
+	"Apache-2.0", "BSD-2-Clause", "BSD-2-Clause-FreeBSD", "BSD-2-Clause-Views", "BSD-3-Clause",
+	"ISC", "MIT", "MPL-2.0", "MPL-2.0-no-copyleft-exception", "Unlicense", "0BSD", "CC0-1.0",
+}
 
 // withLicences returns the modules with their licences and licence files. It returns an error if a module has no compatible licence.
 func withLicences(all []dependency) ([]dependency, error) {

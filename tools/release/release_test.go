@@ -25,7 +25,10 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 	t.Parallel()
 	here := target{runtime.GOOS, runtime.GOARCH}
 	out := t.TempDir()
-	err := run(t.Context(), []string{"-version", "v9.8.7", "-commit", "c0ffee", "-time", "2026-11-20T12:00:00+01:00", "-out", out, "-only", here.String(), "-quick"})
+	err := run(t.Context(), []string{
+		"-version", "v9.8.7", "-commit", "c0ffee", "-time", "2026-11-20T12:00:00+01:00",
+		"-out", out, "-only", here.String(), "-quick",
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -190,7 +193,8 @@ func TestDependencyWithoutLicenceIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := withLicences([]dependency{{Path: "example.com/m", Version: "v1.0.0", Dir: dir}}); err == nil || !strings.Contains(err.Error(), "example.com/m v1.0.0") {
+		_, err := withLicences([]dependency{{Path: "example.com/m", Version: "v1.0.0", Dir: dir}})
+		if err == nil || !strings.Contains(err.Error(), "example.com/m v1.0.0") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
