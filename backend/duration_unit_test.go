@@ -19,7 +19,10 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 		sent map[string]any
 		says []string // parts of the warning; nil for no warning
 	}{
-		{map[string]any{"rotation_period": "90", "expiry_warning": 14}, []string{"rotation_period", "90 seconds", "90d", "expiry_warning", "14 seconds", "14d"}},
+		{
+			map[string]any{"rotation_period": "90", "expiry_warning": 14},
+			[]string{"rotation_period", "90 seconds", "90d", "expiry_warning", "14 seconds", "14d"},
+		},
 		{map[string]any{"rotation_period": json.Number("365")}, []string{"365 seconds"}},
 		{map[string]any{"password_max_age": 9999, "expiry_warning": 0}, []string{"9999 seconds"}},
 		{map[string]any{"rotate_before_expiry": 90}, []string{"rotate_before_expiry", "90 seconds"}},

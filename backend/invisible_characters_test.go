@@ -28,13 +28,22 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 			path      string
 			fields    map[string]any
 		}{
-			"a password":             {logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Canary + char}},
-			"a new password":         {logical.UpdateOperation, "integrations/new", m.Fields(map[string]any{"username": "API_B", "password": mounttest.Canary + char})},
-			"a standby's":            {logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": "API_B", "standby_password": mounttest.Canary + char}},
-			"an adopted one":         {logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Canary + char}},
-			"an administrator's":     {logical.PatchOperation, "directories/fusion", map[string]any{"password": mounttest.Canary + char}},
-			"a client's secret":      {logical.PatchOperation, "directories/domain", map[string]any{"client_secret": mounttest.Canary + char}},
-			"adopted by a directory": {logical.UpdateOperation, "directories/fusion/reconcile", map[string]any{"action": "adopt", "password": mounttest.Canary + char}},
+			"a password": {logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Canary + char}},
+			"a new password": {
+				logical.UpdateOperation, "integrations/new",
+				m.Fields(map[string]any{"username": "API_B", "password": mounttest.Canary + char}),
+			},
+			"a standby's": {
+				logical.PatchOperation, "integrations/gl",
+				map[string]any{"standby_username": "API_B", "standby_password": mounttest.Canary + char},
+			},
+			"an adopted one":     {logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Canary + char}},
+			"an administrator's": {logical.PatchOperation, "directories/fusion", map[string]any{"password": mounttest.Canary + char}},
+			"a client's secret":  {logical.PatchOperation, "directories/domain", map[string]any{"client_secret": mounttest.Canary + char}},
+			"adopted by a directory": {
+				logical.UpdateOperation, "directories/fusion/reconcile",
+				map[string]any{"action": "adopt", "password": mounttest.Canary + char},
+			},
 		} {
 			text := m.RefusedAs(usererror.Invalid, sent.operation, sent.path, sent.fields, name)
 			if strings.Contains(text, mounttest.Canary) {

@@ -74,7 +74,9 @@ func TestRefusedNonASCIIPasswordMentionsEncoding(t *testing.T) {
 			t.Errorf("%s says %q", path, text)
 		}
 	}
-	if text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": umlauts, "timeout": 0})); strings.Contains(text, "UTF-8") {
+	text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl",
+		m.Fields(map[string]any{"password": umlauts, "timeout": 0}))
+	if strings.Contains(text, "UTF-8") {
 		t.Errorf("an error that is not about the password says %q", text)
 	}
 }

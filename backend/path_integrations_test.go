@@ -71,10 +71,22 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 				mounttest.Must(m.T, m.Sim.Pod().SetPrivilege(mounttest.User, "GL", "denied"))
 			}, nil, usererror.NoPrivilege, []string{"403"},
 		},
-		"every module is missing": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().RemoveModule("GL")) }, nil, usererror.Unreachable, []string{"404", "server_url"}},
-		"the pod is down":         {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().SetDown(true)) }, nil, usererror.Unreachable, []string{"verify_connection=false"}},
-		"a sign-on page":          {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.SsoPage)) }, nil, usererror.Unreachable, []string{"REST API"}},
-		"an unknown authority":    {func(*mounttest.Mount) {}, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}},
+		"every module is missing": {
+			func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().RemoveModule("GL")) },
+			nil, usererror.Unreachable,
+			[]string{"404", "server_url"},
+		},
+		"the pod is down": {
+			func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().SetDown(true)) },
+			nil, usererror.Unreachable,
+			[]string{"verify_connection=false"},
+		},
+		"a sign-on page": {
+			func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.SsoPage)) },
+			nil, usererror.Unreachable,
+			[]string{"REST API"},
+		},
+		"an unknown authority": {func(*mounttest.Mount) {}, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}},
 		"a pod that never answers": {
 			func(m *mounttest.Mount) {
 				mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
@@ -82,7 +94,11 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 			usererror.LoginUnanswered,
 			[]string{"operator_login_budget"},
 		},
-		"unavailable": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable)) }, nil, usererror.Unreachable, []string{"503"}},
+		"unavailable": {
+			func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable)) },
+			nil, usererror.Unreachable,
+			[]string{"503"},
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -243,7 +259,8 @@ func TestOneIntegrationPerUserAndPod(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
-	text := m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields(map[string]any{"username": strings.ToLower(mounttest.User)}), `"gl"`)
+	text := m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other",
+		m.Fields(map[string]any{"username": strings.ToLower(mounttest.User)}), `"gl"`)
 	if len(m.Sim.Pod().Logins(mounttest.User)) != 0 {
 		t.Errorf("after %d logins it says %q", len(m.Sim.Pod().Logins(mounttest.User)), text)
 	}
@@ -278,7 +295,8 @@ func TestOnlyStoredUserIsReserved(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewMount(t, oraclesim.User{Name: mounttest.User, Password: mounttest.Password}, oraclesim.User{Name: second, Password: mounttest.Password})
+			m := mounttest.NewMount(t, oraclesim.User{Name: mounttest.User, Password: mounttest.Password},
+				oraclesim.User{Name: second, Password: mounttest.Password})
 			m.Write()
 			test.write(m)
 			for _, held := range test.held {

@@ -148,18 +148,21 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 		code  usererror.Code
 		field string
 	}{
-		"a period too short":               {map[string]any{"rotation_period": 59}, usererror.Invalid, "rotation_period"},
-		"a malformed period":               {map[string]any{"rotation_period": "monthly"}, usererror.Invalid, "rotation_period"},
-		"a period and a schedule":          {map[string]any{"rotation_period": 60, "rotation_schedule": "0 2 * * *"}, usererror.Invalid, "rotation_period"},
-		"a wrong schedule":                 {map[string]any{"rotation_schedule": "CRON_TZ=Canary-UTC 0 2 * * *"}, usererror.Invalid, "rotation_schedule"},
-		"a schedule that never comes":      {map[string]any{"rotation_schedule": "0 0 31 4 *"}, usererror.Invalid, "rotation_schedule"},
-		"a schedule of a wrong type":       {map[string]any{"rotation_schedule": 5}, usererror.Invalid, "rotation_schedule"},
-		"a window too short":               {map[string]any{"rotation_window": "59m"}, usererror.Invalid, "rotation_window"},
-		"a window with a period":           {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
-		"a window without a schedule":      {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
-		"an expiry that is too near":       {map[string]any{"rotate_before_expiry": 59}, usererror.Invalid, "rotate_before_expiry"},
-		"rotation a full lifetime early":   {map[string]any{"rotate_before_expiry": "90d"}, usererror.Invalid, "rotate_before_expiry"},
-		"a lifetime too short for that":    {map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0}, usererror.Invalid, "rotate_before_expiry"},
+		"a period too short":             {map[string]any{"rotation_period": 59}, usererror.Invalid, "rotation_period"},
+		"a malformed period":             {map[string]any{"rotation_period": "monthly"}, usererror.Invalid, "rotation_period"},
+		"a period and a schedule":        {map[string]any{"rotation_period": 60, "rotation_schedule": "0 2 * * *"}, usererror.Invalid, "rotation_period"},
+		"a wrong schedule":               {map[string]any{"rotation_schedule": "CRON_TZ=Canary-UTC 0 2 * * *"}, usererror.Invalid, "rotation_schedule"},
+		"a schedule that never comes":    {map[string]any{"rotation_schedule": "0 0 31 4 *"}, usererror.Invalid, "rotation_schedule"},
+		"a schedule of a wrong type":     {map[string]any{"rotation_schedule": 5}, usererror.Invalid, "rotation_schedule"},
+		"a window too short":             {map[string]any{"rotation_window": "59m"}, usererror.Invalid, "rotation_window"},
+		"a window with a period":         {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"a window without a schedule":    {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"an expiry that is too near":     {map[string]any{"rotate_before_expiry": 59}, usererror.Invalid, "rotate_before_expiry"},
+		"rotation a full lifetime early": {map[string]any{"rotate_before_expiry": "90d"}, usererror.Invalid, "rotate_before_expiry"},
+		"a lifetime too short for that": {
+			map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0},
+			usererror.Invalid, "rotate_before_expiry",
+		},
 		"early rotation without expiry":    {map[string]any{"rotate_before_expiry": "14d", "password_max_age": 0}, usererror.Invalid, "rotate_before_expiry"},
 		"not a boolean":                    {map[string]any{"disable_automated_rotation": "Canary-maybe"}, usererror.Invalid, "disable_automated_rotation"},
 		"a password too short":             {map[string]any{"password_length": 15}, usererror.Invalid, "password_length"},
@@ -167,7 +170,10 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 		"path traversal in a policy name":  {map[string]any{"password_policy": "../Canary-climbs"}, usererror.Invalid, "password_policy"},
 		"a missing password policy":        {map[string]any{"password_policy": "Canary-absent"}, usererror.BadPasswordPolicy, "password_policy"},
 		"a password policy that is broken": {map[string]any{"password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
-		"one good field and one wrong":     {map[string]any{"rotate_before_expiry": "14d", "password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
+		"one good field and one wrong": {
+			map[string]any{"rotate_before_expiry": "14d", "password_policy": "broken"},
+			usererror.BadPasswordPolicy, "password_policy",
+		},
 	}
 	for name, test := range tests {
 		for _, path := range []string{"policies/p", "policies/new"} {

@@ -17,7 +17,8 @@ func TestConfig(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Ok(logical.DeleteOperation, "config", nil)
 	config := m.Read("config")
-	if hosts := config["allowed_hosts"].([]string); len(hosts) != 1 || hosts[0] != "*.oraclecloud.com" || config["max_concurrent_checks"] != 16 ||
+	hosts := config["allowed_hosts"].([]string)
+	if len(hosts) != 1 || hosts[0] != "*.oraclecloud.com" || config["max_concurrent_checks"] != 16 ||
 		config["max_concurrent_checks_per_host"] != 4 || config["disable_automated_sweep"] != false {
 		t.Errorf("the defaults are %v", config)
 	}
@@ -51,11 +52,14 @@ func TestPolicies(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Ok(logical.UpdateOperation, "policies/night", map[string]any{"check_schedule": "30 2 * * *", "password_max_age": "9999d"})
 	night := m.Read("policies/night")
-	if night["check_schedule"] != "30 2 * * *" || night["check_period"] != nil || night["password_max_age"] != int64(9999*86400) || night["hold_period"] != int64(86400) {
+	if night["check_schedule"] != "30 2 * * *" || night["check_period"] != nil ||
+		night["password_max_age"] != int64(9999*86400) || night["hold_period"] != int64(86400) {
 		t.Errorf("read %v", night)
 	}
 	m.Ok(logical.PatchOperation, "policies/night", map[string]any{"check_schedule": nil, "password_max_age": nil})
-	if night := m.Read("policies/night"); night["check_schedule"] != nil || night["check_period"] != int64(3600) || night["password_max_age"] != int64(90*86400) {
+	night = m.Read("policies/night")
+	if night["check_schedule"] != nil ||
+		night["check_period"] != int64(3600) || night["password_max_age"] != int64(90*86400) {
 		t.Errorf("after patching null, read %v", night)
 	}
 	m.Write(map[string]any{"policy": "night"})
@@ -156,10 +160,12 @@ func TestReportPagesAndChanges(t *testing.T) {
 	}
 	first := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2"}).Data
 	second := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2", "after": "i1"}).Data
-	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" || first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
+	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" ||
+		first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
 		t.Errorf("pages: %s | %s, counts %v", mounttest.ReportNames(first), mounttest.ReportNames(second), first["counts"])
 	}
-	if row := first["integrations"].([]any)[0].(map[string]any); row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
+	row := first["integrations"].([]any)[0].(map[string]any)
+	if row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
 		t.Errorf("a row is %v", row)
 	}
 	m.Ok(logical.DeleteOperation, "integrations/i4", nil)

@@ -18,9 +18,19 @@ func TestReconcileRejectsInvalidAction(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
-	for _, data := range []map[string]any{nil, {}, {"action": ""}, {"action": mounttest.Canary}, {"action": "RELEASE"}, {"action": "adopt", "account": mounttest.Canary}, {"action": []any{mounttest.Canary}}, {"action": nil}} {
+	for _, data := range []map[string]any{
+		nil,
+		{},
+		{"action": ""},
+		{"action": mounttest.Canary},
+		{"action": "RELEASE"},
+		{"action": "adopt", "account": mounttest.Canary},
+		{"action": []any{mounttest.Canary}},
+		{"action": nil},
+	} {
 		text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "reconcile/gl", data)
-		if !strings.Contains(text, "release") && !strings.Contains(text, "action") && !strings.Contains(text, "account") || strings.Contains(text, mounttest.Canary) {
+		if !strings.Contains(text, "release") && !strings.Contains(text, "action") && !strings.Contains(text, "account") ||
+			strings.Contains(text, mounttest.Canary) {
 			t.Errorf("%v is told %q", data, text)
 		}
 	}
@@ -48,11 +58,15 @@ func TestReleaseSpendsOneOperatorLogin(t *testing.T) {
 	}
 	events := m.Events()
 	last := events[len(events)-1]
-	mounttest.AssertFields(t, "its event", last, map[string]any{"kind": "release", "from_state": "rejected", "to_state": "ok", "reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1})
+	mounttest.AssertFields(t, "its event", last, map[string]any{
+		"kind": "release", "from_state": "rejected", "to_state": "ok",
+		"reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1,
+	})
 	// A release that changes nothing is still an event, because somebody spent a login.
 	m.As(logical.Request{EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 	events = m.Events()
-	mounttest.AssertFields(t, "the second", events[len(events)-1], map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
+	mounttest.AssertFields(t, "the second", events[len(events)-1],
+		map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
 }
 
 // A release states that the account was unlocked, and Oracle's API may lag behind that. Adopting a password states no such thing.
@@ -147,7 +161,8 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 		}
 		m.Ok(logical.UpdateOperation, "reconcile/gl", side)
 		status = m.Read("status/gl")
-		if standby = status["standby"].(map[string]any); status["state"] != "ok" || standby["state"] != "ok" {
+		standby = status["standby"].(map[string]any)
+		if status["state"] != "ok" || standby["state"] != "ok" {
 			t.Errorf("the %s was stated: %v, %v", field, status["message"], standby["message"])
 		}
 	}

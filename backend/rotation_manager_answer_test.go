@@ -29,7 +29,10 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			status.Error(codes.Unimplemented, "unknown method RegisterRotationJobWithResponse for service pb.SystemView"), managerAbsent,
 			"accepts no jobs from this plugin", "",
 		},
-		"the community edition": {status.Error(codes.Internal, "error registering rotation job: "+community), managerAbsent, "accepts no jobs from this plugin", ""},
+		"the community edition": {
+			status.Error(codes.Internal, "error registering rotation job: "+community), managerAbsent,
+			"accepts no jobs from this plugin", "",
+		},
 		"the community edition in one process": {
 			fmt.Errorf("error registering rotation job: %s", community), managerAbsent, "accepts no jobs from this plugin", "",
 		},
@@ -37,9 +40,15 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			status.Error(codes.Internal, "rotation policy not found"), managerRefused,
 			"refused the schedule (rotation policy not found)", "did not delete its job for this policy (rotation policy not found)",
 		},
-		"a refusal in one process":    {errors.New("rotation policy not found"), managerRefused, "(rotation policy not found)", "(rotation policy not found)"},
-		"a connection that is broken": {status.Error(codes.Unavailable, "transport is closing"), managerRefused, "(transport is closing)", "(transport is closing)"},
-		"no answer in time":           {status.Error(codes.DeadlineExceeded, "stream ended"), managerSilent, "did not answer within 3 seconds", "may still have a job"},
+		"a refusal in one process": {errors.New("rotation policy not found"), managerRefused, "(rotation policy not found)", "(rotation policy not found)"},
+		"a connection that is broken": {
+			status.Error(codes.Unavailable, "transport is closing"), managerRefused,
+			"(transport is closing)", "(transport is closing)",
+		},
+		"no answer in time": {
+			status.Error(codes.DeadlineExceeded, "stream ended"), managerSilent,
+			"did not answer within 3 seconds", "may still have a job",
+		},
 		"no answer in time in one process": {
 			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerSilent, "did not answer within 3 seconds", "may still have a job",
 		},
@@ -48,7 +57,8 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 		},
 	} {
 		got := managerAnswerTo(tt.err)
-		if reached[got] = true; got != tt.want {
+		reached[got] = true
+		if got != tt.want {
 			t.Errorf("%s: read as %q, want %q", name, got, tt.want)
 		}
 		for registers, want := range map[bool]string{true: tt.written, false: tt.dropped} {

@@ -154,8 +154,9 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 		err  error
 		want string
 	}{
-		"Unimplemented":               {status.Error(codes.Unimplemented, "unknown method"), "accepts no jobs from this plugin"},
-		"Internal, not in Community":  {status.Error(codes.Internal, "error registering rotation job: rotation manager capabilities not supported in Vault community edition"), "accepts no jobs from this plugin"},
+		"Unimplemented": {status.Error(codes.Unimplemented, "unknown method"), "accepts no jobs from this plugin"},
+		"Internal, not in Community": {status.Error(codes.Internal, "error registering rotation job: "+
+			"rotation manager capabilities not supported in Vault community edition"), "accepts no jobs from this plugin"},
 		"Internal, for other reasons": {status.Error(codes.Internal, "the storage is full"), "(the storage is full)"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -164,7 +165,8 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			v := enterprise(failsWith(tt.err))
 			m := newMountIn(t, v)
 			m.Config.Logger = log.New(&log.LoggerOptions{Output: &logged})
-			b, err := backend.New(backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
+			options := backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode}
+			b, err := backend.New(options)(t.Context(), m.Config)
 			mounttest.Must(t, err)
 			m.Backend = b
 			answer := m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
@@ -175,10 +177,12 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 				t.Errorf("the log holds %d warnings: %s", n, logged.String())
 			}
 			mounttest.AssertExactFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600)})
-			if answer := m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "2h"}); len(answer.Warnings) != 0 || len(v.takeCalls()) != 1 {
+			answer = m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "2h"})
+			if len(answer.Warnings) != 0 || len(v.takeCalls()) != 1 {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
-			answer = m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
+			answer = m.Ok(logical.UpdateOperation, "integrations/gl",
+				mounttest.FakePodFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "self_managed") || len(v.takeCalls()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}

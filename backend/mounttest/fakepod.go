@@ -52,7 +52,10 @@ func (p *FakePod) LookUpByToken(context.Context, oracle.Directory, string) (orac
 func (p *FakePod) Survey(ctx context.Context, _ oracle.Endpoint, _ oracle.Login, plans []oracle.Plan) oracle.Findings {
 	p.Mu.Lock()
 	p.Logins = append(p.Logins, time.Now())
-	login, hangs, during, module := p.Login, p.Hangs, p.During, p.Module
+	login := p.Login
+	hangs := p.Hangs
+	during := p.During
+	module := p.Module
 	p.During = nil
 	p.Mu.Unlock()
 	if during != nil {

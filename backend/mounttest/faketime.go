@@ -197,7 +197,8 @@ func (w *OracleSpy) SetPassword(ctx context.Context, directory oracle.Directory,
 
 // SetPasswordByToken implements rotation.Oracle.
 func (w *OracleSpy) SetPasswordByToken(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) (oracle.Setting, bool) {
-	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: NoConnection(), Result: oracle.SetNotDone}, true
+	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: NoConnection(), Result: oracle.SetNotDone}
+	done := true
 	w.around(ctx, CallOther, func() { setting, done = w.Client.SetPasswordByToken(ctx, directory, id, username, password) })
 	return setting, done
 }

@@ -15,7 +15,11 @@ import (
 // As makes a request that must succeed, with the identity of the caller in who.
 func (m *Mount) As(who logical.Request, operation logical.Operation, path string, data map[string]any) *logical.Response {
 	m.T.Helper()
-	who.Operation, who.Path, who.Data, who.Storage, who.MountPoint = operation, path, data, m.Storage, "oracle-financials/"
+	who.Operation = operation
+	who.Path = path
+	who.Data = data
+	who.Storage = m.Storage
+	who.MountPoint = "oracle-financials/"
 	answer, err := m.Backend.HandleRequest(m.T.Context(), &who)
 	if err != nil || answer.IsError() {
 		m.T.Fatalf("%s %s: %v %v", operation, path, err, answer.Error())

@@ -24,7 +24,10 @@ func otherCA(t *testing.T) string {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	mounttest.Must(t, err)
-	template := &x509.Certificate{SerialNumber: big.NewInt(7), Subject: pkix.Name{CommonName: "Another authority"}, NotAfter: time.Now().Add(time.Hour), IsCA: true}
+	template := &x509.Certificate{
+		SerialNumber: big.NewInt(7),
+		Subject:      pkix.Name{CommonName: "Another authority"}, NotAfter: time.Now().Add(time.Hour), IsCA: true,
+	}
 	made, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	mounttest.Must(t, err)
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: made}))
@@ -46,7 +49,9 @@ func TestAllCertificatesOfChainAreTrusted(t *testing.T) {
 		"indented, as copied from YAML":        "    " + strings.ReplaceAll(other+pod, "\n", "\n    "),
 	} {
 		for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
-			if warnings := m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"ca_cert": chain})).Warnings; strings.Contains(fmt.Sprint(warnings), "ca_cert") {
+			warnings := m.Ok(logical.UpdateOperation, path,
+				mounttest.Merge(fields, map[string]any{"ca_cert": chain})).Warnings
+			if strings.Contains(fmt.Sprint(warnings), "ca_cert") {
 				t.Errorf("%s: %s warns %q", name, path, warnings)
 			}
 			m.Ok(logical.DeleteOperation, path, nil)

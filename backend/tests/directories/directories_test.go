@@ -39,7 +39,9 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 			"ca_cert": strings.TrimSpace(string(m.Sim.CACertPEM())), "timeout": int64(30), "secret_set": true, "state": "ok", "rotation_phase": "idle",
 		}
 		if kind == "identity_domain" {
-			want["url"], want["client_id"], want["allowed_server_hosts"] = m.Sim.DomainURL(), mounttest.ClientID, []string{"localhost"}
+			want["url"] = m.Sim.DomainURL()
+			want["client_id"] = mounttest.ClientID
+			want["allowed_server_hosts"] = []string{"localhost"}
 			delete(want, "username")
 		}
 		if !cmp.Equal(got, want) {
@@ -87,7 +89,8 @@ func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 		m.Ok(operation, "directories/d", map[string]any{"allowed_usernames": "INT_*, API_*"})
 	}
 	got := m.Read("directories/d")
-	if got["timeout"] != int64(9) || fmt.Sprint(got["allowed_usernames"]) != "[INT_* API_*]" || fmt.Sprint(got["allowed_server_hosts"]) != "[localhost]" || got["state"] != "ok" {
+	if got["timeout"] != int64(9) || fmt.Sprint(got["allowed_usernames"]) != "[INT_* API_*]" ||
+		fmt.Sprint(got["allowed_server_hosts"]) != "[localhost]" || got["state"] != "ok" {
 		t.Errorf("read %v", got)
 	}
 	m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": nil, "verify_connection": nil})

@@ -28,16 +28,27 @@ func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 		code      usererror.Code // empty if the write succeeds
 		says      string         // part of the error, to distinguish causes with the same code
 	}{
-		"a user by a glob":           {nil, sends(nil), "", ""},
-		"a user by another case":     {map[string]any{"allowed_usernames": "api_gl"}, sends(nil), "", ""},
-		"a user of another case":     {nil, sends(map[string]any{"username": "api_gl"}), "", ""},
-		"a user not named":           {nil, sends(map[string]any{"username": "CFO", "password": "Victim-Horse-1"}), usererror.NotPermitted, "allowed_usernames"},
+		"a user by a glob":       {nil, sends(nil), "", ""},
+		"a user by another case": {map[string]any{"allowed_usernames": "api_gl"}, sends(nil), "", ""},
+		"a user of another case": {nil, sends(map[string]any{"username": "api_gl"}), "", ""},
+		"a user not named": {
+			nil, sends(map[string]any{"username": "CFO", "password": "Victim-Horse-1"}),
+			usererror.NotPermitted, "allowed_usernames",
+		},
 		"a glob anchored at the end": {map[string]any{"allowed_usernames": "API"}, sends(nil), usererror.NotPermitted, "allowed_usernames"},
 		"a glob of a part":           {map[string]any{"allowed_usernames": "PI_*"}, sends(nil), usererror.NotPermitted, "allowed_usernames"},
-		"its own user":               {map[string]any{"allowed_usernames": "*"}, sends(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret}), usererror.NotPermitted, "own user"},
-		"its own user, another case": {map[string]any{"allowed_usernames": mounttest.AdminUser}, sends(map[string]any{"username": strings.ToLower(mounttest.AdminUser), "password": mounttest.AdminSecret}), usererror.NotPermitted, "own user"},
-		"another host":               {nil, elsewhere, usererror.NotPermitted, "host"},
-		"no such directory":          {nil, sends(map[string]any{"directory": mounttest.Canary}), usererror.MissingReference, "directory"},
+		"its own user": {
+			map[string]any{"allowed_usernames": "*"},
+			sends(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret}),
+			usererror.NotPermitted, "own user",
+		},
+		"its own user, another case": {
+			map[string]any{"allowed_usernames": mounttest.AdminUser},
+			sends(map[string]any{"username": strings.ToLower(mounttest.AdminUser), "password": mounttest.AdminSecret}),
+			usererror.NotPermitted, "own user",
+		},
+		"another host":      {nil, elsewhere, usererror.NotPermitted, "host"},
+		"no such directory": {nil, sends(map[string]any{"directory": mounttest.Canary}), usererror.MissingReference, "directory"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -87,7 +98,10 @@ func TestRemovingDirectoryFromIntegrationClearsItsView(t *testing.T) {
 			m.Sim.Pod().ResetLogs()
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": empty})
 			status := m.Read("status/gl")
-			mounttest.AssertFields(t, "without it", status, map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil, "foreign_failed_logins": nil, "password_set_source": "assumed"})
+			mounttest.AssertFields(t, "without it", status, map[string]any{
+				"state": "unchecked", "directory_view": nil,
+				"attempts_left": nil, "foreign_failed_logins": nil, "password_set_source": "assumed",
+			})
 			if source := status["rules"].(map[string]any)["source"]; source != "policy" || m.Read("integrations/gl")["directory"] != nil {
 				t.Errorf("the rules come from %v", source)
 			}
@@ -109,7 +123,8 @@ func TestForeignFailuresAreClearedWhenDirectoryChanges(t *testing.T) {
 		m.FailLogins(mounttest.User, 2)
 		mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 2})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": next})
-		mounttest.AssertFields(t, "without it", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "reason": "logged_in", "foreign_failed_logins": nil})
+		mounttest.AssertFields(t, "without it",
+			m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "reason": "logged_in", "foreign_failed_logins": nil})
 	}
 }
 
@@ -191,7 +206,8 @@ func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	for i := range 12 {
 		name := fmt.Sprintf("API_%d", i)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
-		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%02d", i), m.Fields(map[string]any{"username": name, "directory": "d", "verify_connection": false}))
+		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%02d", i),
+			m.Fields(map[string]any{"username": name, "directory": "d", "verify_connection": false}))
 	}
 	revision := m.Read("report")["revision"]
 	answer := m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_server_hosts": "elsewhere.oraclecloud.com"})

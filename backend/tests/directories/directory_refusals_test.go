@@ -71,8 +71,16 @@ var directoryRefusals = map[string]struct {
 	"a secret with a line break":   {"identity_domain", map[string]any{"client_secret": mounttest.Canary + "\n"}, usererror.Invalid, "client_secret"},
 	"a secret as a list":           {"identity_domain", map[string]any{"client_secret": []any{mounttest.Canary}}, usererror.Invalid, "client_secret"},
 	"no hosts":                     {"identity_domain", map[string]any{"allowed_server_hosts": ""}, usererror.Invalid, "allowed_server_hosts"},
-	"a url for a host":             {"identity_domain", map[string]any{"allowed_server_hosts": "https://" + mounttest.Canary}, usererror.Invalid, "allowed_server_hosts"},
-	"too many hosts":               {"identity_domain", map[string]any{"allowed_server_hosts": strings.Repeat("a.example,", 101)}, usererror.Invalid, "allowed_server_hosts"},
+	"a url for a host": {
+		"identity_domain",
+		map[string]any{"allowed_server_hosts": "https://" + mounttest.Canary},
+		usererror.Invalid, "allowed_server_hosts",
+	},
+	"too many hosts": {
+		"identity_domain",
+		map[string]any{"allowed_server_hosts": strings.Repeat("a.example,", 101)},
+		usererror.Invalid, "allowed_server_hosts",
+	},
 }
 
 func TestDirectoryRefusals(t *testing.T) {
@@ -91,7 +99,10 @@ func TestDirectoryRefusals(t *testing.T) {
 			t.Run(fmt.Sprintf("%s, %s", name, kind), func(t *testing.T) {
 				for _, path := range []string{"directories/new", "directories/" + kind} {
 					text := m.RefusedAs(tt.code, logical.UpdateOperation, path, mounttest.Merge(m.DirectoryKinds()[kind], tt.data), tt.field)
-					for _, value := range []string{mounttest.Canary, strings.ToLower(mounttest.Canary), "7799551133", mounttest.AdminSecret, mounttest.ClientKey} {
+					for _, value := range []string{
+						mounttest.Canary, strings.ToLower(mounttest.Canary),
+						"7799551133", mounttest.AdminSecret, mounttest.ClientKey,
+					} {
 						if strings.Contains(text, value) {
 							t.Errorf("%s: it repeats a value: %q", path, text)
 						}

@@ -21,7 +21,8 @@ func TestRefusedSecretDoesNotBlockStoredSecret(t *testing.T) {
 			t.Run(kind+", "+written, func(t *testing.T) {
 				t.Parallel()
 				m := mounttest.NewRotatingMount(t, mounttest.RotationMode(kind), oraclesim.Switches{})
-				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: typo}))
+				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation,
+					"directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: typo}))
 				mounttest.AssertFields(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
 				m.Sim.Pod().Domain.RevokeTokens()
 				m.SkipTime(2 * time.Hour)
@@ -71,7 +72,8 @@ func TestHeldDirectoryCanBeReleased(t *testing.T) {
 			}
 			answer := m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "release"})
 			mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held_since": nil})
-			mounttest.AssertFields(t, "rotated", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
+			mounttest.AssertFields(t, "rotated",
+				m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
 		})
 	}
 }

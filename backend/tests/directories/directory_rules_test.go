@@ -30,7 +30,9 @@ func TestNoLoginWhenOneMoreFailureWouldLock(t *testing.T) {
 			return []string{m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})}
 		},
 	} {
-		if text := strings.Join(ask(), " "); !strings.Contains(text, "one more failed login locks the account") || !strings.Contains(text, "no login was sent") {
+		text := strings.Join(ask(), " ")
+		if !strings.Contains(text, "one more failed login locks the account") ||
+			!strings.Contains(text, "no login was sent") {
 			t.Errorf("%s is told %q", what, text)
 		}
 	}

@@ -24,13 +24,22 @@ var statusCases = map[string]struct {
 	"all is well, domain": {"domain", nil, map[string]any{
 		"state": "ok", "severity": "ok", "reason": "logged_in", "attempts_left": 5, "foreign_failed_logins": 0, "password_set_source": "directory",
 		"days_until_expiry": 89, "refused_logins": 0, "held": false,
-		"rules":     map[string]any{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": 5, "source": "directory"},
-		"checklist": map[string]any{"account_active": "pass", "role_assigned": "pass", "rest_privilege": "pass", "api_tested": "pass", "modules_accessible": "pass", "base_url_confirmed": "pass"},
-	}, map[string]any{"found": true, "active": true, "locked": false, "expired": false, "must_change": false, "cannot_expire": false, "login_attempts": 0}, nil, 1},
+		"rules": map[string]any{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": 5, "source": "directory"},
+		"checklist": map[string]any{
+			"account_active": "pass", "role_assigned": "pass", "rest_privilege": "pass",
+			"api_tested": "pass", "modules_accessible": "pass", "base_url_confirmed": "pass",
+		},
+	}, map[string]any{
+		"found": true, "active": true, "locked": false, "expired": false, "must_change": false,
+		"cannot_expire": false, "login_attempts": 0,
+	}, nil, 1},
 	"all is well, fusion": {"fusion", nil, map[string]any{
 		"state": "ok", "severity": "ok", "reason": "logged_in", "attempts_left": nil, "foreign_failed_logins": nil, "password_set_source": "assumed",
 		"rules": map[string]any{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "source": "policy"},
-	}, map[string]any{"found": true, "active": true, "locked": nil, "expired": nil, "must_change": nil, "login_attempts": nil, "password_set_time": nil, "roles": "[Financial Integration Specialist]"}, nil, 1},
+	}, map[string]any{
+		"found": true, "active": true, "locked": nil, "expired": nil, "must_change": nil, "login_attempts": nil,
+		"password_set_time": nil, "roles": "[Financial Integration Specialist]",
+	}, nil, 1},
 	"locked by an administrator, domain": {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Lock(mounttest.User)) },
 		map[string]any{"state": "locked", "severity": "critical", "reason": "account_locked", "confidence": "confirmed", "held": true, "held_until": nil},
@@ -174,7 +183,10 @@ var statusCases = map[string]struct {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.RemoveRole(mounttest.User, oraclesim.RoleFinancialIntegrationSpecialist))
 		},
-		map[string]any{"state": "ok", "checklist": map[string]any{"account_active": "pass", "role_assigned": "pass", "rest_privilege": "pass", "api_tested": "pass", "modules_accessible": "pass", "base_url_confirmed": "pass"}},
+		map[string]any{"state": "ok", "checklist": map[string]any{
+			"account_active": "pass", "role_assigned": "pass",
+			"rest_privilege": "pass", "api_tested": "pass", "modules_accessible": "pass", "base_url_confirmed": "pass",
+		}},
 		map[string]any{"roles": "[]"},
 		nil, 1,
 	},
@@ -208,7 +220,10 @@ func TestStatusReflectsDirectory(t *testing.T) {
 				t.Errorf("a second check failed another login: %d, then %d (%v)", failed, after, refused)
 			}
 			m.Restart()
-			mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{"state": tt.want["state"], "rules": status["rules"], "directory_view": m.Read("status/gl")["directory_view"]})
+			mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{
+				"state": tt.want["state"],
+				"rules": status["rules"], "directory_view": m.Read("status/gl")["directory_view"],
+			})
 		})
 	}
 }

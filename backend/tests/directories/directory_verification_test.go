@@ -29,17 +29,51 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		names   []string
 		held    bool // whether the guard holds a second login with the same secret
 	}{
-		"a wrong password":             {"fusion", nil, map[string]any{"password": "Wrong-Horse-9"}, usererror.LoginRefused, []string{"username", "password"}, true},
-		"a wrong secret":               {"identity_domain", nil, map[string]any{"client_secret": "Wrong-Horse-9"}, usererror.LoginRefused, []string{"client_id", "client_secret"}, true},
-		"a locked user":                {"fusion", pod(func(p *oraclesim.Pod) error { return p.Lock(mounttest.AdminUser) }), nil, usererror.LoginRefused, nil, false},
-		"a user without the privilege": {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(mounttest.AdminUser, false) }), nil, usererror.NoPrivilege, []string{"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV"}, false},
+		"a wrong password": {
+			"fusion",
+			nil,
+			map[string]any{"password": "Wrong-Horse-9"},
+			usererror.LoginRefused,
+			[]string{"username", "password"},
+			true,
+		},
+		"a wrong secret": {
+			"identity_domain",
+			nil,
+			map[string]any{"client_secret": "Wrong-Horse-9"},
+			usererror.LoginRefused,
+			[]string{"client_id", "client_secret"},
+			true,
+		},
+		"a locked user": {
+			"fusion",
+			pod(func(p *oraclesim.Pod) error { return p.Lock(mounttest.AdminUser) }), nil, usererror.LoginRefused, nil, false,
+		},
+		"a user without the privilege": {"fusion", pod(func(p *oraclesim.Pod) error {
+			return p.SetIdentityAdmin(mounttest.AdminUser, false)
+		}), nil, usererror.NoPrivilege, []string{"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV"}, false},
 		"a client without the right": {"identity_domain", pod(func(p *oraclesim.Pod) error {
 			mounttest.Must(t, p.Domain.RemoveClient(mounttest.ClientID))
 			return p.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}})
 		}), nil, usererror.NoPrivilege, []string{"User Administrator", "verify_connection=false"}, false},
-		"a pod that is down":    {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},
-		"a domain that is down": {"identity_domain", pod(func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},
-		"a sign-on page":        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.SsoPage) }), nil, usererror.Unreachable, []string{"REST API"}, false},
+		"a pod that is down": {
+			"fusion", pod(func(p *oraclesim.Pod) error { return p.SetDown(true) }),
+			nil, usererror.Unreachable,
+			[]string{"verify_connection=false"},
+			false,
+		},
+		"a domain that is down": {
+			"identity_domain", pod(func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }),
+			nil, usererror.Unreachable,
+			[]string{"verify_connection=false"},
+			false,
+		},
+		"a sign-on page": {
+			"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.SsoPage) }),
+			nil, usererror.Unreachable,
+			[]string{"REST API"},
+			false,
+		},
 		"a page for a token": {"identity_domain", pod(func(p *oraclesim.Pod) error {
 			return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultSSOPage, Domain: true, Path: "/oauth2"})
 		}), nil, usererror.Unreachable, nil, false},
@@ -48,8 +82,17 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		}), nil, usererror.Unreachable, nil, false},
 		"an unknown authority of the pod":    {"fusion", nil, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}, false},
 		"an unknown authority of the domain": {"identity_domain", nil, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}, false},
-		"a pod that breaks off":              {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}) }), nil, usererror.Unreachable, nil, true},
-		"unavailable":                        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.Unavailable) }), nil, usererror.Unreachable, []string{"503"}, false},
+		"a pod that breaks off": {
+			"fusion",
+			pod(func(p *oraclesim.Pod) error { return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}) }),
+			nil, usererror.Unreachable, nil, true,
+		},
+		"unavailable": {
+			"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.Unavailable) }),
+			nil, usererror.Unreachable,
+			[]string{"503"},
+			false,
+		},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -26,7 +26,8 @@ func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/other", m.Fields(wrong))
 		},
 		"another case": func(m *mounttest.Mount) string {
-			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"username": strings.ToLower(mounttest.User)}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl",
+				m.Fields(wrong, map[string]any{"username": strings.ToLower(mounttest.User)}))
 		},
 		"another process": func(m *mounttest.Mount) string {
 			m.Restart()
@@ -38,7 +39,8 @@ func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 		"the connector's field name": func(m *mounttest.Mount) string {
 			fields := m.Fields()
 			delete(fields, "password")
-			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", mounttest.Merge(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl",
+				mounttest.Merge(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
 		},
 		"after a delete": func(m *mounttest.Mount) string {
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
@@ -120,7 +122,9 @@ func TestRefusedPasswordIsHeldForWholeLoginWindow(t *testing.T) {
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.SkipTime(2 * time.Hour)
-	if text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); !strings.Contains(text, knownRefused) {
+	text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl",
+		map[string]any{"password": "Second-Horse-9"})
+	if !strings.Contains(text, knownRefused) {
 		t.Errorf("after two of three hours it says %q", text)
 	}
 }
@@ -157,7 +161,8 @@ func TestFingerprintsRevealNothing(t *testing.T) {
 	prints := func() (*mounttest.Mount, []string) {
 		m := mounttest.NewMount(t, mounttest.SomeUsers(2)...)
 		for _, name := range []string{"API_0", "API_1"} {
-			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"username": name, "password": "Wrong-Horse-9"}))
+			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl",
+				m.Fields(map[string]any{"username": name, "password": "Wrong-Horse-9"}))
 		}
 		return m, m.RejectedFingerprints()
 	}
@@ -184,7 +189,9 @@ func TestFingerprintsRevealNothing(t *testing.T) {
 			t.Errorf("%s shows the key or a fingerprint: %s", path, text)
 		}
 	}
-	if special := m.Backend.SpecialPaths().SealWrapStorage; !strings.Contains(fmt.Sprint(special), "fingerprint_key") || !strings.Contains(fmt.Sprint(special), "directory/") {
+	special := m.Backend.SpecialPaths().SealWrapStorage
+	if !strings.Contains(fmt.Sprint(special), "fingerprint_key") ||
+		!strings.Contains(fmt.Sprint(special), "directory/") {
 		t.Errorf("sealed are %v", special)
 	}
 }

@@ -52,7 +52,8 @@ func TestRefusedWriteDoesNotBlockStoredPassword(t *testing.T) {
 			for range 2 { // the first check resets Oracle's count, and makes the rotation due
 				m.Sweep()
 			}
-			mounttest.AssertFields(t, "a day later", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
+			mounttest.AssertFields(t, "a day later", m.Read("status/gl"),
+				map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
 		})
 	}
 }
@@ -93,7 +94,8 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": time.Now().Add(1000 * time.Hour).Format(time.RFC3339), "pause_reason": "month end"})
+	m.Ok(logical.PatchOperation, "integrations/gl",
+		map[string]any{"paused_until": time.Now().Add(1000 * time.Hour).Format(time.RFC3339), "pause_reason": "month end"})
 	m.Sim.Pod().ResetLogs()
 	var text string
 	for n := range 8 {
@@ -141,7 +143,8 @@ func TestRefusedWriteDoesNotBlockManualRotation(t *testing.T) {
 	m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": typo})
-	mounttest.AssertFields(t, "the integration's", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
+	mounttest.AssertFields(t, "the integration's",
+		m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 	if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
 		t.Errorf("the directory's own is not rotated: %v", rotated["message"])
 	}

@@ -33,7 +33,8 @@ func TestReplacingUserNeedsConfirmation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewMount(t, oraclesim.User{Name: mounttest.User, Password: mounttest.Password}, oraclesim.User{Name: second, Password: mounttest.Password})
+			m := mounttest.NewMount(t, oraclesim.User{Name: mounttest.User, Password: mounttest.Password},
+				oraclesim.User{Name: second, Password: mounttest.Password})
 			m.Write()
 			m.Sim.Pod().ResetLogs()
 			sent := test.sent

@@ -48,7 +48,8 @@ func TestReplacedStandbyPasswordIsRefused(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword}, "standby_password", "reconcile/gl account=standby action=adopt")
+	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword},
+		"standby_password", "reconcile/gl account=standby action=adopt")
 }
 
 // Deleting an integration deletes its passwords, but the engine remembers which ones were replaced.

@@ -27,7 +27,10 @@ func TestFailedRotationIsError(t *testing.T) {
 		"the client may not set it": {
 			mounttest.ThroughDomain, func(m *mounttest.Mount) error {
 				mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveClient(mounttest.ClientID))
-				return m.Sim.Pod().Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}})
+				return m.Sim.Pod().Domain.AddClient(oraclesim.Client{
+					ID:     mounttest.ClientID,
+					Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers},
+				})
 			},
 			"directory_refused", "User Administrator",
 		},

@@ -59,17 +59,20 @@ var lockSwitches = map[string]switchCase{
 		m.CheckAndAssert("later", map[string]any{"state": "ok"})
 		m.AssertLogins(1)
 	}},
-	"LockEndsAtLogin": {on: oraclesim.Switches{LockEndsAtLogin: true, LockDuration: 10 * time.Minute}, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		p.AdvanceClock(-3 * time.Hour)
-		m.FailLogins(mounttest.User, 5)
-		p.AdvanceClock(3 * time.Hour)
-		m.Sim.Pod().ResetLogs()
-		if state, err := p.State(mounttest.User); err != nil || !state.Locked {
-			m.T.Errorf("the lock is not shown any more (%v)", err)
-		}
-		m.CheckAndAssert("it was over hours ago", map[string]any{"state": "ok"})
-		m.AssertLogins(1)
-	}},
+	"LockEndsAtLogin": {
+		on: oraclesim.Switches{LockEndsAtLogin: true, LockDuration: 10 * time.Minute}, directory: "domain",
+		run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+			p.AdvanceClock(-3 * time.Hour)
+			m.FailLogins(mounttest.User, 5)
+			p.AdvanceClock(3 * time.Hour)
+			m.Sim.Pod().ResetLogs()
+			if state, err := p.State(mounttest.User); err != nil || !state.Locked {
+				m.T.Errorf("the lock is not shown any more (%v)", err)
+			}
+			m.CheckAndAssert("it was over hours ago", map[string]any{"state": "ok"})
+			m.AssertLogins(1)
+		},
+	},
 	"LockedLoginsExtendLock": {on: oraclesim.Switches{LockedLoginsExtendLock: true}, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		m.FailLogins(mounttest.User, 5)
 		before, err := p.State(mounttest.User)
@@ -95,7 +98,8 @@ var lockSwitches = map[string]switchCase{
 		m.LockAndUnlock()
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 		// The directory counts no failure, so the status does not claim that the password is wrong.
-		mounttest.AssertFields(m.T, "in the lag", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "unlocked_waiting", "refused_logins": 1, "attempts_left": 5})
+		mounttest.AssertFields(m.T, "in the lag", m.Read("status/gl"),
+			map[string]any{"state": "rejected", "reason": "unlocked_waiting", "refused_logins": 1, "attempts_left": 5})
 		m.SkipTime(61 * time.Minute)
 		m.CheckAndAssert("after the lag", map[string]any{"state": "ok"})
 	}},

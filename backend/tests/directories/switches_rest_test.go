@@ -102,8 +102,10 @@ var domainSwitches = map[string]switchCase{
 		m.AssertLogins(2)
 	}},
 	"DomainPolicyUnreadable": {on: oraclesim.Switches{DomainPolicyUnreadable: true}, directory: "domain", run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		status := m.CheckAndAssert("without its rules", map[string]any{"state": "ok", "attempts_left": nil, "foreign_failed_logins": 0, "password_set_source": "directory"})
-		mounttest.AssertFields(m.T, "the rules", status["rules"].(map[string]any), map[string]any{"source": "policy", "password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": nil})
+		status := m.CheckAndAssert("without its rules",
+			map[string]any{"state": "ok", "attempts_left": nil, "foreign_failed_logins": 0, "password_set_source": "directory"})
+		mounttest.AssertFields(m.T, "the rules", status["rules"].(map[string]any),
+			map[string]any{"source": "policy", "password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": nil})
 		m.FailLogins(mounttest.User, 4)
 		m.CheckAndAssert("others fail", map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 4})
 		mounttest.AssertFields(m.T, "the directory", m.Read("directories/domain"), map[string]any{"state": "ok"})

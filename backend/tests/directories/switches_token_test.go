@@ -45,34 +45,41 @@ func assertSignerRefused(m *mounttest.Mount, places ...string) {
 var tokenSwitches = map[string]switchCase{
 	"PasswordLoginsEnded": {on: oraclesim.Switches{PasswordLoginsEnded: true}, late: true, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		addSigner(m, nil)
-		m.CheckAndAssert("the password is refused", map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
+		m.CheckAndAssert("the password is refused",
+			map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
 		m.AssertLogins(1)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
 	}},
-	"BearerRefusalsCount": {on: oraclesim.Switches{BearerRefusalsCount: true, DomainNotLoginStore: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		tokenOnly(m)
-		mounttest.Must(m.T, p.Disable(mounttest.User)) // only in Fusion: the domain still issues tokens
-		for range 10 {
-			m.CheckAndAssert("refused tokens", map[string]any{"state": "rejected", "reason": "token_refused"})
-		}
-		if state, err := p.State(mounttest.User); err != nil || state.Locks != 0 {
-			m.T.Errorf("refused tokens locked the user %d times (%v)", state.Locks, err)
-		}
-		mounttest.Must(m.T, p.Enable(mounttest.User))
-		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
-		m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
-	}},
-	"LockedUserTokenRefused": {on: oraclesim.Switches{LockedUserTokenRefused: true, NoAPILockLag: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		tokenOnly(m)
-		m.Read("token/gl")
-		mounttest.Must(m.T, p.Lock(mounttest.User))
-		// The pod refuses the cached token, and the domain issues no new one.
-		m.CheckAndAssert("locked", map[string]any{"state": "rejected", "reason": "token_denied"})
-		mounttest.Must(m.T, p.Unlock(mounttest.User))
-		m.Restart() // otherwise the engine waits before it asks the domain again
-		m.CheckAndAssert("the lock has ended", map[string]any{"state": "ok"})
-	}},
+	"BearerRefusalsCount": {
+		on:   oraclesim.Switches{BearerRefusalsCount: true, DomainNotLoginStore: true},
+		late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+			tokenOnly(m)
+			mounttest.Must(m.T, p.Disable(mounttest.User)) // only in Fusion: the domain still issues tokens
+			for range 10 {
+				m.CheckAndAssert("refused tokens", map[string]any{"state": "rejected", "reason": "token_refused"})
+			}
+			if state, err := p.State(mounttest.User); err != nil || state.Locks != 0 {
+				m.T.Errorf("refused tokens locked the user %d times (%v)", state.Locks, err)
+			}
+			mounttest.Must(m.T, p.Enable(mounttest.User))
+			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+			m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
+		},
+	},
+	"LockedUserTokenRefused": {
+		on:   oraclesim.Switches{LockedUserTokenRefused: true, NoAPILockLag: true},
+		late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+			tokenOnly(m)
+			m.Read("token/gl")
+			mounttest.Must(m.T, p.Lock(mounttest.User))
+			// The pod refuses the cached token, and the domain issues no new one.
+			m.CheckAndAssert("locked", map[string]any{"state": "rejected", "reason": "token_denied"})
+			mounttest.Must(m.T, p.Unlock(mounttest.User))
+			m.Restart() // otherwise the engine waits before it asks the domain again
+			m.CheckAndAssert("the lock has ended", map[string]any{"state": "ok"})
+		},
+	},
 	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.CheckAndAssert("by the user's own token", map[string]any{"state": "ok"})

@@ -20,8 +20,14 @@ func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 		directory string
 		do, undo  func(*oraclesim.Pod) error
 	}{
-		"unlocked":  {"domain", func(p *oraclesim.Pod) error { return p.Lock(mounttest.User) }, func(p *oraclesim.Pod) error { return p.Unlock(mounttest.User) }},
-		"activated": {"fusion", func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) }, func(p *oraclesim.Pod) error { return p.Enable(mounttest.User) }},
+		"unlocked": {
+			"domain", func(p *oraclesim.Pod) error { return p.Lock(mounttest.User) },
+			func(p *oraclesim.Pod) error { return p.Unlock(mounttest.User) },
+		},
+		"activated": {
+			"fusion", func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) },
+			func(p *oraclesim.Pod) error { return p.Enable(mounttest.User) },
+		},
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
@@ -94,7 +100,8 @@ func TestReleaseDuringLockLagSpendsOneLogin(t *testing.T) {
 		t.Errorf("%d logins", n)
 	}
 	m.SkipTime(2 * time.Hour)
-	mounttest.AssertFields(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok", "refused_logins": 0})
+	mounttest.AssertFields(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data,
+		map[string]any{"state": "ok", "refused_logins": 0})
 }
 
 func TestReactivationGrantsNoExtraLogins(t *testing.T) {

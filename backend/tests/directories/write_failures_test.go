@@ -106,7 +106,8 @@ func TestStorageFailureAtEachWrite(t *testing.T) {
 					if !refused && !tt.done(m) {
 						t.Errorf("%s: it said that it was done: %v", point, answer)
 					}
-					if refused && !applied && name != "a directory is deleted" && name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.done(m) {
+					if refused && !applied && name != "a directory is deleted" &&
+						name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.done(m) {
 						t.Errorf("%s: it said that it failed (%v), and was made", point, err)
 					}
 					for path, secret := range map[string]string{"integrations/gl": mounttest.Password, "directories/domain": mounttest.ClientKey} {

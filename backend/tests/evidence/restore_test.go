@@ -71,10 +71,12 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 		seq := m.Read("status/gl")["event_seq"]
 		m.Sim.Pod().ResetLogs()
 		m.Restart()
-		if m.Advance(time.Second - time.Millisecond); lookups() != 10 {
+		m.Advance(time.Second - time.Millisecond)
+		if lookups() != 10 {
 			t.Errorf("%d requests in the first second, want 10", lookups())
 		}
-		if m.Advance(time.Hour); lookups() != more+1 {
+		m.Advance(time.Hour)
+		if lookups() != more+1 {
 			t.Errorf("%d requests, want one for each of %d accounts", lookups(), more+1)
 		}
 		m.AssertLogins(0)

@@ -174,7 +174,8 @@ func TestFirstScheduledRotationWaitsForFirewall(t *testing.T) {
 		withDirectory(m, "identity_domain")
 		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
 		setSwitches(m, oraclesim.Switches{Firewall: oraclesim.FirewallText})
-		if m.Advance(4 * day); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+		m.Advance(4 * day)
+		if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
 			t.Error("the served password was replaced by one that no login could verify")
 		}
 		setSwitches(m, oraclesim.Switches{})

@@ -113,7 +113,8 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	m.Ok(remove, "integrations/gl", nil)
 	audit := auditEvents(m, nil)
 	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
-		mounttest.AssertFields(t, source, events[0], fields{"result": "rotated", "account": mounttest.StandbyUser, "actor": "oidc-operator", "credential_version": 2})
+		mounttest.AssertFields(t, source, events[0],
+			fields{"result": "rotated", "account": mounttest.StandbyUser, "actor": "oidc-operator", "credential_version": 2})
 		mounttest.AssertFields(t, source, events[1], fields{"result": "failed", "account": mounttest.User})
 	}
 }
@@ -121,7 +122,11 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 func TestChangedRolesAreReportedOnce(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
-	checks := func() { m.Check(); m.Restart(); m.Check() }
+	checks := func() {
+		m.Check()
+		m.Restart()
+		m.Check()
+	}
 	mounttest.Must(t, m.Sim.Pod().AddRole(mounttest.User, oraclesim.Role{Code: "SEC", Name: "IT Security Manager"}))
 	if got := eventsCausedBy(m, checks); got != "roles integration [IT Security Manager]" {
 		t.Errorf("events: %q", got)

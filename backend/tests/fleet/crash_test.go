@@ -34,11 +34,14 @@ func TestCrashLosesNoRotationEvent(t *testing.T) {
 					m.Ok(write, "rotate/gl", nil)
 				}
 				after = m.Read("creds/gl")
-				if m.Ok(next, "integrations/gl", fields{"owner": fmt.Sprint(n)}); next == remove {
+				m.Ok(next, "integrations/gl", fields{"owner": fmt.Sprint(n)})
+				if next == remove {
 					m.Write(fields{"password": after["password"], "directory": directory})
 				}
 			})
-			if got, want := strings.Count(events, "rotated"), after["credential_version"].(int)-before["credential_version"].(int); got != want {
+			got := strings.Count(events, "rotated")
+			want := after["credential_version"].(int) - before["credential_version"].(int)
+			if got != want {
 				t.Errorf("crash at write %d, then %s: %d rotations, but the events are %q", n, next, want, events)
 			}
 		}

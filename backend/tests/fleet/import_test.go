@@ -33,7 +33,8 @@ func TestPolicyWriteAnnouncesRotations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.SetPasswordAge(72)
-	if answer := m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"}); answer == nil || !strings.Contains(fmt.Sprint(answer.Warnings), " gl ") {
+	answer := m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
+	if answer == nil || !strings.Contains(fmt.Sprint(answer.Warnings), " gl ") {
 		t.Errorf("the rotation is not announced: %v", answer)
 	}
 }
@@ -55,7 +56,8 @@ func TestSpreadsheetFormatsAreAccepted(t *testing.T) {
 		"2026-11-03": "00:00", "2026-11-03 14:00": "14:00", "2026-11-03T14:00:00+0100": "13:00", "2026-11-03 14:00:00 -05:00": "19:00",
 	} {
 		m.Write(fields{"password_set_time": text, "modules": "GL; AP", "description": " Month-end\r\nclose "})
-		mounttest.AssertFields(t, text, m.Read("integrations/gl"), fields{"password_set_time": "2026-11-03T" + want + ":00Z", "modules": "[GL AP]", "description": "Month-end close"})
+		mounttest.AssertFields(t, text, m.Read("integrations/gl"),
+			fields{"password_set_time": "2026-11-03T" + want + ":00Z", "modules": "[GL AP]", "description": "Month-end close"})
 	}
 	for _, bad := range []fields{{"password_set_time": "03/11/2026"}, {"owner": "a\x1b[2J"}, {"owner": strings.Repeat("ä", 201)}} {
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", bad)

@@ -52,7 +52,8 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 
 		stored := m.Stored()
 		m.Sim.Pod().ResetLogs()
-		if wantMove(m, fields{"dry_run": true}, "would_move"); !maps.Equal(stored, m.Stored()) || len(m.Sim.Pod().Requests()) > 0 {
+		wantMove(m, fields{"dry_run": true}, "would_move")
+		if !maps.Equal(stored, m.Stored()) || len(m.Sim.Pod().Requests()) > 0 {
 			t.Errorf("%s: the dry run wrote or logged in", mode)
 		}
 		wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
@@ -129,7 +130,8 @@ func TestRewrittenMoveRequiresItsID(t *testing.T) {
 			wantMove(m, fields{"dry_run": true}, "would_move")
 		}
 	}
-	first, second := fields{"new_server_url": "https://localhost:1"}, fields{"new_server_url": "https://localhost:2"}
+	first := fields{"new_server_url": "https://localhost:1"}
+	second := fields{"new_server_url": "https://localhost:2"}
 	withCA := fields{"new_server_url": "https://localhost:2", "new_ca_cert": string(m.Sim.CACertPEM())}
 	permit(first, false, false)
 	permit(first, false, false)
@@ -216,7 +218,8 @@ func TestMoveSendsNothingThatItCannotRecord(t *testing.T) {
 	permitMove(m)
 	m.Sim.Pod().ResetLogs()
 	storage.SetHook(mounttest.FailPuts("audit/"))
-	if wantMove(m, nil, "failed"); len(m.Sim.Pod().Requests()) > 0 {
+	wantMove(m, nil, "failed")
+	if len(m.Sim.Pod().Requests()) > 0 {
 		t.Error("the pod got a request")
 	}
 }

@@ -84,7 +84,9 @@ func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
-		m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{Aliases: []*logical.Alias{{Metadata: map[string]string{"role_name": "billing"}}}}
+		m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{
+			Aliases: []*logical.Alias{{Metadata: map[string]string{"role_name": "billing"}}},
+		}
 		m.As(logical.Request{DisplayName: "approle", EntityID: "e1"}, read, "creds/gl", nil)
 		m.Advance(time.Second)
 		m.Restart()

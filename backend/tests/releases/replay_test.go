@@ -81,7 +81,10 @@ func start(t *testing.T) func(exchange) exchange {
 	for _, name := range []string{"API_GL", "API_A", "API_B", "API_C", "API_TOKEN"} {
 		users = append(users, oraclesim.User{Name: name, Password: password})
 	}
-	sim, err := oraclesim.Start(oraclesim.Config{Domain: true, Users: users, Clients: []oraclesim.Client{{ID: "one", Secret: password}, {ID: "two", Secret: password}}})
+	sim, err := oraclesim.Start(oraclesim.Config{
+		Domain: true, Users: users,
+		Clients: []oraclesim.Client{{ID: "one", Secret: password}, {ID: "two", Secret: password}},
+	})
 	must(t, err)
 	t.Cleanup(sim.Close)
 	config := logical.TestBackendConfig()
@@ -98,7 +101,8 @@ func start(t *testing.T) func(exchange) exchange {
 			must(t, json.Unmarshal([]byte(values.Replace(string(e.Data))), &req.Data))
 		}
 		answer, err := b.HandleRequest(t.Context(), req)
-		if e.Status, e.Fields = statusOf(req, answer, err), nil; e.Status != http.StatusOK {
+		e.Status, e.Fields = statusOf(req, answer, err), nil
+		if e.Status != http.StatusOK {
 			return e
 		}
 		text, err := json.Marshal(answer.Data)

@@ -97,7 +97,8 @@ func TestDryRunDoesNotRevealStoredPassword(t *testing.T) {
 			}
 			for i, guess := range []string{stored, "Guessed-Horse-1"} {
 				request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
-				if answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request); answers[i].Status == http.StatusOK {
+				answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request)
+				if answers[i].Status == http.StatusOK {
 					answers[i].Warnings = m.Ok(patch, "integrations/gl", request).Warnings
 				}
 			}

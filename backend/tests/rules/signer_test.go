@@ -116,7 +116,8 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 func TestSignerIsVerifiedForStandby(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	m.Ok(patch, "integrations/single", fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
+	m.Ok(patch, "integrations/single",
+		fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
 	m.RefusedAs(usererror.TokenDenied, patch, "integrations/single", fields{"signer": "fin"}, "API_UNKNOWN")
 }
 

@@ -18,7 +18,10 @@ func TestWriteNamesReplacedAddress(t *testing.T) {
 	t.Parallel()
 	for _, operation := range []logical.Operation{write, patch} {
 		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-		for path, entry := range map[string]fields{"integrations/gl": m.Fields(), "directories/pod": m.FusionFields(nil), "directories/idm": m.DomainFields(nil)} {
+		for path, entry := range map[string]fields{
+			"integrations/gl": m.Fields(),
+			"directories/pod": m.FusionFields(nil), "directories/idm": m.DomainFields(nil),
+		} {
 			field := "url"
 			if entry[field] == nil {
 				field = "server_url"

@@ -54,7 +54,8 @@ func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 		defer m.Backend.Cleanup(t.Context())
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 1})
 		for i := range pods {
-			name, fields := fmt.Sprintf("gl%d", i), map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
+			name := fmt.Sprintf("gl%d", i)
+			fields := map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
 			if i%10 > 0 {
 				m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.FakePodFields(fields))
 				continue

@@ -32,7 +32,11 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 	}{
 		{"created", func() { m.Write() }, "integration-write integrations/gl ok logged_in, state-change status/gl ok logged_in"},
 		{"checked", func() { m.Check() }, ""},
-		{"read", func() { m.Read("creds/gl"); m.Read("status/gl"); m.Read("report") }, ""},
+		{"read", func() {
+			m.Read("creds/gl")
+			m.Read("status/gl")
+			m.Read("report")
+		}, ""},
 		{"a policy", func() { m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"unlock_delay": 0}) }, ""},
 		{"a directory is written", func() { m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"timeout": 9}) }, ""},
 		{"another timeout", func() { patch(map[string]any{"timeout": 7}) }, "integration-write integrations/gl ok logged_in"},
@@ -42,10 +46,19 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 		}, ""},
 		{"the hold that it began", func() { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) }, ""},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, "integration-write integrations/gl ok logged_in"},
-		{"locked", func() { mounttest.Must(t, pod.Lock(mounttest.User)); m.Check() }, "state-change status/gl locked account_locked"},
+		{"locked", func() {
+			mounttest.Must(t, pod.Lock(mounttest.User))
+			m.Check()
+		}, "state-change status/gl locked account_locked"},
 		{"still locked", func() { m.Check() }, ""},
-		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Check() }, "state-change status/gl ok logged_in"},
-		{"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) }, "integration-write integrations/gl paused paused, state-change status/gl paused paused"},
+		{"unlocked", func() {
+			mounttest.Must(t, pod.Unlock(mounttest.User))
+			m.Check()
+		}, "state-change status/gl ok logged_in"},
+		{
+			"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) },
+			"integration-write integrations/gl paused paused, state-change status/gl paused paused",
+		},
 		{"unverified", func() {
 			patch(map[string]any{"paused_until": nil, "password": "Second-Horse-9", "verify_connection": false})
 		}, "integration-write integrations/gl unchecked never_checked, state-change status/gl unchecked never_checked"},
@@ -56,8 +69,10 @@ func TestChangesAreSentToEventBus(t *testing.T) {
 		step.do()
 		var got []string
 		for _, event := range b.Take() {
-			got = append(got, fmt.Sprint(strings.TrimPrefix(event.Kind, "oracle-financials/"), " ", event.Data["path"], " ", event.Data["state"], " ", event.Data["reason"]))
-			if event.Data["data_path"] != "status/gl" || event.Data["name"] != "gl" || event.Data["modified"] != "true" || !strings.HasPrefix(event.Kind, "oracle-financials/") {
+			got = append(got, fmt.Sprint(strings.TrimPrefix(event.Kind, "oracle-financials/"),
+				" ", event.Data["path"], " ", event.Data["state"], " ", event.Data["reason"]))
+			if event.Data["data_path"] != "status/gl" || event.Data["name"] != "gl" ||
+				event.Data["modified"] != "true" || !strings.HasPrefix(event.Kind, "oracle-financials/") {
 				t.Errorf("%s: %s says %v", step.what, event.Kind, event.Data)
 			}
 			for _, secret := range []string{mounttest.Password, "Second-Horse-9", "Wrong-Horse-9", mounttest.AdminSecret, mounttest.ClientKey} {
@@ -137,7 +152,8 @@ func TestSweepSendsEventWhenPasswordStartsExpiring(t *testing.T) {
 		mounttest.Must(t, engine.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
 		defer engine.Cleanup(t.Context())
 		m.Backend = engine
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(time.Now().Add(-75 * 24 * time.Hour))}))
+		m.Ok(logical.UpdateOperation, "integrations/gl",
+			mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(time.Now().Add(-75 * 24 * time.Hour))}))
 		b.Take()
 		time.Sleep(30 * 24 * time.Hour)
 		var got []string

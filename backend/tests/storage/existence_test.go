@@ -25,7 +25,9 @@ func TestWriteToUnreadableMountReportsCause(t *testing.T) {
 			t.Errorf("%s: a write says %q, and a read %q", path, said, reason)
 		}
 	}
-	if _, _, err := m.Backend.HandleExistenceCheck(t.Context(), &logical.Request{Operation: logical.CreateOperation, Path: "nothing/here"}); !errors.Is(err, logical.ErrUnsupportedPath) {
+	_, _, err := m.Backend.HandleExistenceCheck(t.Context(),
+		&logical.Request{Operation: logical.CreateOperation, Path: "nothing/here"})
+	if !errors.Is(err, logical.ErrUnsupportedPath) {
 		t.Errorf("for an unknown path it says %v", err)
 	}
 }
@@ -34,7 +36,10 @@ func TestWriteToUnreadableMountReportsCause(t *testing.T) {
 func TestUpdateCreatesNothing(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.UpdateOperation, Path: "policies/p", Data: map[string]any{"rotation_period": "30d"}, Storage: m.Storage})
+	_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{
+		Operation: logical.UpdateOperation, Path: "policies/p",
+		Data: map[string]any{"rotation_period": "30d"}, Storage: m.Storage,
+	})
 	var coded logical.HTTPCodedError
 	if !errors.As(err, &coded) || coded.Code() != 503 {
 		t.Errorf("got %v", err)

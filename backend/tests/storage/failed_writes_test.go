@@ -46,7 +46,8 @@ func TestRefusalShowsAfterRecordWriteFails(t *testing.T) {
 func TestUnverifiedUserIsUncheckedAfterRecordWriteFails(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts("record/"))
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
+		m.Ok(logical.PatchOperation, "integrations/gl",
+			map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
 		disk.SetHook(nil)
 		m.Backend.Cleanup(t.Context())
 		*m = *mounttest.NewFakePodMount(t, disk, pod)

@@ -41,7 +41,10 @@ func TestChangeWritesRecordOnce(t *testing.T) {
 	log.take()
 	pod := m.Sim.Pod()
 	change := func(password string) func() {
-		return func() { mounttest.Must(t, pod.SetPassword(mounttest.User, password)); m.Check() }
+		return func() {
+			mounttest.Must(t, pod.SetPassword(mounttest.User, password))
+			m.Check()
+		}
 	}
 	for _, step := range []struct {
 		what string

@@ -25,16 +25,34 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 		do   func()
 		want map[string]any
 	}{
-		{"created", func() { m.As(ada, logical.CreateOperation, "integrations/gl", m.Fields()) }, map[string]any{"kind": "write", "from_state": nil, "to_state": "ok", "actor": "token-ada", "credential_version": 1}},
-		{"another timeout", func() { patch(map[string]any{"timeout": 7}) }, map[string]any{"kind": "write", "from_state": "ok", "to_state": "ok", "actor": "token-ada"}},
+		{
+			"created", func() { m.As(ada, logical.CreateOperation, "integrations/gl", m.Fields()) },
+			map[string]any{"kind": "write", "from_state": nil, "to_state": "ok", "actor": "token-ada", "credential_version": 1},
+		},
+		{
+			"another timeout", func() { patch(map[string]any{"timeout": 7}) },
+			map[string]any{"kind": "write", "from_state": "ok", "to_state": "ok", "actor": "token-ada"},
+		},
 		{"refused", func() {
 			mounttest.Must(t, pod.Lock(mounttest.User))
 			m.As(ada, logical.UpdateOperation, "check/gl", nil)
 		}, map[string]any{"kind": "hold", "from_state": "ok", "to_state": "rejected", "reason": "login_refused", "actor": "token-ada"}},
-		{"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) }, map[string]any{"kind": "pause", "from_state": "rejected", "to_state": "rejected"}},
+		{
+			"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) },
+			map[string]any{"kind": "pause", "from_state": "rejected", "to_state": "rejected"},
+		},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, map[string]any{"kind": "write"}},
-		{"locked", func() { m.Check() }, map[string]any{"kind": "check", "from_state": "rejected", "to_state": "locked", "reason": "account_locked", "actor": "unknown"}},
-		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Check() }, map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting"}},
+		{
+			"locked", func() { m.Check() },
+			map[string]any{"kind": "check", "from_state": "rejected", "to_state": "locked", "reason": "account_locked", "actor": "unknown"},
+		},
+		{
+			"unlocked", func() {
+				mounttest.Must(t, pod.Unlock(mounttest.User))
+				m.Check()
+			},
+			map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting"},
+		},
 		{"released", func() {
 			pod.AdvanceClock(2 * time.Hour)
 			m.As(ada, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
@@ -44,7 +62,10 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 			mounttest.Must(t, pod.SetPassword(mounttest.User, "Second-Horse-9"))
 			patch(map[string]any{"password": "Second-Horse-9"})
 		}, map[string]any{"kind": "write", "from_state": "ok", "to_state": "ok", "credential_version": 2}},
-		{"stored unverified", func() { patch(map[string]any{"password": "Third-Horse-9", "verify_connection": false}) }, map[string]any{"kind": "write", "from_state": "ok", "to_state": "unchecked", "credential_version": 3}},
+		{
+			"stored unverified", func() { patch(map[string]any{"password": "Third-Horse-9", "verify_connection": false}) },
+			map[string]any{"kind": "write", "from_state": "ok", "to_state": "unchecked", "credential_version": 3},
+		},
 	}
 	for i, step := range steps {
 		step.do()
@@ -146,8 +167,14 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 		want := []map[string]any{
 			{"kind": "pause", "to_state": "paused", "time": mounttest.FormatTime(began)},
 			{"kind": "pause", "from_state": "paused", "to_state": "ok", "time": mounttest.FormatTime(began.Add(48 * time.Hour)), "actor": "engine"},
-			{"kind": "check", "from_state": "ok", "to_state": "expiring", "reason": "password_expiring", "time": mounttest.FormatTime(began.Add(6 * 24 * time.Hour)), "actor": "engine"},
-			{"kind": "check", "to_state": "expiring", "reason": "password_past_expiry", "time": mounttest.FormatTime(began.Add(20 * 24 * time.Hour)), "actor": "engine"},
+			{
+				"kind": "check", "from_state": "ok", "to_state": "expiring", "reason": "password_expiring",
+				"time": mounttest.FormatTime(began.Add(6 * 24 * time.Hour)), "actor": "engine",
+			},
+			{
+				"kind": "check", "to_state": "expiring", "reason": "password_past_expiry",
+				"time": mounttest.FormatTime(began.Add(20 * 24 * time.Hour)), "actor": "engine",
+			},
 			{"kind": "check", "from_state": "expiring", "to_state": "ok", "time": mounttest.FormatTime(began.Add(30 * 24 * time.Hour)), "actor": "engine"},
 		}
 		events := m.ConsistentEvents("a month")

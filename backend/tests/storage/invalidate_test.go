@@ -15,7 +15,8 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(20)...)
 	for i := range 20 {
-		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%d", i), m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i), "verify_connection": false}))
+		m.Ok(logical.UpdateOperation, fmt.Sprintf("integrations/i%d", i),
+			m.Fields(map[string]any{"username": fmt.Sprintf("API_%d", i), "verify_connection": false}))
 	}
 	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
 	directory := map[string]any{
@@ -57,7 +58,10 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 			"a policy that is gone", func() { m.Ok(logical.DeleteOperation, "policies/p", nil) },
 			[]string{"policy/p"},
 			[]string{"policy/p"},
-			func() bool { standby.Refused(404, logical.ReadOperation, "policies/p", nil); return true },
+			func() bool {
+				standby.Refused(404, logical.ReadOperation, "policies/p", nil)
+				return true
+			},
 		},
 		{
 			"the settings", func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 5}) },
@@ -75,7 +79,10 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 			"a directory that is gone", func() { m.Ok(logical.DeleteOperation, "directories/d", nil) },
 			[]string{"directory/d", "health/d"},
 			[]string{"directory/d"},
-			func() bool { standby.Refused(404, logical.ReadOperation, "directories/d", nil); return true },
+			func() bool {
+				standby.Refused(404, logical.ReadOperation, "directories/d", nil)
+				return true
+			},
 		},
 	} {
 		step.write()
@@ -89,7 +96,8 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 		if reads := log.takeReads(""); !slices.Equal(reads, step.reads) {
 			t.Errorf("%s: %v were read, want %v", step.name, reads, step.reads)
 		}
-		if step.shows(); len(log.takeReads("")) != 0 {
+		step.shows()
+		if len(log.takeReads("")) != 0 {
 			t.Errorf("%s: storage was asked a second time", step.name)
 		}
 	}

@@ -22,7 +22,8 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
 	other.Restart()
 	other.Ok(logical.DeleteOperation, "integrations/a", nil)
-	other.Ok(logical.UpdateOperation, "integrations/b", map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
+	other.Ok(logical.UpdateOperation, "integrations/b",
+		map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
 	for _, key := range []string{"integration/a", "integration/b", "record/b"} {
 		m.Backend.InvalidateKey(t.Context(), key)
 	}
@@ -48,7 +49,8 @@ func TestDirectoryWithSameUserChangesIntegrationReport(t *testing.T) {
 	} {
 		change()
 		var names []string
-		if names, _, _, revision = m.Report(revision); !slices.Equal(names, []string{"gl"}) {
+		names, _, _, revision = m.Report(revision)
+		if !slices.Equal(names, []string{"gl"}) {
 			t.Errorf("%q changed, want gl", names)
 		}
 	}

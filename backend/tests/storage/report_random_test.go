@@ -46,7 +46,8 @@ func TestReportSinceRevisionListsExactChanges(t *testing.T) {
 				m.Ok(logical.UpdateOperation, path, map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})
 				touched[name] = true
 			default:
-				m.Ok(logical.UpdateOperation, path, m.Fields(map[string]any{"username": name, "verify_connection": false, "paused_until": "", "pause_reason": ""}))
+				m.Ok(logical.UpdateOperation, path,
+					m.Fields(map[string]any{"username": name, "verify_connection": false, "paused_until": "", "pause_reason": ""}))
 				there[name], touched[name] = true, true
 			}
 			names, deleted, counts, _ := m.Report(base)

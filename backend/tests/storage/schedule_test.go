@@ -67,7 +67,8 @@ func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)}))
+		m.Ok(logical.UpdateOperation, "integrations/gl",
+			mounttest.FakePodFields(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)}))
 		revision := m.Read("report")["revision"]
 		if changed := m.ReadSince(revision); len(changed["integrations"].([]any)) != 0 || changed["full"] != false {
 			t.Errorf("at once, changed: %v", changed["integrations"])

@@ -82,7 +82,10 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 	for name, live := range written.Live {
 		users = append(users, oraclesim.User{Name: name, Password: live, IdentityAdmin: name == mounttest.AdminUser || name == "API_SELF"})
 	}
-	sim, err := oraclesim.Start(oraclesim.Config{Domain: true, Users: users, Clients: []oraclesim.Client{{ID: mounttest.ClientID, Secret: mounttest.ClientKey}}})
+	sim, err := oraclesim.Start(oraclesim.Config{
+		Domain: true, Users: users,
+		Clients: []oraclesim.Client{{ID: mounttest.ClientID, Secret: mounttest.ClientKey}},
+	})
 	mounttest.Must(t, err)
 	t.Cleanup(sim.Close)
 

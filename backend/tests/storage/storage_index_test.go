@@ -43,7 +43,8 @@ func (s *indexTracker) enter(state *logical.WALState, key string) {
 	if s.answered[state] {
 		s.t.Errorf("%s was written in the context of a request that is answered", key)
 	}
-	if s.writing[state]++; s.writing[state] > 1 {
+	s.writing[state]++
+	if s.writing[state] > 1 {
 		s.t.Errorf("%s was written while another write noted its index in the same context", key)
 	}
 }
@@ -116,7 +117,10 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 		timeout   time.Duration
 	}{
 		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
-		"a look-up":  {func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation, "check/gl", mounttest.CallOther, 2, time.Minute},
+		"a look-up": {
+			func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation,
+			"check/gl", mounttest.CallOther, 2, time.Minute,
+		},
 		"a request for a token": {func(m *mounttest.Mount) {
 			m.AddSigner(nil)
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})

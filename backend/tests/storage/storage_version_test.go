@@ -28,7 +28,8 @@ func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 			for path, operation := range map[string]logical.Operation{
 				"status/gl": logical.ReadOperation, "report": logical.ReadOperation, "check/gl": logical.UpdateOperation, "rotate/gl": logical.UpdateOperation,
 			} {
-				if text := m.Refused(500, operation, path, nil); !strings.Contains(text, "later version of the engine") || !strings.Contains(text, "upgrade the plugin") {
+				text := m.Refused(500, operation, path, nil)
+				if !strings.Contains(text, "later version of the engine") || !strings.Contains(text, "upgrade the plugin") {
 					t.Errorf("%s: %s", path, text)
 				}
 			}
