@@ -1,0 +1,339 @@
+package settling_test
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+func TestAcceptedChangeIsVerified(t *testing.T) {
+	runScenarios(t, []scenario{
+		{
+			name: "fusion", mode: fusion,
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "domain", mode: domain,
+			trace: "set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "self-managed", mode: selfManaged,
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "fusion pair", mode: fusionPair,
+			trace: "login old accepted, set new1 accepted, login new1 accepted",
+			state: "idle: new1 was old; standby other",
+		},
+		{
+			name: "domain pair", mode: domainPair,
+			trace: "set new1 accepted, login new1 accepted",
+			state: "idle: new1 was old; standby other",
+		},
+		{
+			name: "directory", mode: directory,
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "pair does not serve an unverified password", mode: fusionPair, given: given(rotateOnce, ignoreChanges),
+			trace: "login old accepted, set new1 accepted, login new1 refused, 1h0m0s, login new1 refused",
+			state: "idle (not_proved): other was first; standby old or new1",
+		},
+		{
+			name: "operator repairs a refused account", mode: fusion, requested: true, given: given(refuseEngine(2)),
+			trace: "set new1 accepted, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+	})
+}
+
+func TestRefusedChange(t *testing.T) {
+	threeTimes := failChanges(breaksRules, breaksRules, breaksRules)
+	revokeAdmin := func(f *fixture) {
+		mounttest.Must(f.t, f.pod.SetIdentityAdmin(mounttest.AdminUser, false))
+		mounttest.Must(f.t, f.pod.SetIdentityAdmin(f.user, false))
+	}
+	runScenarios(t, []scenario{
+		{
+			name: "by the rules, once", mode: fusion, given: given(failChanges(breaksRules)),
+			trace: "login old accepted, set new1 policy, login old accepted, set new2 accepted, 5s, login new2 accepted",
+			state: "idle: new2 was old",
+		},
+		{
+			name: "by the rules, twice", mode: domain, given: given(failChanges(breaksRules, breaksRules)),
+			trace: "set new1 policy, set new2 policy, set new3 accepted, 5s, login new3 accepted",
+			state: "idle: new3 was old",
+		},
+		{
+			name: "by the rules, three times", mode: fusion, given: given(threeTimes),
+			trace: "login old accepted, set new1 policy, login old accepted, set new2 policy, login old accepted, set new3 policy",
+			state: "idle (policy_refused): old",
+		},
+		{
+			name: "by the rules, three times, self-managed", mode: selfManaged, given: given(threeTimes),
+			trace: "login old accepted, set new1 policy, login old accepted, set new2 policy, login old accepted, set new3 policy",
+			state: "idle (policy_refused): old",
+		},
+		{
+			name: "by the rules, and the generator fails", mode: fusion,
+			given: given(failChanges(breaksRules), breakGeneratorAfter(1)),
+			trace: "login old accepted, set new1 policy",
+			state: "idle (generator_failed): old",
+		},
+		{
+			name: "by the rules, and the next request is lost", mode: domain,
+			given: given(failChanges(breaksRules, requestLost)),
+			trace: "set new1 policy, set new2 unknown",
+			state: "idle (not_applied): old or new2",
+		},
+		{
+			name: "401 for the client", mode: domain, given: given(failChanges(unauthorized, unauthorized)),
+			trace: "set new1 denied",
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "401, self-managed", mode: selfManaged, given: given(at("before set", 1, setForeignPassword)),
+			trace: "login old accepted, set new1 denied",
+			state: "idle (current_refused): old",
+		},
+		{
+			name: "403 for the administrator", mode: fusion, given: given(at("before set", 1, revokeAdmin)),
+			trace: "login old accepted, set new1 denied",
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "403, self-managed", mode: selfManaged, given: given(at("before set", 1, revokeAdmin)),
+			trace: "login old accepted, set new1 denied",
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "404", mode: fusion, given: given(failChanges(notFound)),
+			trace: "login old accepted, set new1 not_done",
+			state: "idle (not_done): old",
+		},
+		{
+			name: "404, self-managed", mode: selfManaged, given: given(failChanges(notFound)),
+			trace: "login old accepted, set new1 not_done",
+			state: "idle (not_done): old",
+		},
+	})
+}
+
+func TestRotationFailsBeforeChange(t *testing.T) {
+	noConnection := inject(oraclesim.Fault{Kind: oraclesim.FaultDrop})
+	forbidden := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 403, Body: oraclesim.BodyADF, AfterLogin: true}
+	hideUser := editStatus(func(status *oracle.UserStatus) { status.Found = oracle.No })
+	hideID := editStatus(func(status *oracle.UserStatus) { status.ID = "" })
+	needPing := func(f *fixture) {
+		f.editLedger(func(ledger account.Ledger) account.Ledger {
+			ledger.Ping = true
+			return ledger
+		})
+	}
+	runScenarios(t, []scenario{
+		{
+			name: "generator fails", mode: fusion, given: given(breakGeneratorAfter(0)),
+			state: "idle (generator_failed): old",
+		},
+		{
+			name: "lookup unanswered", mode: fusion, given: given(failLookups(requestLost)),
+			state: "idle (directory_unanswered): old",
+		},
+		{
+			name: "lookup gets 401", mode: fusion, given: given(failLookups(unauthorized)),
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "lookup gets 403", mode: domain, given: given(failLookups(forbidden)),
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "user not found", mode: domain, given: given(hideUser),
+			state: "idle (no_such_user): old",
+		},
+		{
+			name: "user without an ID", mode: domain, given: given(hideID),
+			state: "idle (no_such_user): old",
+		},
+		{
+			name: "user not allowed", mode: fusion, given: given(at("stored prepared", 1, withdrawPermission)),
+			state: "idle (directory_forbids): old",
+		},
+		{
+			name: "permission withdrawn before the change", mode: fusion,
+			given: given(at("stored sent", 1, withdrawPermission)),
+			trace: "login old accepted",
+			state: "idle (directory_forbids): old",
+		},
+		{
+			name: "no connection for the change", mode: fusion, given: given(at("before set", 1, noConnection)),
+			trace: "login old accepted",
+			state: "idle (directory_unanswered): old",
+		},
+		{
+			name: "self-managed, login refused", mode: selfManaged, given: given(setForeignPassword),
+			trace: "login old refused",
+			state: "idle (current_refused): old",
+		},
+		{
+			name: "self-managed, login lost", mode: selfManaged, given: given(failLogin(requestLost)),
+			trace: "login old unanswered",
+			state: "idle (directory_unanswered): old",
+		},
+		{
+			name: "self-managed, reply to the login lost", mode: selfManaged, given: given(failLogin(replyLost)),
+			trace: "login old unanswered",
+			state: "idle (directory_unanswered): old",
+		},
+		{
+			name: "self-managed, lookup gets 403", mode: selfManaged, given: given(failLookups(forbidden)),
+			trace: "login old accepted",
+			state: "idle (directory_refused): old",
+		},
+		{
+			name: "self-managed, user not found", mode: selfManaged, given: given(hideUser),
+			trace: "login old accepted",
+			state: "idle (no_such_user): old",
+		},
+		{
+			name: "self-managed, ping unanswered", mode: selfManaged, given: given(needPing, inject(requestLost)),
+			trace: "ping",
+			state: "idle (directory_unanswered): old",
+		},
+	})
+}
+
+// A rotation repeats the password of an unanswered request, so that fewer passwords can be valid.
+func TestCandidateIsSentAgain(t *testing.T) {
+	one := keep(time.Hour, "kept")
+	applied := func(f *fixture) { mounttest.Must(f.t, f.pod.SetPassword(f.user, keptPassword("kept"))) }
+	runScenarios(t, []scenario{
+		{
+			name: "accepted", mode: fusion, given: given(one),
+			trace: "login old accepted, set kept accepted, 5s, login kept accepted",
+			state: "idle: kept was old or kept",
+		},
+		{
+			name: "newest of two", mode: domain, given: given(keep(time.Hour, "older", "newer")),
+			trace: "set newer accepted, 5s, login newer accepted",
+			state: "idle: newer was old or older or newer",
+		},
+		{
+			name: "refused by the rules", mode: fusion, given: given(one, failChanges(breaksRules)),
+			trace: "login old accepted, set kept policy, login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old or kept",
+		},
+		{
+			name: "already set", mode: domain, requested: true, given: given(one, applied),
+			trace: "set kept policy, set new1 accepted, login new1 accepted",
+			state: "idle: new1 was old or kept",
+		},
+		{
+			name: "lost again", mode: domain, given: given(one, failChanges(requestLost)),
+			trace: "set kept unknown",
+			state: "idle (not_applied): old or kept",
+		},
+		{
+			name: "404", mode: domain, given: given(one, failChanges(notFound)),
+			trace: "set kept not_done",
+			state: "idle (not_done): old or kept",
+		},
+		{
+			name: "not after a day", mode: fusion, given: given(keep(25*time.Hour, "kept")),
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "standby of a pair", mode: domainPair, given: given(one),
+			trace: "set kept accepted, login kept accepted",
+			state: "idle: kept was old or kept; standby other",
+		},
+	})
+}
+
+// A password follows the rules that apply when it is first sent, and is never exchanged afterwards.
+func TestChangedPasswordRules(t *testing.T) {
+	rules := func(digits int) step {
+		return func(f *fixture) { f.pod.Domain.SetDomainRules(oraclesim.DomainRules{MinNumerals: digits}) }
+	}
+	const tooMany = 200 // more digits than a password has characters
+	check := func(f *fixture) {
+		f.write("check/gl", nil)
+		f.takeTrace()
+	}
+	runScenarios(t, []scenario{
+		{
+			name: "changed", mode: domain, given: given(rules(10)),
+			trace: "set new2 accepted, 5s, login new2 accepted",
+			state: "idle: new2 was old",
+		},
+		{
+			name: "unchanged", mode: domain, given: given(rules(10), check),
+			trace: "set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "changed after the password was sent", mode: domain, given: given(keep(time.Hour, "kept"), rules(1)),
+			trace: "set kept accepted, 5s, login kept accepted",
+			state: "idle: kept was old or kept",
+		},
+		{
+			name: "impossible, then corrected", mode: domain, given: given(rules(tooMany), check, rules(2)),
+			trace: "set new2 accepted, 5s, login new2 accepted",
+			state: "idle: new2 was old",
+		},
+		{
+			name: "still impossible", mode: domain, given: given(rules(tooMany), check),
+			state: "idle (generator_failed): old",
+		},
+		{
+			name: "changed to impossible", mode: domain, given: given(rules(tooMany)),
+			state: "idle (generator_failed): old",
+		},
+	})
+}
+
+// breakGeneratorAfter returns a step that selects a Vault password policy, which fails after n passwords.
+func breakGeneratorAfter(n int) step {
+	return func(f *fixture) {
+		const password = "Generated-Horse-5"
+		f.VaultPolicy("vault", func() (string, error) { return password, nil })
+		f.setPolicy(fields{"password_policy": "vault"})
+		f.VaultPolicy("vault", func() (string, error) {
+			if n == 0 {
+				return "", errors.New("no such policy")
+			}
+			n--
+			return password, nil
+		})
+	}
+}
+
+func keptPassword(name string) string { return "Horse-7-" + name }
+
+// keep returns a step that stores candidates with the given names, as unanswered requests of the given age leave them.
+func keep(age time.Duration, names ...string) step {
+	return func(f *fixture) {
+		var candidates []fields
+		for _, name := range names {
+			candidates = append(candidates, fields{"password": keptPassword(name), "deadline": time.Now().Add(-age), "own": true})
+			f.setName(keptPassword(name), name)
+		}
+		f.edit(f.key, func(stored fields) {
+			if standby, isPair := stored["standby"].(fields); isPair {
+				stored = standby
+			}
+			stored["candidates"] = candidates
+		})
+		f.Backend.InvalidateKey(f.t.Context(), f.key)
+	}
+}

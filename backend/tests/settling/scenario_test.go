@@ -1,0 +1,163 @@
+package settling_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// A scenario is one rotation, from its start until it ends or needs an operator.
+type scenario struct {
+	name      string
+	mode      mode
+	requested bool // by an operator; otherwise the rotation is scheduled
+	given     []step
+	trace     string // see fixture.trace
+	state     string // see fixture.state
+}
+
+func runScenarios(t *testing.T, scenarios []scenario) {
+	t.Parallel()
+	for _, s := range scenarios {
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			run(t, s.mode, s.play)
+		})
+	}
+}
+
+func (s scenario) play(t *testing.T, f *fixture) {
+	for _, step := range s.given {
+		step(f)
+	}
+	ended := make(chan struct{})
+	end := sync.OnceFunc(func() { close(ended) })
+	f.onPoint(func(point string) {
+		f.assertLivePasswordStored()
+		if point == "stored idle" || point == "stored unresolved" {
+			end()
+		}
+	})
+	if s.requested {
+		f.write(f.path("rotate"), nil)
+	} else {
+		f.scheduleRotation()
+	}
+	select {
+	case <-ended:
+	case <-time.After(3 * time.Hour):
+	}
+	synctest.Wait()
+	if trace, state := f.takeTrace(), f.state(); trace != s.trace || state != s.state {
+		t.Errorf("\n got %s\n     %s\nwant %s\n     %s", trace, state, s.trace, s.state)
+	}
+
+	status := f.Read(f.path("status"))
+	code, _, _ := strings.Cut(fmt.Sprint(cmp.Or(status["last_rotation_error"], "")), ":")
+	if !strings.HasPrefix(s.state, fmt.Sprint(status["rotation_phase"])) || !strings.Contains(s.state, code) {
+		t.Errorf("the status shows the phase %v and the error %q", status["rotation_phase"], code)
+	}
+	retry := f.entry().Rotation.Retry
+	if failed := strings.HasPrefix(s.state, "idle ("); failed != (retry.Failures == 1 && time.Until(retry.NotBefore) == time.Minute) {
+		t.Errorf("the retry is %+v; want one in a minute, and only after a failure", retry)
+	}
+}
+
+func given(steps ...step) []step { return steps }
+
+// at returns a step that runs another when the process passes a point for the n-th time.
+func at(point string, n int32, then step) step {
+	return func(f *fixture) {
+		var passed atomic.Int32
+		f.onPoint(func(current string) {
+			if current == point && passed.Add(1) == n {
+				then(f)
+			}
+		})
+	}
+}
+
+func budget(n int) step {
+	return func(f *fixture) { f.setPolicy(fields{"login_failure_budget": n}) }
+}
+
+// failLogin returns a step that applies the fault to the user's next request.
+func failLogin(fault oraclesim.Fault) step {
+	return func(f *fixture) {
+		fault.User = f.user
+		fault.Count = 1
+		inject(fault)(f)
+	}
+}
+
+// failLookups returns a step that applies the fault to all lookups in the directory.
+func failLookups(fault oraclesim.Fault) step {
+	return func(f *fixture) {
+		fault.Domain = f.mode.usesDomain()
+		fault.Method = "GET"
+		fault.Path = "/hcmRestApi/scim"
+		if fault.Domain {
+			fault.Path = "/admin/v1/Users"
+		}
+		inject(fault)(f)
+	}
+}
+
+func editStatus(edit func(*oracle.UserStatus)) step {
+	return func(f *fixture) {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.editStatus = edit
+	}
+}
+
+func hideDates(f *fixture) {
+	editStatus(func(status *oracle.UserStatus) { status.PasswordSet = time.Time{} })(f)
+}
+
+func setForeignPassword(f *fixture) { mounttest.Must(f.t, f.pod.SetPassword(f.user, foreignPassword)) }
+
+func withdrawPermission(f *fixture) {
+	f.Ok(logical.PatchOperation, "directories/idm", fields{"allowed_usernames": "NOBODY"})
+}
+
+// ignoreChanges makes Fusion confirm password changes without applying them.
+func ignoreChanges(f *fixture) {
+	switches := f.pod.Switches()
+	switches.ScimPasswordIgnored = true
+	mounttest.Must(f.t, f.pod.SetSwitches(switches))
+}
+
+// rotateOnce completes a rotation, after which the engine trusts the directory's confirmations.
+func rotateOnce(f *fixture) {
+	f.write(f.path("rotate"), nil)
+	f.setName(mounttest.Password, "first")
+	f.setName(mounttest.StandbyPassword, "first")
+	f.reset()
+}
+
+// refuseEngine returns a step in which somebody else sets a password, and n scheduled checks fail.
+func refuseEngine(n int) step {
+	return func(f *fixture) {
+		setForeignPassword(f)
+		f.setPolicy(fields{"check_period": "10m", "hold_period": "1h"})
+		for deadline := time.Now().Add(account.Day); f.pod.FailedInARow(f.user) < n && time.Now().Before(deadline); {
+			time.Sleep(10 * time.Minute)
+			synctest.Wait()
+		}
+		f.setPolicy(fields{"check_period": "30d", "hold_period": "1d"})
+		f.takeTrace()
+	}
+}

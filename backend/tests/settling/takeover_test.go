@@ -1,0 +1,283 @@
+package settling_test
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// inModes calls test in a parallel subtest for each mode.
+func inModes(t *testing.T, modes []mode, test func(t *testing.T, m mode)) {
+	t.Parallel()
+	for _, m := range modes {
+		t.Run(string(m), func(t *testing.T) {
+			t.Parallel()
+			test(t, m)
+		})
+	}
+}
+
+// sweep does what is due once, and waits for it.
+func (p *process) sweep() {
+	p.write("sweep", fields{"wait": 10})
+	synctest.Wait()
+}
+
+// jobTime is enough for a rotation in which no request hangs.
+const jobTime = 10 * time.Second
+
+// suspendRotation starts a scheduled rotation, and suspends its process, as SIGSTOP would, at the first point that matches. It returns that
+// point, or "" if the rotation ended before. Calling resume lets the process finish its job. All processes sweep only on request, so that
+// the test decides who acts.
+func (f *fixture) suspendRotation(matches func(point string) bool) (suspendedAt string, resume func()) {
+	p := f.process
+	p.write("config", fields{"disable_automated_sweep": true})
+	f.scheduleRotation()
+	var mu sync.Mutex
+	var first string
+	suspended, resumed := make(chan struct{}), make(chan struct{})
+	release := sync.OnceFunc(func() { close(resumed) })
+	f.t.Cleanup(release)
+	p.onPoint(func(point string) {
+		mu.Lock()
+		if first == "" && matches(point) {
+			first = point
+			close(suspended)
+		}
+		waits := first != ""
+		mu.Unlock()
+		if waits {
+			<-resumed
+		}
+	})
+	p.write("sweep", nil)
+	select {
+	case <-suspended:
+		suspendedAt = first
+	case <-time.After(jobTime):
+	}
+	synctest.Wait()
+	return suspendedAt, func() {
+		release()
+		time.Sleep(jobTime)
+		synctest.Wait()
+	}
+}
+
+// suspendAt is like suspendRotation, for a point that the rotation must reach.
+func (f *fixture) suspendAt(want string) (resume func()) {
+	point, resume := f.suspendRotation(func(point string) bool { return point == want })
+	if point == "" {
+		f.t.Fatalf("the rotation did not reach %q: %s", want, f.takeTrace())
+	}
+	return resume
+}
+
+// overtake increases the rotation's revision, as any step of another process does.
+func (f *fixture) overtake() {
+	revision := f.entry().Rotation.Revision
+	f.edit(f.key, func(stored fields) {
+		rotation, _ := stored["rotation"].(fields)
+		stored["rotation"] = mounttest.Merge(mounttest.Merge(fields{}, rotation), fields{"step": revision + 1})
+	})
+}
+
+// The first process may still send the password until its deadline. A login before then would prove nothing.
+func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
+	inModes(t, modes, func(t *testing.T, m mode) {
+		run(t, m, func(t *testing.T, f *fixture) {
+			resume := f.suspendAt("before set")
+			settlesAt := f.entry().Rotation.Progress.Deadline.Add(5 * time.Second)
+			f.start()
+			for _, wait := range []time.Duration{0, time.Until(settlesAt) - 1} {
+				time.Sleep(wait)
+				f.pod.ResetLogs()
+				f.sweep()
+				if answer := f.write(f.path("rotate"), nil); answer.Data["rotation_phase"] != "sent" || len(answer.Warnings) == 0 {
+					t.Errorf("rotate answered the phase %v with the warnings %q", answer.Data["rotation_phase"], answer.Warnings)
+				}
+				for _, statement := range account.Statements() {
+					data := fields{"action": string(statement)}
+					if m.isPair() {
+						data["account"] = "standby"
+					}
+					if statement == account.Adopt {
+						data["password"] = foreignPassword
+					}
+					f.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, f.path("reconcile"), data)
+				}
+				if requests := f.pod.Requests(); len(requests) > 0 {
+					t.Errorf("%v before the time, Oracle got %+v", time.Until(settlesAt), requests)
+				}
+			}
+
+			time.Sleep(time.Until(settlesAt))
+			f.sweep()
+			settled := f.state()
+			if !strings.HasPrefix(settled, "idle") {
+				t.Errorf("the successor left %s", settled)
+			}
+			f.takeTrace()
+			resume()
+			if trace := f.takeTrace(); trace != "" || f.state() != settled {
+				t.Errorf("the resumed process sent %q, and changed %s to %s", trace, settled, f.state())
+			}
+		})
+	})
+}
+
+func TestOvertakenProcessStops(t *testing.T) {
+	inModes(t, modes, func(t *testing.T, m mode) {
+		for _, point := range []string{"stored prepared", "after set"} {
+			run(t, m, func(t *testing.T, f *fixture) { f.assertStopsIfOvertaken(point, f.suspendAt(point)) })
+		}
+	})
+}
+
+// assertStopsIfOvertaken overtakes a process that is suspended at point, and resumes it. The process must store no further step. It may
+// send only what it had announced in storage before.
+func (f *fixture) assertStopsIfOvertaken(point string, resume func()) {
+	f.overtake()
+	before := f.entry().Rotation
+	f.takeTrace()
+	resume()
+	trace := f.takeTrace()
+	mayLogIn := slices.Contains([]string{"before login", "before ping", "after ping"}, point)
+	maySet := before.Phase() == account.PhaseSent && point != "after set"
+	if strings.Contains(trace, "login ") && !mayLogIn || strings.Contains(trace, "set ") && !maySet {
+		f.t.Errorf("overtaken at %q, the process sent %s", point, trace)
+	}
+	if f.entry().Rotation.Revision != before.Revision {
+		f.t.Errorf("overtaken at %q, the process stored %s", point, f.state())
+	}
+}
+
+// If the change came first, the other process's login would be refused and count towards a lock.
+func TestOwnPasswordIsNotChangedDuringLoginOfOtherProcess(t *testing.T) {
+	inModes(t, []mode{selfManaged, directory}, func(t *testing.T, m mode) {
+		run(t, m, func(t *testing.T, f *fixture) {
+			resume := f.suspendAt("stored sent")
+			f.editLedger(func(ledger account.Ledger) account.Ledger {
+				now := time.Now()
+				return ledger.Charged(account.Charge{ID: "other", By: account.ByEngine, Time: now, Deadline: now.Add(20 * time.Second)})
+			})
+			resume()
+			if trace, state := f.takeTrace(), f.state(); trace != "login old accepted" || state != "idle (not_done): old" {
+				t.Errorf("sent %q, and stored %s", trace, state)
+			}
+			if detail := f.entry().Rotation.LastErrorDetail; !strings.Contains(detail, "another process is logging in") {
+				t.Errorf("the error says %q", detail)
+			}
+		})
+	})
+}
+
+// A suspended process may store a directory's answer long after it arrived, when another process has already logged in.
+func TestLookupFromBeforeLoginIsNoEvidence(t *testing.T) {
+	inModes(t, []mode{fusion, domain}, func(t *testing.T, m mode) {
+		run(t, m, func(t *testing.T, f *fixture) {
+			mounttest.Must(t, f.pod.Disable(f.user))
+			_, resume := f.suspendRotation(func(point string) bool {
+				return point == "after lookup" && slices.ContainsFunc(f.pod.Requests(), func(r oraclesim.Request) bool {
+					return r.Time.Equal(time.Now()) && r.Method == http.MethodGet
+				})
+			})
+			time.Sleep(time.Second)
+			mounttest.Must(t, f.pod.Enable(f.user))
+			f.start().write("check/gl", nil)
+			resume()
+			if trace := f.takeTrace(); trace != "login old accepted" {
+				t.Fatalf("sent %q", trace)
+			}
+			if ledger, _ := f.ledger(); ledger.SeenInactive {
+				t.Errorf("after an accepted login, the ledger shows the user as inactive: %+v", ledger)
+			}
+		})
+	})
+}
+
+// Only the active node may ask the directory, and only a recent write proves that a node is active. After a slow password change, the
+// write that preceded it is too old.
+func TestLookupAfterSlowChangeStartsWithWrite(t *testing.T) {
+	t.Parallel()
+	for delay, wantWrite := range map[time.Duration]bool{3 * time.Second: false, 10 * time.Second: true} {
+		run(t, domain, func(t *testing.T, f *fixture) {
+			rotateOnce(f) // the first rotation waits before it verifies the password
+			failChanges(oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: delay})(f)
+			var points []string
+			f.onPoint(func(point string) { points = append(points, point) })
+			f.write("rotate/gl", nil)
+			synctest.Wait()
+			_, afterChange, _ := strings.Cut(strings.Join(points, ", "), "after set")
+			between, _, lookedUp := strings.Cut(afterChange, "before lookup")
+			if !lookedUp || strings.Contains(between, "ledger written") != wantWrite || f.state() != "idle: new1 was old" {
+				t.Errorf("a change that took %v was followed by%s; stored is %s", delay, afterChange, f.state())
+			}
+		})
+	}
+}
+
+func TestFailedWriteEndsRotation(t *testing.T) {
+	inModes(t, modes, func(t *testing.T, m mode) {
+		for n, want := range []string{"idle: ", "prepared new1: ", "sent new1: "} {
+			run(t, m, func(t *testing.T, f *fixture) {
+				writes := 0
+				f.Storage.(*mounttest.Storage).SetHook(func(op *mounttest.Op) error {
+					if op.Is(mounttest.Put, f.key) {
+						writes++
+						if writes == n+1 {
+							f.record("write failed")
+							return mounttest.ErrStorage
+						}
+					}
+					return f.useStorage(op)
+				})
+				f.write("config", fields{"disable_automated_sweep": true})
+				status, text := f.StatusOf(logical.UpdateOperation, f.path("rotate"), nil)
+				_, name, _ := strings.Cut(f.key, "/")
+				if status < 500 || !strings.Contains(text, `"`+name+`"`) {
+					t.Errorf("write %d failed, and rotate answered %d %s", n+1, status, text)
+				}
+				if trace := f.takeTrace(); !strings.HasSuffix(trace, "write failed") || !strings.HasPrefix(f.state(), want) {
+					t.Errorf("write %d failed: sent %s, and stored %s", n+1, trace, f.state())
+				}
+			})
+		}
+	})
+}
+
+func TestOneRotationAtATime(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(t *testing.T, f *fixture) {
+		failChanges(hangs)(f)
+		f.scheduleRotation()
+		time.Sleep(time.Second)
+		synctest.Wait()
+		f.pod.ResetLogs()
+		started := time.Now()
+		if warnings := f.write("rotate/gl", nil).Warnings; !strings.Contains(strings.Join(warnings, " "), "already running") {
+			t.Errorf("a second rotation warned %q", warnings)
+		}
+		f.RefusedAs(usererror.RotationOpen, logical.UpdateOperation, "reconcile/gl", fields{"action": "use_current"})
+		if waited, requests := time.Since(started), f.pod.Requests(); waited > 0 || len(requests) > 0 {
+			t.Errorf("the requests took %v, and Oracle got %+v", waited, requests)
+		}
+		f.write("check/gl", nil)
+		time.Sleep(2 * time.Minute)
+		f.write("rotate/gl", nil)
+		if state := f.state(); state != "idle: new2 was new1 or new1" {
+			t.Errorf("after the first rotation had ended, another left %s", state)
+		}
+	})
+}

@@ -1,0 +1,284 @@
+package settling_test
+
+import (
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// sweepPause is the time from a lost answer to the next step of a single account's scheduled rotation. That step is due after five seconds,
+// as it is for pairs and directories. But the changed state is not stored yet when the job ends, so the sweep delays the next job.
+const sweepPause = "1m0s"
+
+// Fusion does not show when a password was set, so the engine repeats the request once before it spends a login.
+func TestUnansweredChangeInFusion(t *testing.T) {
+	const (
+		once  = "login old accepted, set new1 unknown, " + sweepPause + ", ping, "
+		twice = once + "set new1 unknown, " + sweepPause + ", ping, ping, "
+		pair  = "login old accepted, set new1 unknown, 5s, ping, "
+	)
+	lostTwice := failChanges(requestLost, requestLost)
+	appliedButHangs := at("before set", 1, func(f *fixture) {
+		mounttest.Must(f.t, f.pod.SetPassword(f.user, f.entry().Rotation.Progress.Password))
+	})
+	runScenarios(t, []scenario{
+		{
+			name: "request lost", mode: fusion, given: given(failChanges(requestLost)),
+			trace: once + "set new1 accepted, 5s, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "reply lost", mode: fusion, given: given(failChanges(replyLost)),
+			trace: once + "set new1 policy, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "hangs", mode: fusion, given: given(failChanges(hangs)),
+			trace: "login old accepted, 30s, set new1 unknown, " + sweepPause + ", ping, set new1 accepted, 5s, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "applied, and hangs", mode: fusion, given: given(failChanges(hangs), appliedButHangs),
+			trace: "login old accepted, 30s, set new1 unknown, " + sweepPause + ", ping, set new1 policy, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "both requests lost", mode: fusion, given: given(lostTwice),
+			trace: twice + "login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "second request applied", mode: fusion, given: given(failChanges(requestLost, replyLost)),
+			trace: twice + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "second request gets 401", mode: fusion, given: given(failChanges(requestLost, unauthorized)),
+			trace: once + "set new1 denied, ping, login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "second request gets 404", mode: fusion, given: given(failChanges(replyLost, notFound)),
+			trace: once + "set new1 not_done, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "second request ignored", mode: fusion, given: given(failChanges(requestLost), ignoreChanges),
+			trace: once + "set new1 accepted, 5s, ping, login new1 refused, 1h0m0s, login new1 refused",
+			state: "idle (not_proved): old or new1",
+		},
+		{
+			name: "second request ignored, after a verified rotation", mode: fusion,
+			given: given(rotateOnce, failChanges(requestLost), ignoreChanges),
+			trace: once + "set new1 accepted, ping, login new1 refused, 1h0m0s, login new1 refused",
+			state: "idle (not_proved): new1? was old or new1",
+		},
+		{
+			name: "directory unavailable afterwards", mode: fusion,
+			given: given(failChanges(replyLost), at("after set", 1, failLookups(signInPage))),
+			trace: once + "ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "permission withdrawn afterwards", mode: fusion,
+			given: given(failChanges(requestLost), at("stored sent", 2, withdrawPermission)),
+			trace: once + "login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "first login lost too", mode: fusion, given: given(lostTwice, at("after set", 2, failLogin(requestLost))),
+			trace: twice + "login new1 unanswered, 1m0s, ping, login new1 refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "first login gets 503", mode: fusion,
+			given: given(lostTwice, at("after set", 2, failLogin(mounttest.Unavailable))),
+			trace: twice + "login new1 unproved, 1m0s, login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "neither password works", mode: fusion, given: given(lostTwice, at("after set", 1, setForeignPassword)),
+			trace: twice + "login new1 refused, login old refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "budget of one", mode: fusion, given: given(lostTwice, budget(1)),
+			trace: twice + "login new1 refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "budget of one, applied", mode: fusion, given: given(failChanges(requestLost, replyLost), budget(1)),
+			trace: twice + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "during a hold", mode: fusion, requested: true, given: given(refuseEngine(1), lostTwice),
+			trace: "set new1 unknown, 5s, ping, set new1 unknown, 5s, ping, ping, login new1 refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "budget spent", mode: fusion, requested: true, given: given(refuseEngine(2), lostTwice),
+			trace: "set new1 unknown, 5s, ping, set new1 unknown, 5s, ping",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "pair, request lost", mode: fusionPair, given: given(failChanges(requestLost)),
+			trace: pair + "set new1 accepted, ping, login new1 accepted",
+			state: "idle: new1 was old or new1; standby other",
+		},
+		{
+			name: "pair, reply lost", mode: fusionPair, given: given(failChanges(replyLost)),
+			trace: pair + "set new1 policy, ping, login new1 accepted",
+			state: "idle: new1 was old or new1; standby other",
+		},
+		{
+			name: "pair, neither password works", mode: fusionPair,
+			given: given(lostTwice, at("after set", 1, setForeignPassword)),
+			trace: pair + "set new1 unknown, 5s, ping, ping, login new1 refused, login old refused",
+			state: "unresolved new1 (outcome_unknown): other; standby old",
+		},
+	})
+}
+
+// An identity domain shows when a password was set. If that date is unchanged, the engine needs no login.
+func TestUnansweredChangeInDomain(t *testing.T) {
+	const (
+		lost    = "set new1 unknown, " + sweepPause + ", ping, "
+		undated = "login old accepted, " + lost
+	)
+	lock := func(f *fixture) { mounttest.Must(f.t, f.pod.Lock(f.user)) }
+	failFourLogins := func(f *fixture) {
+		for range 4 {
+			f.pod.LoginWith(f.user, foreignPassword, httptest.NewRequest("GET", "/", nil))
+		}
+	}
+	unlockedHalfAnHourAgo := func(f *fixture) {
+		lock(f)
+		f.write("check/gl", nil)
+		mounttest.Must(f.t, f.pod.Unlock(f.user))
+		f.write("check/gl", nil)
+		time.Sleep(30 * time.Minute)
+	}
+	runScenarios(t, []scenario{
+		{
+			name: "request lost", mode: domain, given: given(failChanges(requestLost)),
+			trace: "set new1 unknown",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "request delayed", mode: domain, given: given(failChanges(oraclesim.Fault{Kind: oraclesim.FaultLate})),
+			trace: "set new1 unknown",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "reply lost", mode: domain, given: given(failChanges(replyLost)),
+			trace: lost + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "somebody else sets a password", mode: domain,
+			given: given(failChanges(requestLost), at("after set", 1, setForeignPassword)),
+			trace: lost + "login new1 refused, login old refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "no dates, request lost", mode: domain, given: given(hideDates, failChanges(requestLost)),
+			trace: undated + "login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "no dates, reply lost", mode: domain, given: given(hideDates, failChanges(replyLost)),
+			trace: undated + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "no dates, budget of one", mode: domain, given: given(hideDates, failChanges(requestLost), budget(1)),
+			trace: undated + "login new1 refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "domain unavailable afterwards", mode: domain,
+			given: given(failChanges(requestLost), at("after set", 1, failLookups(signInPage))),
+			trace: lost + "login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "budget spent", mode: domain, requested: true, given: given(refuseEngine(2), failChanges(replyLost)),
+			trace: "set new1 unknown",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "soon after an unlock", mode: domain, requested: true,
+			given: given(unlockedHalfAnHourAgo, failChanges(replyLost)),
+			trace: "set new1 unknown, 30m0s, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "one more refusal would lock", mode: domain,
+			given: given(failChanges(replyLost), at("after set", 1, failFourLogins)),
+			trace: "set new1 unknown",
+			state: "sent new1 (outcome_unknown): old",
+		},
+		{
+			name: "locked", mode: domain, given: given(failChanges(replyLost), at("after set", 1, lock)),
+			trace: "set new1 unknown",
+			state: "sent new1 (outcome_unknown): old",
+		},
+		{
+			name: "pair, request lost", mode: domainPair, given: given(failChanges(requestLost)),
+			trace: "set new1 unknown",
+			state: "idle (not_applied): other; standby old or new1",
+		},
+		{
+			name: "pair, reply lost", mode: domainPair, given: given(failChanges(replyLost)),
+			trace: "set new1 unknown, 5s, ping, login new1 accepted",
+			state: "idle: new1 was old or new1; standby other",
+		},
+	})
+}
+
+// A user who changes its own password cannot repeat the request, because it is unknown which password would authenticate it.
+func TestUnansweredChangeOfOwnPassword(t *testing.T) {
+	const lost = "login old accepted, set new1 unknown, " + sweepPause + ", ping, "
+	runScenarios(t, []scenario{
+		{
+			name: "request lost", mode: selfManaged, given: given(failChanges(requestLost)),
+			trace: lost + "login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "reply lost", mode: selfManaged, given: given(failChanges(replyLost)),
+			trace: lost + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "budget of one, request lost", mode: selfManaged, given: given(failChanges(requestLost), budget(1)),
+			trace: lost + "login new1 refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "budget of one, reply lost", mode: selfManaged, given: given(failChanges(replyLost), budget(1)),
+			trace: lost + "login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+		{
+			name: "somebody else sets a password", mode: selfManaged,
+			given: given(failChanges(replyLost), at("before set", 1, setForeignPassword)),
+			trace: lost + "login new1 refused, login old refused",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
+			name: "directory, request lost", mode: directory, given: given(failChanges(requestLost)),
+			trace: "login old accepted, set new1 unknown, 5s, ping, login new1 refused, login old accepted",
+			state: "idle (not_applied): old or new1",
+		},
+		{
+			name: "directory, reply lost", mode: directory, given: given(failChanges(replyLost)),
+			trace: "login old accepted, set new1 unknown, 5s, ping, login new1 accepted",
+			state: "idle: new1 was old or new1",
+		},
+	})
+}
