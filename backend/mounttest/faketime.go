@@ -69,6 +69,7 @@ const (
 	CallImport  Call = "import"
 	CallRemove  Call = "removal"
 	CallLogin   Call = "login"
+	CallLookUp  Call = "look-up with the directory's login"
 	CallOther   Call = "look-up or change"
 )
 
@@ -177,7 +178,7 @@ func (w *OracleSpy) Survey(ctx context.Context, endpoint oracle.Endpoint, login 
 // LookUp implements rotation.Oracle.
 func (w *OracleSpy) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
 	look := oracle.LookUp{Login: oracle.LoginUnproved, Answer: NoConnection()}
-	w.around(ctx, CallOther, func() { look = w.Client.LookUp(ctx, directory, username) })
+	w.around(ctx, CallLookUp, func() { look = w.Client.LookUp(ctx, directory, username) })
 	return look
 }
 

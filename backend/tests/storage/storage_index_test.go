@@ -119,7 +119,7 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
 		"a look-up": {
 			func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation,
-			"check/gl", mounttest.CallOther, 2, time.Minute,
+			"check/gl", mounttest.CallLookUp, 0, time.Minute,
 		},
 		"a request for a token": {func(m *mounttest.Mount) {
 			m.AddSigner(nil)

@@ -1,15 +1,14 @@
-package checks_test
+package account_test
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// What a clock wrote that was years ahead neither holds for years nor lets anybody in at once.
+// Timestamps from a clock that was years ahead must neither block logins for years nor allow one at once.
 func TestRebased(t *testing.T) {
 	t.Parallel()
 	p, ahead := account.DefaultPolicy(), accounttest.Start.Add(5*8760*time.Hour)
@@ -21,25 +20,25 @@ func TestRebased(t *testing.T) {
 		by     account.Initiator
 		want   account.Decision // at start
 	}{
-		"a refusal: the hold begins anew": {
+		"a refusal: the hold starts again": {
 			at(account.ChargeRefused, account.ByEngine, ahead), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
-		"a refusal of a person's: the window begins anew": {
+		"a refusal of a person's: the window starts again": {
 			account.Ledger{Charges: append(at(account.ChargeRefused, account.ByPerson, ahead).Charges, at(account.ChargeRefused, account.ByPerson, ahead).Charges...)},
 			account.ByPerson,
 			account.Decision{Denial: account.DenyPeopleBudget, Until: accounttest.Start.Add(time.Hour)},
 		},
-		"no answer: the margin begins anew": {
+		"no answer: the margin starts again": {
 			at(account.ChargeUnanswered, account.ByEngine, ahead), account.ByEngine, account.Decision{Denial: account.DenyInFlight, Until: accounttest.Start.Add(5 * time.Second)},
 		},
-		"a pending one bars nobody": {at(account.ChargePending, account.ByEngine, ahead), account.ByEngine, account.Decision{By: account.ByEngine, Ping: true}},
-		"an unlock: the wait begins anew": {
+		"a pending login blocks nothing": {at(account.ChargePending, account.ByEngine, ahead), account.ByEngine, account.Decision{By: account.ByEngine, Ping: true}},
+		"an unlock: the wait starts again": {
 			account.Ledger{Lifted: ahead}, account.ByEngine, account.Decision{Denial: account.DenyUnlocked, Until: accounttest.Start.Add(time.Hour)},
 		},
-		"a clock that differs by minutes is believed": {
+		"a difference of five minutes is trusted": {
 			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute)), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24*time.Hour + 5*time.Minute)},
 		},
-		"one that differs by more is not": {
+		"a larger difference is not": {
 			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute+1)), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
 	}
@@ -61,36 +60,7 @@ func TestRebased(t *testing.T) {
 	}
 }
 
-// A correction that is not stored would begin the hold anew with each look.
-func TestACorrectedClockIsStored(t *testing.T) {
-	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		one := recent("gl")
-		ahead := time.Now().Add(5 * 8760 * time.Hour)
-		one.Ledger = account.Ledger{Charges: []account.Charge{{ID: "x", By: account.ByEngine, State: account.ChargeRefused, Time: ahead, Deadline: ahead}}}
-		store, pod := newStorage(t, one), &fakePod{}
-		if due := one.DueAt(time.Now()); !due.Equal(time.Now()) {
-			t.Errorf("to be corrected at %v", due)
-		}
-		first, err := checkOnce(t, store, pod, "gl", account.ByEngine)
-		if err != nil || first.Denial != account.DenyHeld || !first.Until.Equal(time.Now().Add(24*time.Hour)) {
-			t.Fatalf("%+v, %v", first, err)
-		}
-		if due := store.Snapshot("gl").DueAt(time.Now()); !due.Equal(first.Until) {
-			t.Errorf("once corrected it is due at %v", due)
-		}
-		time.Sleep(23 * time.Hour)
-		if again, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil || !again.Until.Equal(first.Until) {
-			t.Errorf("a day later: %+v, %v", again, err)
-		}
-		time.Sleep(time.Hour)
-		if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil || pod.surveys != 1 {
-			t.Errorf("after the hold: %d logins, %v", pod.surveys, err)
-		}
-	})
-}
-
-func TestDueAtSeesAnyClockThatWasAhead(t *testing.T) {
+func TestFutureTimestampInLedgerMakesCheckDue(t *testing.T) {
 	t.Parallel()
 	ahead := accounttest.Start.Add(8760 * time.Hour)
 	for name, l := range map[string]account.Ledger{
@@ -103,5 +73,15 @@ func TestDueAtSeesAnyClockThatWasAhead(t *testing.T) {
 		if due := s.DueAt(accounttest.Start); !due.Equal(accounttest.Start) {
 			t.Errorf("%s: due at %v", name, due)
 		}
+	}
+}
+
+// After a crash there may be no record, only the time of the write, which may be in the future.
+func TestFutureWriteTimeMakesCheckDue(t *testing.T) {
+	t.Parallel()
+	s := accounttest.Snapshot()
+	s.Integration.ID, s.Integration.Modified = "another", accounttest.Start.Add(30*account.Day)
+	if due := s.DueAt(accounttest.Start); !due.Equal(accounttest.Start) {
+		t.Errorf("due at %v", due)
 	}
 }

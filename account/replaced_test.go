@@ -1,7 +1,6 @@
-package checks_test
+package account_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -9,41 +8,16 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
-	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
-	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
 )
 
-// loggedIn is a ledger after these passwords logged in, one after the other: those with a star were set by a rotation.
-func loggedIn(t *testing.T, passwords ...string) account.Ledger {
-	t.Helper()
-	const user = "user@pod.example"
-	db := newStorage(t)
-	verifier := rotation.NewVerifier(&fakePod{}, db.node.Store)
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
-	defer cancel()
-	for _, password := range passwords {
-		verification, err := verifier.Verify(ctx, user, account.ByEngine, func(context.Context) (rotation.Attempt, error) {
-			return rotation.Attempt{
-				Fingerprint: account.Fingerprint(password), Policy: account.DefaultPolicy(), Rotation: strings.HasPrefix(password, "*"),
-				Login: func(context.Context) oracle.Findings { return rotationtest.Accepted },
-			}, nil
-		})
-		if err != nil || verification.Findings.Login != oracle.LoginAccepted {
-			t.Fatalf("%q: %+v, %v", password, verification, err)
-		}
-	}
-	return db.Ledger(user)
-}
-
-func TestWhichPasswordsARotationReplaced(t *testing.T) {
+func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 	t.Parallel()
 	many := []string{"first"}
 	for n := range 40 {
 		many = append(many, fmt.Sprint("*", n))
 	}
 	for name, tt := range map[string]struct {
-		loggedIn      []string
+		loggedIn      []string // in order; those with a star were set by a rotation
 		replaced, not []string
 	}{
 		"none yet":                   {[]string{"first"}, nil, []string{"first", "", "never"}},
@@ -54,7 +28,10 @@ func TestWhichPasswordsARotationReplaced(t *testing.T) {
 		"set again by hand":          {[]string{"first", "*a", "first"}, []string{}, []string{"first"}},
 		"the first of many":          {many, []string{"first", "*0", "*38"}, []string{"*39"}},
 	} {
-		l := loggedIn(t, tt.loggedIn...)
+		var l account.Ledger
+		for _, password := range tt.loggedIn {
+			l = l.VerifiedBy(account.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
+		}
 		for _, password := range tt.replaced {
 			if _, replaced := l.ReplacedOn(account.Fingerprint(password)); !replaced {
 				t.Errorf("%s: %q is not known as replaced: %+v", name, password, l.Replaced)
@@ -71,7 +48,7 @@ func TestWhichPasswordsARotationReplaced(t *testing.T) {
 	}
 }
 
-// What a person says of Oracle's count ends the sum, and leaves what people may do within their window.
+// CountReset drops an operator's failed logins, except those that still count against operator_login_budget.
 func TestCountReset(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()

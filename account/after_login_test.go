@@ -1,0 +1,81 @@
+package account_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// Only a directory whose data changes with a login is known to see the pod's logins.
+func TestAfterLogin(t *testing.T) {
+	t.Parallel()
+	count := accounttest.Counted
+	noCount := accounttest.Uncounted(oracle.Yes)
+	lastLogin := func(d time.Duration) oracle.UserStatus {
+		return accounttest.With(count(0), func(v *oracle.UserStatus) { v.LastLogin = accounttest.Start.Add(d) })
+	}
+	for name, tt := range map[string]struct {
+		login         oracle.LoginResult
+		before, after oracle.UserStatus
+		sees, counted bool
+	}{
+		"accepted, last login moved": {oracle.LoginAccepted, lastLogin(0), lastLogin(time.Hour), true, false},
+		"accepted, last login stays": {oracle.LoginAccepted, lastLogin(0), lastLogin(0), false, false},
+		"accepted, first login":      {oracle.LoginAccepted, count(0), lastLogin(0), true, false},
+		"accepted, count dropped":    {oracle.LoginAccepted, count(2), count(0), true, false},
+		"accepted, count stays 0":    {oracle.LoginAccepted, count(0), count(0), false, false},
+		"accepted, count stays":      {oracle.LoginAccepted, count(2), count(2), false, false},
+		"accepted, no count":         {oracle.LoginAccepted, noCount, noCount, false, false},
+		"refused, count rose":        {oracle.LoginRefused, count(0), count(1), true, true},
+		"refused, count stays":       {oracle.LoginRefused, count(2), count(2), false, false},
+		"refused, count dropped":     {oracle.LoginRefused, count(2), count(0), false, false},
+		"refused, no count":          {oracle.LoginRefused, noCount, noCount, false, false},
+		"unanswered":                 {oracle.LoginUnanswered, count(0), count(1), false, false},
+		"not sent":                   {oracle.LoginUnproved, count(0), count(1), false, false},
+	} {
+		for _, known := range []bool{false, true} {
+			l := account.Ledger{DirectorySeesLogins: known}.AfterLogin(tt.before, tt.after, tt.login)
+			if l.DirectorySeesLogins != (known || tt.sees) || l.DirectoryCountedRefusal != tt.counted {
+				t.Errorf("%s, known before %t: got %+v", name, known, l)
+			}
+		}
+	}
+}
+
+// A process is suspended after its login was accepted, and settles it only after another process has failed a login.
+func TestLateAcceptedLoginClearsNoLaterFailure(t *testing.T) {
+	t.Parallel()
+	ours, later := accounttest.Login("ours", accounttest.Start), accounttest.Login("later", accounttest.Start)
+	for name, l := range map[string]account.Ledger{
+		"ours is still charged": account.Ledger{}.Charged(ours),
+		"ours was cleared":      account.Ledger{}.Charged(ours).Accepted(),
+	} {
+		l = l.Charged(later).Kept(later, account.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
+		l = account.Settled(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
+		if accounttest.Kept(l) != "later" || len(l.Rejections) != 1 {
+			t.Errorf("%s: got %+v", name, l)
+		}
+	}
+}
+
+func TestForeignFailuresExcludeEnginesOwn(t *testing.T) {
+	t.Parallel()
+	for count, want := range map[int]int{3: 1, 2: 0, 1: 0} {
+		l := accounttest.See(accounttest.HeldTwice, accounttest.Counted(count), accounttest.Start.Add(time.Minute))
+		if got := l.ForeignFailures(); got != want {
+			t.Errorf("two refused logins of the engine and a count of %d: got %d, want %d", count, got, want)
+		}
+	}
+}
+
+func TestWrittenPasswordOutdatesLockInDirectory(t *testing.T) {
+	t.Parallel()
+	p := account.DefaultPolicy()
+	l := accounttest.See(account.Ledger{}, accounttest.LockedView(), accounttest.Start).PasswordWritten("p", p, accounttest.Start)
+	if decision := account.Allow(l, p, account.ByEngine, accounttest.Start); decision.Denial != account.Allowed {
+		t.Errorf("got %+v", decision)
+	}
+}
