@@ -5,7 +5,6 @@ package installation_test
 import (
 	"context"
 	"net/http"
-	"os"
 	"reflect"
 	"runtime"
 	"slices"
@@ -17,7 +16,7 @@ import (
 
 const failureThreshold = 3
 
-// events returns what can happen to this installation, or only the method that EVENT names. Each event ends with access restored.
+// events returns what can happen to this installation, or only the methods that onlyEvents names. Each event ends with access restored.
 func (w *world) events() []func() {
 	all := []func(){
 		w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable,
@@ -48,7 +47,10 @@ func (w *world) events() []func() {
 		all = append(all, w.replaceSecret)
 	}
 	return slices.DeleteFunc(all, func(event func()) bool {
-		return !strings.HasSuffix(runtime.FuncForPC(reflect.ValueOf(event).Pointer()).Name(), os.Getenv("EVENT")+"-fm")
+		method := runtime.FuncForPC(reflect.ValueOf(event).Pointer()).Name()
+		return !slices.ContainsFunc(strings.Split(w.onlyEvents, ","), func(name string) bool {
+			return strings.HasSuffix(method, name+"-fm")
+		})
 	})
 }
 

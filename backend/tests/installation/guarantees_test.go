@@ -18,7 +18,7 @@ import (
 )
 
 // TestInstallation plays a few setups until each event has happened. YEARS=5 plays every pair of configuration values for that
-// long; SETUP and SEED repeat one run, and EVENT plays only one kind of event.
+// long; SETUP and SEED repeat one run, and EVENT plays only the events in a comma-separated list.
 func TestInstallation(t *testing.T) {
 	years, _ := strconv.Atoi(os.Getenv("YEARS"))
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
@@ -37,11 +37,30 @@ func TestInstallation(t *testing.T) {
 		setups = allPairs()
 	}
 	for _, s := range setups {
-		t.Run(s.String(), func(t *testing.T) {
-			t.Parallel()
-			synctest.Test(t, func(t *testing.T) { newWorld(t, s, seed).play(time.Duration(years) * 365 * day) })
-		})
+		simulate(t, s, seed, os.Getenv("EVENT"), time.Duration(years)*365*day)
 	}
+}
+
+// TestSmokeInstallation is the short run for make test, and plays each kind of event. Days with tokens are several times as
+// expensive, so those setups play only the events that the first lacks. They were chosen to begin with a short quiet period.
+// TestInstallation plays none of these setups by default.
+func TestSmokeInstallation(t *testing.T) {
+	simulate(t, parseSetup("pair-password-domain-expiry-hand-proxy-never"), 0, "", 0)
+	simulate(t, parseSetup("single-token-domain-manual-automatic-client-never"), 0,
+		"signerTrouble,withdraw,retireUser,lockTokenUser,loseTrust", 0)
+	simulate(t, parseSetup("single-both-none-manual-hand-direct-last"), 0, "approachExpiry", 0)
+}
+
+// simulate plays one setup in a parallel subtest, for at least the given time. onlyEvents has the format of EVENT.
+func simulate(t *testing.T, s setup, seed uint64, onlyEvents string, atLeast time.Duration) {
+	t.Run(s.String(), func(t *testing.T) {
+		t.Parallel()
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, s, seed)
+			w.onlyEvents = onlyEvents
+			w.play(atLeast)
+		})
+	})
 }
 
 func (w *world) play(atLeast time.Duration) {
@@ -54,7 +73,7 @@ func (w *world) play(atLeast time.Duration) {
 		quiet = 170 * day // twice the lifetime of a password
 	}
 	snapshot := w.copyOf(w.storage)
-	if w.runNormally(quiet); quiet > 100*day && w.rotates() && os.Getenv("EVENT") == "" {
+	if w.runNormally(quiet); quiet > 100*day && w.rotates() && w.onlyEvents == "" {
 		w.runCopy(snapshot)
 	}
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
@@ -76,6 +95,9 @@ func (w *world) play(atLeast time.Duration) {
 				break
 			}
 		}
+	}
+	if w.passwordsEnd == "last" { // after the last event
+		w.endPasswordLogins()
 	}
 	w.retirePasswords()
 	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)

@@ -55,16 +55,17 @@ func usersOf(name string) []string {
 // A world is a mount, a simulated Oracle, applications and people, all in one bubble of fake time.
 type world struct {
 	setup
-	t       *testing.T
-	seed    uint64
-	rand    *rand.Rand
-	began   time.Time
-	pod     *oraclesim.Pod
-	podURL  string // the pod's current address
-	servers map[string]*memnet.Server
-	http    *http.Client
-	apps    []*application
-	steps   []string
+	t          *testing.T
+	seed       uint64
+	onlyEvents string // the value of EVENT
+	rand       *rand.Rand
+	began      time.Time
+	pod        *oraclesim.Pod
+	podURL     string // the pod's current address
+	servers    map[string]*memnet.Server
+	http       *http.Client
+	apps       []*application
+	steps      []string
 
 	period     time.Duration  // the check period
 	tried      map[string]int // advice that was followed since everything last worked
@@ -208,8 +209,8 @@ func (w *world) note(format string, values ...any) {
 }
 
 func (w *world) fail(format string, values ...any) {
-	w.t.Fatalf("%s, at %s\nrepeat with SETUP=%s SEED=%d; the last steps:\n%s", fmt.Sprintf(format, values...),
-		time.Now().UTC().Format(time.DateTime), w.setup, w.seed, strings.Join(w.steps[max(0, len(w.steps)-8):], "\n"))
+	w.t.Fatalf("%s, at %s\nrepeat with SETUP=%s SEED=%d EVENT=%s; the last steps:\n%s", fmt.Sprintf(format, values...),
+		time.Now().UTC().Format(time.DateTime), w.setup, w.seed, w.onlyEvents, strings.Join(w.steps[max(0, len(w.steps)-8):], "\n"))
 }
 
 func (w *world) must(err error) {
