@@ -114,7 +114,8 @@ func (w *world) create(c Cell) *integration {
 	prefix := fmt.Sprintf("API_%02d_", len(w.integrations))
 	it := &integration{Cell: c, name: c.String(), first: prefix + "A"}
 	it.signs = !c.hasPassword() || w.command.is("retire") || w.rand.IntN(2) == 0
-	path, entry := "integrations/"+it.name, fields{"server_url": w.URL, "ca_cert": w.CACert, "policy": policy, "username": it.first}
+	path := "integrations/" + it.name
+	entry := fields{"server_url": w.URL, "ca_cert": w.CACert, "policy": policy, "username": it.first}
 	entry["directory"] = c.directory()
 	if c.Shape != TokensOnly {
 		entry["password"], entry["password_set_time"] = firstPassword, stamp(time.Now())

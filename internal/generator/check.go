@@ -129,7 +129,8 @@ func count(password string) tally {
 	run := 0
 	for i := range len(password) {
 		char := password[i]
-		if run++; i > 0 && password[i-1] != char {
+		run++
+		if i > 0 && password[i-1] != char {
 			run = 1
 		}
 		has.run = max(has.run, run)

@@ -72,7 +72,8 @@ func TestCheck(t *testing.T) {
 			if test.bad != "" && strings.Contains(strings.ToLower(err.Error()), strings.ToLower(test.bad)) {
 				t.Errorf("%q repeats the password", err)
 			}
-			if !strings.HasPrefix(err.Error(), "the password ") || !strings.Contains(err.Error(), "password_policy") || strings.ContainsAny(err.Error(), "\n.") {
+			if !strings.HasPrefix(err.Error(), "the password ") ||
+				!strings.Contains(err.Error(), "password_policy") || strings.ContainsAny(err.Error(), "\n.") {
 				t.Errorf("%q is not one sentence that says what to do", err)
 			}
 			if test.good == "" {

@@ -49,17 +49,22 @@ func TestContradictoryRulesAreRejected(t *testing.T) {
 		"letters beside the others":          {rules{Length: 16, MinAlphas: 15}, "need more than the length of 16"},
 		"letters and digits":                 {rules{Length: 16, MinAlphanumerics: 16}, "need more than the length of 16"},
 		"letters, and digits that are asked": {rules{Length: 16, MinAlphas: 10, MinDigits: 6}, "need more than the length of 16"},
-		"more than any number":               {rules{Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt, MinAlphas: math.MaxInt, MinAlphanumerics: math.MaxInt}, "need more than the length of 16"},
+		"more than any number": {rules{
+			Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt, MinAlphas: math.MaxInt, MinAlphanumerics: math.MaxInt,
+		}, "need more than the length of 16"},
 		"letters more than any number":       {rules{Length: 16, MinAlphas: math.MaxInt}, "need more than the length of 16"},
 		"two kinds more than any number":     {rules{Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt}, "need more than the length of 16"},
 		"both together more than any number": {rules{Length: 16, MinAlphanumerics: math.MaxInt}, "need more than the length of 16"},
 		"special ones, least and most":       {rules{Length: 24, MinSpecial: 3, MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
 		"special ones, required and most":    {rules{Length: 24, Required: "#-+", MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
 
-		"unique in a length":            {rules{Length: 16, MinUnique: 17}, "17 characters must be different, but there are only 88, and the length is 16"},
-		"unique in an alphabet":         {rules{Length: 24, Allowed: "abA1#", MinUnique: 6}, "6 characters must be different, but there are only 5"},
-		"new in a length":               {rules{Length: 16, MinNew: 17}, "17 characters must differ from the previous password"},
-		"new in the one before":         {rules{Length: 16, MinNew: 21, Previous: secret.New("abcdefghijklmnopqrst")}, "21 characters must differ from the previous password"},
+		"unique in a length":    {rules{Length: 16, MinUnique: 17}, "17 characters must be different, but there are only 88, and the length is 16"},
+		"unique in an alphabet": {rules{Length: 24, Allowed: "abA1#", MinUnique: 6}, "6 characters must be different, but there are only 5"},
+		"new in a length":       {rules{Length: 16, MinNew: 17}, "17 characters must differ from the previous password"},
+		"new in the one before": {
+			rules{Length: 16, MinNew: 21, Previous: secret.New("abcdefghijklmnopqrst")},
+			"21 characters must differ from the previous password",
+		},
 		"so that it can hardly be kept": {rules{Length: 64, MinDigits: 50}, "none was found in 262144 tries"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -95,10 +100,13 @@ func TestBarelySatisfiableRules(t *testing.T) {
 		"each as often as it may":       {Length: 16, MaxLength: 8, Allowed: "aA1#", MaxRepeated: 2},
 		"one digit, as often as it may": {Length: 16, MaxLength: 8, Forbidden: "123456789", MinDigits: 2, MaxRepeated: 2},
 		"special, neither more":         {Length: 16, MinSpecial: 3, MaxSpecial: 3},
-		"figures below none":            {Length: 16, MinLength: -1, MaxLength: -1, MinLower: -1, MinSpecial: -1, MaxSpecial: -1, MinUnique: -1, MaxRepeated: -1, MinNew: -1},
-		"as often as any number":        {Length: 16, MaxRepeated: math.MaxInt, MaxSpecial: math.MaxInt, MaxLength: math.MaxInt},
-		"a word longer than it":         {Length: 16, Names: []string{strings.Repeat("x", 1000)}},
-		"a character that occurs two":   {Length: 16, Required: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
+		"figures below none": {
+			Length: 16, MinLength: -1, MaxLength: -1, MinLower: -1, MinSpecial: -1, MaxSpecial: -1, MinUnique: -1,
+			MaxRepeated: -1, MinNew: -1,
+		},
+		"as often as any number":      {Length: 16, MaxRepeated: math.MaxInt, MaxSpecial: math.MaxInt, MaxLength: math.MaxInt},
+		"a word longer than it":       {Length: 16, Names: []string{strings.Repeat("x", 1000)}},
+		"a character that occurs two": {Length: 16, Required: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -177,7 +185,10 @@ func (stalledReader) Read([]byte) (int, error) { return 0, nil }
 
 type zeros struct{}
 
-func (zeros) Read(into []byte) (int, error) { clear(into); return len(into), nil }
+func (zeros) Read(into []byte) (int, error) {
+	clear(into)
+	return len(into), nil
+}
 
 // No error contains the previous password.
 func TestRuleErrorsContainNoSecret(t *testing.T) {

@@ -56,7 +56,10 @@ func TestAllowedPasswordsAreEquallyLikely(t *testing.T) {
 		"each character twice":     {rules{Length: 16, MaxLength: 8, Allowed: "aB1#", MaxRepeated: 2}, 1260},
 		"three digits, two others": {rules{Length: 16, MaxLength: 8, Allowed: "aB1#", MinDigits: 3, MinSpecial: 2}, 1750},
 		"with a name to avoid":     {rules{Length: 16, MaxLength: 8, Allowed: "aB1#", MaxRepeated: 2, Username: "Ba"}, 750},
-		"with one required":        {rules{Length: 16, MaxLength: 8, Allowed: "aBc1#", MaxRepeated: 2, MinUnique: 2, Required: "c", MaxSpecial: 1, MinAlphas: 6}, 3780},
+		"with one required": {rules{
+			Length: 16, MaxLength: 8, Allowed: "aBc1#", MaxRepeated: 2, MinUnique: 2, Required: "c", MaxSpecial: 1,
+			MinAlphas: 6,
+		}, 3780},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -190,7 +193,11 @@ func TestBiasedGeneratorsAreDetected(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			word := make([]byte, 8)
-			if biasedPosition(t, func() string { generate(word); return string(word) }) < 0 {
+			next := func() string {
+				generate(word)
+				return string(word)
+			}
+			if biasedPosition(t, next) < 0 {
 				t.Error("it passes for even")
 			}
 		})

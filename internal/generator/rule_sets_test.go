@@ -21,14 +21,23 @@ func ruleSets() map[string]rules {
 		"the default":                     {Length: 24, Username: user},
 		"the longest that can be chosen":  {Length: 64, Username: user},
 
-		"a domain's standard policy":        {Length: 24, Username: user, MinLength: 12, MaxLength: 40, MinLower: 1, MinUpper: 1, MinDigits: 1, StartsWithLetter: true},
-		"shorter than chosen":               {Length: 16, Username: user, MinLength: 8, MaxLength: 10, MinDigits: 2},
-		"longer than chosen":                {Length: 16, Username: user, MinLength: 70, MaxLength: 500},
-		"some of each kind":                 {Length: 16, Username: user, MinLower: 3, MinUpper: 3, MinDigits: 2, MinSpecial: 3},
-		"mostly letters":                    {Length: 24, Username: user, MinAlphas: 16, MinAlphanumerics: 19, MinSpecial: 2, MaxSpecial: 6},
-		"hardly any character twice":        {Length: 24, Username: user, MinUnique: 18, MaxRepeated: 2, MinNew: 12, Previous: secret.New("Abcdefghijklmn0123456789")},
-		"some characters, and one required": {Length: 24, Username: user, Allowed: "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#-_ä \"<", Required: "#"},
-		"without characters and words":      {Length: 24, Username: "e", Forbidden: "O0Il1'`$ü", Names: []string{"Al", "", "Integration", "7", "-_"}},
+		"a domain's standard policy": {
+			Length: 24, Username: user, MinLength: 12, MaxLength: 40, MinLower: 1, MinUpper: 1, MinDigits: 1,
+			StartsWithLetter: true,
+		},
+		"shorter than chosen": {Length: 16, Username: user, MinLength: 8, MaxLength: 10, MinDigits: 2},
+		"longer than chosen":  {Length: 16, Username: user, MinLength: 70, MaxLength: 500},
+		"some of each kind":   {Length: 16, Username: user, MinLower: 3, MinUpper: 3, MinDigits: 2, MinSpecial: 3},
+		"mostly letters":      {Length: 24, Username: user, MinAlphas: 16, MinAlphanumerics: 19, MinSpecial: 2, MaxSpecial: 6},
+		"hardly any character twice": {
+			Length: 24, Username: user, MinUnique: 18, MaxRepeated: 2, MinNew: 12,
+			Previous: secret.New("Abcdefghijklmn0123456789"),
+		},
+		"some characters, and one required": {
+			Length: 24, Username: user, Allowed: "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#-_ä \"<",
+			Required: "#",
+		},
+		"without characters and words": {Length: 24, Username: "e", Forbidden: "O0Il1'`$ü", Names: []string{"Al", "", "Integration", "7", "-_"}},
 		"as many rules as there are": {
 			Length: 20, Username: "b@x", MinLength: 14, MaxLength: 18, MinLower: 2, MinUpper: 2, MinDigits: 2, MinSpecial: 2, MaxSpecial: 8,
 			MinAlphas: 6, MinAlphanumerics: 10, MinUnique: 8, MaxRepeated: 3, Forbidden: "`", Allowed: everything,

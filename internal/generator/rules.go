@@ -67,7 +67,10 @@ func (r Rules) length() (int, error) {
 // builtIn returns r with at least one character of each kind required. That satisfies Oracle's complexity levels "simple", "complex"
 // and "very complex" (Oracle Applications, password policy of a user category).
 func (r Rules) builtIn() Rules {
-	r.MinLower, r.MinUpper, r.MinDigits, r.MinSpecial = max(1, r.MinLower), max(1, r.MinUpper), max(1, r.MinDigits), max(1, r.MinSpecial)
+	r.MinLower = max(1, r.MinLower)
+	r.MinUpper = max(1, r.MinUpper)
+	r.MinDigits = max(1, r.MinDigits)
+	r.MinSpecial = max(1, r.MinSpecial)
 	return r
 }
 
@@ -75,7 +78,8 @@ func (r Rules) builtIn() Rules {
 func (r Rules) words() []string {
 	var words []string
 	for _, word := range append([]string{r.Username}, r.Names...) {
-		if word = folded(word); word != "" {
+		word = folded(word)
+		if word != "" {
 			words = append(words, word)
 		}
 	}

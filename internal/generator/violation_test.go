@@ -102,7 +102,8 @@ func isSeparator(char rune, list string) bool {
 func nameViolation(password string, r rules) string {
 	small := strings.ToLower(password)
 	for _, word := range append(slices.Clone(r.Names), r.Username) {
-		if word = strings.ToLower(strings.TrimSpace(word)); word != "" && strings.Contains(small, word) {
+		word = strings.ToLower(strings.TrimSpace(word))
+		if word != "" && strings.Contains(small, word) {
 			return "holds " + word
 		}
 	}

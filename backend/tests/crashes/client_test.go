@@ -96,9 +96,11 @@ func (w *hookedClient) SetPasswordByToken(ctx context.Context, directory oracle.
 	if directory.Kind == oracle.FusionDirectory {
 		return oracle.Setting{}, false // a Fusion directory has no tokens
 	}
-	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}, true
+	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}
+	done := true
 	w.around(ctx, callSet, username, func() {
-		if setting, done = w.Client.SetPasswordByToken(ctx, directory, id, username, password); done {
+		setting, done = w.Client.SetPasswordByToken(ctx, directory, id, username, password)
+		if done {
 			w.tr.recordSent(username, password.Reveal())
 		}
 	})

@@ -103,7 +103,8 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 // With a fixed window, operators could spend twice their budget around its edge. The window must slide, also for a series of
 // reconcile requests about one rotation.
 func TestTrap10OperatorBudgetUsesSlidingWindow(t *testing.T) {
-	runAfterRotation(t, oraclesim.Switches{NeverLocks: true}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
+	modes := []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.SelfManaged}
+	runAfterRotation(t, oraclesim.Switches{NeverLocks: true}, modes, func(t *testing.T, tr *trial) {
 		tr.failChanges(oraclesim.FaultLostReply, 1)
 		tr.rotate()
 		tr.setByHand(mounttest.User, handPassword)
@@ -124,7 +125,8 @@ func TestTrap10OperatorBudgetUsesSlidingWindow(t *testing.T) {
 		if len(logins) < 10 {
 			t.Errorf("%s, people were let in only %d times in nine hours", tr.way, len(logins))
 		}
-		if tr.advance(2 * time.Hour); tr.follow() != "adopt" {
+		tr.advance(2 * time.Hour)
+		if tr.follow() != "adopt" {
 			t.Error("it cannot be adopted any more")
 		}
 		tr.wantHealthy("adopted")
@@ -147,7 +149,8 @@ func TestTrap03OutsideChangeAllowsNoExtraLogin(t *testing.T) {
 		}
 		tr.wantStatus("ten days later", map[string]any{"state": "rejected"})
 		state, err := tr.pod().State(before.Username)
-		if mounttest.Must(t, err); state.RefusedInARowMax != 2 {
+		mounttest.Must(t, err)
+		if state.RefusedInARowMax != 2 {
 			t.Errorf("%d logins were refused in a row", state.RefusedInARowMax)
 		}
 		if tr.way == mounttest.ThroughDomain {

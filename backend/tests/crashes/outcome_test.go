@@ -38,7 +38,8 @@ func (o *outcomes) add(t *testing.T, of string, tried outcome) {
 	if tried.failure == "" {
 		return
 	}
-	if o.losses++; o.losses <= maxShown {
+	o.losses++
+	if o.losses <= maxShown {
 		t.Errorf("%s: %.600s", of, tried.failure)
 	}
 }

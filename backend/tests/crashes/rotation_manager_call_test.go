@@ -35,7 +35,8 @@ func (tr *trial) mustManagerCall(policy string) {
 func (tr *trial) takeRequestCounts() (requests, sets int) {
 	tr.T.Helper()
 	for _, request := range tr.pod().Requests() {
-		if requests++; request.Method == http.MethodPatch || strings.Contains(request.Path, "/UserPasswordChanger") {
+		requests++
+		if request.Method == http.MethodPatch || strings.Contains(request.Path, "/UserPasswordChanger") {
 			sets++
 		}
 	}

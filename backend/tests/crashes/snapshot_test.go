@@ -94,7 +94,8 @@ func (s *snapshot) play(t *testing.T, act func(*trial)) {
 			mounttest.Must(t, tr.Storage.Put(context.Background(), entry))
 		}
 		for name, live := range s.live {
-			tr.addUser(oraclesim.User{Name: name, Password: live, IdentityAdmin: name == mounttest.AdminUser || name == mounttest.User && s.way == mounttest.SelfManaged})
+			admin := name == mounttest.AdminUser || name == mounttest.User && s.way == mounttest.SelfManaged
+			tr.addUser(oraclesim.User{Name: name, Password: live, IdentityAdmin: admin})
 			tr.passwords[name] = append(tr.passwords[name], s.passwords[name]...)
 		}
 		time.Sleep(30 * time.Second) // otherwise a directory would give the next password the same date

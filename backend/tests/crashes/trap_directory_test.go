@@ -13,7 +13,8 @@ import (
 
 // The directory shows a lock and then stops answering. Once the new password has logged in, that login counts, not the old lock.
 func TestTrap11LoginOverridesStaleLock(t *testing.T) {
-	runAfterRotation(t, oraclesim.Switches{LockDuration: 200 * time.Hour, NoAPILockLag: true}, []mounttest.RotationMode{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
+	modes := []mounttest.RotationMode{mounttest.ThroughDomain}
+	runAfterRotation(t, oraclesim.Switches{LockDuration: 200 * time.Hour, NoAPILockLag: true}, modes, func(t *testing.T, tr *trial) {
 		tr.locked = true
 		mounttest.Must(t, tr.pod().Lock(mounttest.User))
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)

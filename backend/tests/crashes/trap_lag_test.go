@@ -84,7 +84,8 @@ func (tr *trial) lockAndUnlock(name string) {
 
 // Oracle confirms a new password, but the guard allows no login to verify it. The rotation must not stay stuck.
 func TestTrap13RotationWithoutBudgetIsNotStuck(t *testing.T) {
-	runAfterRotation(t, oraclesim.Switches{LockThreshold: 10}, []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
+	modes := []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain}
+	runAfterRotation(t, oraclesim.Switches{LockThreshold: 10}, modes, func(t *testing.T, tr *trial) {
 		lost := map[string]any{"action": "release"}
 		tr.setByHand(mounttest.User, handPassword)
 		tr.advance(6*time.Hour + time.Minute) // the engine's first login

@@ -28,7 +28,9 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 		tr.revive()
 		tr.advance(10 * time.Minute)
 		tr.wantHealthy("settled by the next process")
-		settled := map[mounttest.RotationMode]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+"}
+		settled := map[mounttest.RotationMode]string{
+			mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+",
+		}
 		tr.wantLogins("settled", before.Username, settled[tr.way])
 		if tr.live(before.Username) != before.Password {
 			t.Fatal("it was applied already")
@@ -40,7 +42,9 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 		}
 		tr.advance(6*time.Hour + time.Minute)
 		tr.wantHealthy("a check period after it was applied late")
-		applied := map[mounttest.RotationMode]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+"}
+		applied := map[mounttest.RotationMode]string{
+			mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+",
+		}
 		tr.wantLogins("applied late", before.Username, applied[tr.way])
 	})
 }

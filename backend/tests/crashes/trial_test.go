@@ -77,7 +77,8 @@ func (tr *trial) setHooks(before, after hook) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	nothing := func(*hookedClient, call, string) {}
-	if tr.before, tr.after = before, after; before == nil {
+	tr.before, tr.after = before, after
+	if before == nil {
 		tr.before = nothing
 	}
 	if after == nil {

@@ -70,7 +70,8 @@ func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
 		tr.tick()
-		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
+		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl",
+			map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
 		if !strings.Contains(text, "may refuse it until") || strings.Contains(text, "so the password is probably wrong") {
 			tr.T.Errorf("it is told %q", text)
 		}

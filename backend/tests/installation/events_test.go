@@ -58,7 +58,8 @@ func (w *world) replaceSecret() {
 	w.note("the directory's secret is replaced in Oracle")
 	w.must(w.pod.Domain.SetClientSecret("client", "Unknown-Horse-1"))
 	w.pod.Domain.RevokeTokens()
-	if w.advance(2 * day); w.readStatus("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
+	w.advance(2 * day)
+	if w.readStatus("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
 		w.fail("guarantee 2: a directory with a wrong secret is ok")
 	}
 	w.wantRepair()
@@ -113,7 +114,8 @@ func (w *world) outage() {
 		{Kind: "status", Status: 503, Method: "PUT"},
 	}...)
 	fault.Domain = fault.Method == "PUT" || fault.Method == "" && w.rand.IntN(3) == 0
-	address, length := map[bool]string{false: w.podURL, true: domainURL}[fault.Domain], pick(w, 8*time.Hour, 60*time.Hour)
+	address := map[bool]string{false: w.podURL, true: domainURL}[fault.Domain]
+	length := pick(w, 8*time.Hour, 60*time.Hour)
 	w.note("outage of %s: %s %d %s, domain %t", length, fault.Kind, fault.Status, fault.Method, fault.Domain)
 	if fault.Kind == "down" {
 		w.locked(func() { w.down = address })
@@ -155,7 +157,8 @@ func (w *world) userTrouble() {
 	w.wantAccess(4, name)
 	w.advance(pick(w, time.Hour, 30*time.Hour))
 	byHand := w.byHand
-	if w.wantRepair(); w.hasDirectory() && w.byHand > byHand {
+	w.wantRepair()
+	if w.hasDirectory() && w.byHand > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
 	}
 }
@@ -181,7 +184,8 @@ func (w *world) blockStandby() {
 		w.wantTrueStatus(1)
 		w.run(write, "rotate/gl", nil)
 		byHand := w.byHand
-		if w.wantRepair(); w.byHand > byHand {
+		w.wantRepair()
+		if w.byHand > byHand {
 			w.fail("guarantee 3: the advice was to set a password by hand, instead of repairing the standby")
 		}
 	}
@@ -236,7 +240,8 @@ func (w *world) signerTrouble() {
 func (w *world) restart() {
 	w.nearRotation(pick(w, -time.Second, time.Second))
 	orderly := pick(w, true, false)
-	if w.note("Vault restarts, orderly: %t", orderly); orderly {
+	w.note("Vault restarts, orderly: %t", orderly)
+	if orderly {
 		w.backend.Cleanup(context.Background())
 	}
 	w.start(w.copyOf(w.storage))

@@ -34,7 +34,8 @@ func (w *world) disable() {
 		path = pick(w, path, "signers/fin")
 	}
 	w.configure(patch, path, fields{"disabled": true})
-	if w.advance(w.withdrawalTime()); w.application == "client" && w.readsPasswords() {
+	w.advance(w.withdrawalTime())
+	if w.application == "client" && w.readsPasswords() {
 		w.advance(time.Hour - w.withdrawalTime()) // the longest ttl of creds/
 	}
 	for _, app := range w.apps {
@@ -65,7 +66,8 @@ func (w *world) movePod() {
 	for range 2 {
 		answer, err := w.asPerson(write, "move/pod", nil)
 		w.must(err)
-		if w.note("%v", answer.Data); !strings.Contains(fmt.Sprint(answer.Data), "only one may run at a time") {
+		w.note("%v", answer.Data)
+		if !strings.Contains(fmt.Sprint(answer.Data), "only one may run at a time") {
 			break
 		}
 		w.advance(time.Minute) // a check was running

@@ -73,7 +73,8 @@ func (w *world) play(atLeast time.Duration) {
 		quiet = 170 * day // twice the lifetime of a password
 	}
 	snapshot := w.copyOf(w.storage)
-	if w.runNormally(quiet); quiet > 100*day && w.rotates() && w.onlyEvents == "" {
+	w.runNormally(quiet)
+	if quiet > 100*day && w.rotates() && w.onlyEvents == "" {
 		w.runCopy(snapshot)
 	}
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
@@ -91,7 +92,8 @@ func (w *world) play(atLeast time.Duration) {
 			w.checkEvery(day)
 			w.wantAudited()
 			w.runNormally(time.Duration(1+w.rand.IntN(10)) * day)
-			if played++; atLeast > 0 && time.Since(w.began) > atLeast {
+			played++
+			if atLeast > 0 && time.Since(w.began) > atLeast {
 				break
 			}
 		}
@@ -112,7 +114,8 @@ func (w *world) runNormally(d time.Duration) {
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()
-		if w.advance(min(time.Until(end), 4*day+7*time.Minute)); w.unattended {
+		w.advance(min(time.Until(end), 4*day+7*time.Minute))
+		if w.unattended {
 			w.wantRotatedInTime(expiries)
 		}
 	}
@@ -194,7 +197,8 @@ func (w *world) wantRepair() {
 	clear(w.tried)
 	for range 5 {
 		w.attendAll(false)
-		if w.advance(3 * time.Hour); w.findProblem("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
+		w.advance(3 * time.Hour)
+		if w.findProblem("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
 			return
 		}
 	}
@@ -210,7 +214,8 @@ func (w *world) wantRecovery(mayLock bool) {
 		s := w.readStatus("status/" + name)
 		return strings.Contains(fmt.Sprint(s.Message, s.Warnings), "before the next rotation")
 	})
-	if w.advance(27 * time.Hour); mayLock && w.findProblem("") != nil {
+	w.advance(27 * time.Hour)
+	if mayLock && w.findProblem("") != nil {
 		w.configure(write, "release", fields{"server_url": w.podURL, "count_reset": true})
 		w.advance(2 * time.Hour)
 	}

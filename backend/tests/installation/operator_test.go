@@ -184,7 +184,8 @@ func init() {
 	add(`read standby in`, func(w *world, name string, _ []string) bool {
 		return w.follow(name+" standby", w.readStatus("status/"+name).Standby.Message)
 	})
-	add(`(?:[Ww]rite|one:) ((?:rotate|check|reconcile)/\w+|directories/\w+/\w+|signers/\w+/check|release)`+assignments, func(w *world, _ string, m []string) bool {
+	const command = `(?:[Ww]rite|one:) ((?:rotate|check|reconcile)/\w+|directories/\w+/\w+|signers/\w+/check|release)`
+	add(command+assignments, func(w *world, _ string, m []string) bool {
 		return w.run(write, m[1], arguments(m[2]))
 	})
 	add(`[Ww]rite (reconcile/\w+)`+assignments+` count_reset=true`, func(w *world, _ string, m []string) bool {

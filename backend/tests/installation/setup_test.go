@@ -112,7 +112,10 @@ func (w *world) install() {
 		})
 	}
 	if w.directory == "fusion" {
-		w.configure(write, "directories/fusion", fields{"type": "fusion", "url": w.podURL, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*", "policy": "p"})
+		w.configure(write, "directories/fusion", fields{
+			"type": "fusion", "url": w.podURL, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*",
+			"policy": "p",
+		})
 	}
 	for _, name := range names {
 		age := time.Now().Add(-time.Duration(w.rand.IntN(40)) * day)
@@ -123,7 +126,8 @@ func (w *world) install() {
 	}
 	if w.access != "password" {
 		w.configure(write, "signers/fin", fields{
-			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(), "allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
+			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(),
+			"allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
 			"directory": map[string]string{"automatic": "domain"}[w.renewal], "certificate_ttl": pick(w, "180d", "365d"),
 		})
 		w.advance(time.Minute)

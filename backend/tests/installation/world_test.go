@@ -89,7 +89,10 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		podURL: podURL, period: day, tried: map[string]int{}, adminLocks: map[string]int{},
 	}
 	var err error
-	w.pod, err = pod.New(time.Now, oraclesim.Switches{DomainRateLimit: 40, DomainTokensPerMinute: 1000, PartnerCertificateLimit: 20, ConsoleReplacesCertificate: pick(w, true, false)})
+	w.pod, err = pod.New(time.Now, oraclesim.Switches{
+		DomainRateLimit: 40, DomainTokensPerMinute: 1000, PartnerCertificateLimit: 20,
+		ConsoleReplacesCertificate: pick(w, true, false),
+	})
 	w.must(err)
 	w.servers = map[string]*memnet.Server{
 		podURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())), domainURL: memnet.Serve(w.pod.Handler(true, t.Context().Done())),
@@ -119,7 +122,8 @@ func (w *world) locked(do func()) {
 func (w *world) dial(ctx context.Context, network, address string) (net.Conn, error) {
 	var down bool
 	address = "https://" + address
-	if w.locked(func() { down = w.down == address }); down || w.pod.DropsConnection(address == domainURL) {
+	w.locked(func() { down = w.down == address })
+	if down || w.pod.DropsConnection(address == domainURL) {
 		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 	}
 	return w.servers[address].Dial(ctx, network, address)

@@ -216,7 +216,8 @@ func soapFault(k kind, code, text string) *httptest.ResponseRecorder {
 	const open = `<s:Fault xmlns:wsse="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd">`
 	status, code11, code12 := http.StatusInternalServerError, "s:Server", "<s:Value>s:Receiver</s:Value>"
 	if code != "" {
-		code11, code12 = "wsse:"+code, "<s:Value>s:Sender</s:Value><s:Subcode><s:Value>wsse:"+code+"</s:Value></s:Subcode>"
+		code11 = "wsse:" + code
+		code12 = "<s:Value>s:Sender</s:Value><s:Subcode><s:Value>wsse:" + code + "</s:Value></s:Subcode>"
 	}
 	content := "<faultcode>" + code11 + "</faultcode><faultstring>" + html.EscapeString(text) + "</faultstring>"
 	if k.isSOAP12() {

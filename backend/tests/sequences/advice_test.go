@@ -47,7 +47,8 @@ func (w *world) finish(rt *rapid.T) {
 			}
 		}
 		status := w.status()
-		w.checker.failf("promise 14: everything is healthy, and it is %v (%v), rotation_phase %v: %v", status["state"], status["reason"], status["rotation_phase"], w.message(status))
+		w.checker.failf("promise 14: everything is healthy, and it is %v (%v), rotation_phase %v: %v",
+			status["state"], status["reason"], status["rotation_phase"], w.message(status))
 	})(rt)
 	w.invariants(rt)
 }
@@ -129,14 +130,18 @@ func (w *world) adviceIn(rt *rapid.T, name, message string) []advice {
 			w.healDomain()
 		}}},
 		{containsAny(message, "action=use_", "action=adopt"), advice{"state", func() { w.reconcileCorrectly(rt, name, message) }}},
-		{containsAny(message, "action=release"), advice{"release", ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, map[string]any{"action": "release"}), byCommand)}},
+		{containsAny(message, "action=release"), advice{
+			"release",
+			ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, map[string]any{"action": "release"}), byCommand),
+		}},
 		{containsAny(message, "to integrations/gl"), advice{"write", func() {
 			password := w.knownOrReset(name)
 			w.followWarning(rt, w.writeAndInsist(logical.PatchOperation, map[string]any{w.passwordField(name): password}, name, password))
 		}}},
 		// Known limit: writing the same password again spends no login, even if it has become valid.
-		{containsAny(message, "to integrations/gl"), advice{"release, unnamed",
-			ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}, byCommand)}},
+		{containsAny(message, "to integrations/gl"), advice{
+			"release, unnamed", ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}, byCommand),
+		}},
 		{containsAny(message, "to integrations/gl") && w.pair && w.phase() != "idle", advice{
 			"release of the standby, unnamed",
 			ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "account": "standby"}, byCommand),

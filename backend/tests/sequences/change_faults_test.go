@@ -23,7 +23,8 @@ func (w *world) injectChangeFault(rt *rapid.T) {
 		fault.Method, fault.Path, fault.Domain = "PUT", "/admin/v1/UserPasswordChanger", true
 	}
 	fault.Kind = rapid.SampledFrom([]oraclesim.FaultKind{
-		oraclesim.FaultReset, oraclesim.FaultLostReply, oraclesim.FaultLostReply, oraclesim.FaultLate, oraclesim.FaultLate, oraclesim.FaultStatus, oraclesim.FaultTruncated,
+		oraclesim.FaultReset, oraclesim.FaultLostReply, oraclesim.FaultLostReply,
+		oraclesim.FaultLate, oraclesim.FaultLate, oraclesim.FaultStatus, oraclesim.FaultTruncated,
 	}).Draw(rt, "fault")
 	switch fault.Kind {
 	case oraclesim.FaultStatus:

@@ -64,7 +64,10 @@ type checker struct {
 }
 
 func newChecker(t *mounttest.Counters) *checker {
-	return &checker{runs: map[string][]failedLogin{}, read: map[string]int{}, last: map[string]oraclesim.State{}, adminLocks: map[string]int{}, adminLocksSeen: map[string]int{}, counters: t}
+	return &checker{
+		runs: map[string][]failedLogin{}, read: map[string]int{}, last: map[string]oraclesim.State{}, adminLocks: map[string]int{},
+		adminLocksSeen: map[string]int{}, counters: t,
+	}
 }
 
 // failf records a broken promise.
@@ -141,12 +144,14 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 // If somebody else has just changed that password and the answer is lost, the engine cannot know that the login failed. The same
 // holds for a request that arrives long after its client has given up.
 func (c *checker) countLostChange(user string, asOf loginInfo) {
-	if c.counters.Add("refused logins of changes whose answer was lost", 1); asOf.late {
+	c.counters.Add("refused logins of changes whose answer was lost", 1)
+	if asOf.late {
 		c.counters.Add("of them, late", 1)
 		return
 	}
 	if c.lostChanges(user, false) > 1 {
-		c.failures = append(c.failures, fmt.Sprintf("promise 2: two changes in a row of %s's password were refused, and their answers lost: %v", user, c.runs[user]))
+		c.failures = append(c.failures,
+			fmt.Sprintf("promise 2: two changes in a row of %s's password were refused, and their answers lost: %v", user, c.runs[user]))
 	}
 }
 
@@ -198,12 +203,15 @@ func (c *checker) checkBudget(user string, by party, asOf loginInfo) {
 	case engine:
 		promise, budget, n = 2, asOf.policy.LoginFailureBudget, c.count(user, engine, time.Time{})
 	case person:
-		promise, budget, n = 3, asOf.policy.OperatorLoginBudget, c.count(user, person, asOf.at.Add(-asOf.policy.OperatorLoginWindow))
+		promise = 3
+		budget = asOf.policy.OperatorLoginBudget
+		n = c.count(user, person, asOf.at.Add(-asOf.policy.OperatorLoginWindow))
 	case others:
 		return
 	}
 	if n > budget {
-		c.failures = append(c.failures, fmt.Sprintf("promise %d: %d failed logins of %s by %s, its budget is %d: %v", promise, n, user, by, budget, c.runs[user]))
+		c.failures = append(c.failures,
+			fmt.Sprintf("promise %d: %d failed logins of %s by %s, its budget is %d: %v", promise, n, user, by, budget, c.runs[user]))
 	}
 }
 

@@ -130,8 +130,10 @@ func (w *world) injectRequestFault(rt *rapid.T) {
 	}
 	if w.shared.Kind != noDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
 		fault.Path, fault.Method = "/hcmRestApi/scim", "GET"
-		if fault.Domain = w.directory == domainDirectory; fault.Domain {
-			fault.Path, fault.Method = rapid.SampledFrom([]string{"/oauth2", "/admin/v1/Users", "/admin/v1/PasswordPolicies"}).Draw(rt, "path"), ""
+		fault.Domain = w.directory == domainDirectory
+		if fault.Domain {
+			fault.Path = rapid.SampledFrom([]string{"/oauth2", "/admin/v1/Users", "/admin/v1/PasswordPolicies"}).Draw(rt, "path")
+			fault.Method = ""
 		}
 	}
 	if kind == oraclesim.FaultLate && (fault.Domain || w.delaysChange()) {

@@ -90,7 +90,8 @@ func (d *faultInjector) next(of operationKind) (processFault, error) {
 	case !d.armed.appliesTo(of):
 		return noFault, nil
 	}
-	if d.left--; d.left > 0 {
+	d.left--
+	if d.left > 0 {
 		return noFault, nil
 	}
 	met := d.armed

@@ -35,7 +35,8 @@ func (w *world) toggleLockEndsAtLogin(rt *rapid.T) {
 // applyLagSwitches applies these two switches to the pod, and leaves the others unchanged.
 func (w *world) applyLagSwitches(rt *rapid.T) {
 	now := w.shared.Pod.Switches()
-	now.PasswordDelay, now.LockEndsAtLogin = w.shared.DefaultSwitches.PasswordDelay, w.shared.DefaultSwitches.LockEndsAtLogin
+	now.PasswordDelay = w.shared.DefaultSwitches.PasswordDelay
+	now.LockEndsAtLogin = w.shared.DefaultSwitches.LockEndsAtLogin
 	mounttest.MustRapid(rt, w.shared.Pod.SetSwitches(now))
 }
 

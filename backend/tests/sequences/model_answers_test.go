@@ -28,7 +28,10 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
 	// Such a domain has a state of its own, so its answer counts as true.
 	if w.directory == domainDirectory && w.shared.DefaultSwitches.DomainNotLoginStore {
 		v := look.Status
-		truth = oraclesim.State{Locked: v.Locked == oracle.Yes, Disabled: v.Active == oracle.No, Expired: v.Expired == oracle.Yes, MustChange: v.MustChange == oracle.Yes}
+		truth = oraclesim.State{
+			Locked: v.Locked == oracle.Yes, Disabled: v.Active == oracle.No, Expired: v.Expired == oracle.Yes,
+			MustChange: v.MustChange == oracle.Yes,
+		}
 	}
 	w.Lock()
 	defer w.Unlock()
@@ -127,7 +130,9 @@ func (w *world) observeLogin(l login, result oracle.LoginResult) {
 // observePing records whether a ping was answered.
 func (w *world) observePing(answered bool) {
 	w.eachUser(func(a *userRecord) {
-		a.needsPing, a.needsPingAfterChange, a.unanswered = a.needsPing && !answered, a.needsPingAfterChange && !answered, a.unanswered || !answered
+		a.needsPing = a.needsPing && !answered
+		a.needsPingAfterChange = a.needsPingAfterChange && !answered
+		a.unanswered = a.unanswered || !answered
 	})
 }
 

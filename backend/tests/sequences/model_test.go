@@ -73,7 +73,10 @@ func newModel() model {
 func (k *model) user(name string) *userRecord {
 	a, found := k.accounts[name]
 	if !found {
-		a = &userRecord{answers: map[string]bool{}, loggedIn: map[string]bool{}, confirmed: map[string]bool{}, served: map[string]bool{}, refused: map[string]time.Time{}, replaced: map[string]bool{}, earlier: map[string]bool{}}
+		a = &userRecord{
+			answers: map[string]bool{}, loggedIn: map[string]bool{}, confirmed: map[string]bool{}, served: map[string]bool{},
+			refused: map[string]time.Time{}, replaced: map[string]bool{}, earlier: map[string]bool{},
+		}
 		k.accounts[name] = a
 	}
 	return a

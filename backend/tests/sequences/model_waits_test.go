@@ -76,7 +76,8 @@ func (w *world) checkWaited(p *process, name, password string, by party) {
 	w.Lock()
 	defer w.Unlock()
 	a := w.user(name)
-	if held := a.waits.refused; !watched && !settling && !held.IsZero() && !a.waits.lagIsOver(policy, now) && (policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
+	if held := a.waits.refused; !watched && !settling && !held.IsZero() && !a.waits.lagIsOver(policy, now) &&
+		(policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
 		w.checker.failf("promise 2: the engine logged in %v after a refusal, hold_period is %v", now.Sub(held), policy.HoldPeriod)
 	}
 	agree := w.shared.ClockOffset >= -clock.MaxStep // otherwise the domain's date makes a lock look expired too early

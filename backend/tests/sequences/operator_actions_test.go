@@ -79,7 +79,8 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 		w.eachUser(func(a *userRecord) { clear(a.earlier) }) // the engine forgets the passwords that only operators changed
 	}
 	w.forgetWaits() // known limit: a delete makes the engine forget that the account was just unlocked
-	if w.revive(); rapid.Bool().Draw(rt, "time between") {
+	w.revive()
+	if rapid.Bool().Draw(rt, "time between") {
 		w.sleep(time.Hour)
 	}
 	if _, exists := w.integration(); !exists {

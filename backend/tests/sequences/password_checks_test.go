@@ -54,7 +54,8 @@ func (w *world) checkCreds() {
 		return // a read would trigger the armed fault
 	}
 	got := w.ask("read", "creds/gl", nil, nil)
-	if w.revive(); !got.ok {
+	w.revive()
+	if !got.ok {
 		return
 	}
 	if got.data["password"] != stored.Password || got.data["username"] != stored.Username || got.data["credential_version"] != stored.Version {

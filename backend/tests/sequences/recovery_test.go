@@ -22,7 +22,8 @@ func (w *world) healthy() bool {
 	for _, name := range w.users() {
 		password, s := w.storedPassword(name), w.truth(name)
 		lastAttempt := w.directory == domainDirectory && s.FailedInARow >= w.shared.DefaultSwitches.LockThreshold-1
-		if !w.shared.Pod.HasPassword(name, password) || w.failedAtDomain[name] || lastAttempt || s.Locked || s.Disabled || s.Expired || s.MustChange || !s.APILockedUntil.IsZero() || !s.PasswordTakenFrom.IsZero() {
+		if !w.shared.Pod.HasPassword(name, password) || w.failedAtDomain[name] || lastAttempt || s.Locked ||
+			s.Disabled || s.Expired || s.MustChange || !s.APILockedUntil.IsZero() || !s.PasswordTakenFrom.IsZero() {
 			return false
 		}
 	}
@@ -38,7 +39,8 @@ func (w *world) noFaultPending() bool {
 // outage makes the pod fail for a while, and checks that the status is ok within a check period afterwards (promise 5).
 func (w *world) outage(rt *rapid.T) {
 	status := w.status()
-	if status == nil || !mounttest.LoginAccepted(status) || !w.healthy() || !w.noFaultPending() || w.charged() || w.isPaused() || w.canRotate() && w.changesHaveNoEffect() {
+	if status == nil || !mounttest.LoginAccepted(status) || !w.healthy() || !w.noFaultPending() ||
+		w.charged() || w.isPaused() || w.canRotate() && w.changesHaveNoEffect() {
 		rt.Skip()
 	}
 	w.shared.EndOutages(rt)
@@ -145,7 +147,8 @@ func (w *world) lag() time.Duration {
 // engine does so in time (promise 6).
 func (w *world) recovery(rt *rapid.T) {
 	status := w.status()
-	if _, exists := w.integration(); status == nil || !exists || mounttest.LoginAccepted(status) || !w.noFaultPending() || w.phase() != "idle" || w.suspended != nil || w.isPaused() || w.canRotate() && w.changesHaveNoEffect() {
+	if _, exists := w.integration(); status == nil || !exists || mounttest.LoginAccepted(status) || !w.noFaultPending() ||
+		w.phase() != "idle" || w.suspended != nil || w.isPaused() || w.canRotate() && w.changesHaveNoEffect() {
 		rt.Skip()
 	}
 	w.heal(rt)
@@ -184,7 +187,8 @@ func (w *world) recoveryBySecondTry(name string, l account.Ledger, p account.Pol
 	s := w.truth(name)
 	blocked := s.FailedInARow >= w.shared.Pod.Switches().LockThreshold-1
 	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, which is within the lag
-	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] || l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero() || l.NewPassword || w.lag() > time.Until(end) {
+	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] ||
+		l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero() || l.NewPassword || w.lag() > time.Until(end) {
 		return 0, false
 	}
 	return max(0, time.Until(end)) + p.CheckPeriod, true
@@ -194,7 +198,8 @@ func (w *world) recoveryBySecondTry(name string, l account.Ledger, p account.Pol
 // that is promised.
 func (w *world) recoveryByDirectory(name string, l account.Ledger, p account.Policy) (time.Duration, bool) {
 	stored, _ := w.integration()
-	if stored.Directory == "" || !l.DirectorySeesLogins || !l.DirectoryCountedRefusal && refusedIn(l) > 0 || w.truth(name).FailedInARow > 0 || w.lag() > 0 || !w.directoryAnswers() {
+	if stored.Directory == "" || !l.DirectorySeesLogins || !l.DirectoryCountedRefusal && refusedIn(l) > 0 ||
+		w.truth(name).FailedInARow > 0 || w.lag() > 0 || !w.directoryAnswers() {
 		return 0, false
 	}
 	if p.HoldPeriod == 0 && refusedIn(l) > 0 || w.untriedCandidates(name) > 0 && engineCharges(l) < p.LoginFailureBudget {

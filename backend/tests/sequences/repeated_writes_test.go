@@ -27,7 +27,10 @@ func (w *world) writeRepeatedly(rt *rapid.T) {
 	}
 	fields := map[string]any{w.passwordField(name): first, "verify_connection": rapid.IntRange(0, 3).Draw(rt, "verified") > 0}
 	if w.directory == fusionDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
-		name, path, by, fields = mounttest.AdminUser, "directories/d", byDirectoryWrite, map[string]any{"password": mounttest.AdminSecret}
+		name = mounttest.AdminUser
+		path = "directories/d"
+		by = byDirectoryWrite
+		fields = map[string]any{"password": mounttest.AdminSecret}
 	}
 	every := time.Duration(rapid.SampledFrom([]int{7, 61, 200}).Draw(rt, "minutes")) * time.Minute
 	for range rapid.IntRange(2, 5).Draw(rt, "times") {
@@ -96,7 +99,8 @@ func (w *world) writeAndInsist(operation logical.Operation, fields map[string]an
 	mounttest.MustRapid(w.rt, err)
 	fields["cas"] = version
 	w.shared.Counters.Add("old passwords that somebody insists on", 1)
-	if got = w.ask(operation, "integrations/gl", fields, byWrite); got.ok {
+	got = w.ask(operation, "integrations/gl", fields, byWrite)
+	if got.ok {
 		w.Lock()
 		defer w.Unlock()
 		delete(w.user(name).replaced, password)

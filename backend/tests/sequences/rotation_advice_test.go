@@ -34,7 +34,8 @@ func (w *world) removeObstacles() {
 // engine's logins are refused.
 func (w *world) changesHaveNoEffect() bool {
 	usual := w.shared.DefaultSwitches
-	return usual.PasswordDelay > max(time.Minute, w.policy().UnlockDelay) || usual.ScimPasswordIgnored && w.directory != domainDirectory || usual.DomainNotLoginStore && w.directory == domainDirectory
+	return usual.PasswordDelay > max(time.Minute, w.policy().UnlockDelay) ||
+		usual.ScimPasswordIgnored && w.directory != domainDirectory || usual.DomainNotLoginStore && w.directory == domainDirectory
 }
 
 // reconcileCorrectly states which password is valid, with an action that the message of an unresolved rotation names. If none

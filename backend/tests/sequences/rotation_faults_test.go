@@ -42,7 +42,8 @@ func (w *world) healAndCheck(rt *rapid.T) {
 			w.ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, map[string]any{"action": "adopt", "password": live}), byWrite)
 		}
 	}
-	if w.permit("API_*"); w.people && w.charged() {
+	w.permit("API_*")
+	if w.people && w.charged() {
 		w.ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}, byCommand)
 	} else {
 		w.ask(logical.UpdateOperation, "check/gl", nil, nil)

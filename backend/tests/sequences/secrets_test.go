@@ -53,7 +53,8 @@ var numFixedPasswords = len((&checker{}).known())
 func (c *checker) known() []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return append(append([]string{mounttest.AdminSecret, mounttest.StandbyPassword, "By-Hand-Horse-6", "Admin-Horse-88", "Adopted-Horse-7"}, passwords...), c.generated...)
+	fixed := []string{mounttest.AdminSecret, mounttest.StandbyPassword, "By-Hand-Horse-6", "Admin-Horse-88", "Adopted-Horse-7"}
+	return append(append(fixed, passwords...), c.generated...)
 }
 
 // knownToOperators returns the user's password in Oracle if operators can know it, and otherwise "". They know a generated

@@ -59,7 +59,9 @@ func (w *world) switches(rt *rapid.T) oraclesim.Switches {
 func (w *world) addUsers(rt *rapid.T) {
 	pod := w.shared.Pod
 	access := map[oraclesim.Module]oraclesim.Access{oraclesim.GeneralLedger: oraclesim.AccessGranted, oraclesim.Payables: oraclesim.AccessGranted}
-	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.shared.Kind == selfManaged}))
+	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{
+		Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.shared.Kind == selfManaged,
+	}))
 	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	if w.pair {
 		mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
@@ -102,7 +104,8 @@ func (w *world) create(rt *rapid.T, choice string) {
 		fields["self_managed"], fields["accept_broad_privilege"] = true, true
 	}
 	if w.pair {
-		fields["standby_username"], fields["standby_password"] = mounttest.StandbyUser, orElse(w.knownToOperators(mounttest.StandbyUser), mounttest.StandbyPassword)
+		fields["standby_username"] = mounttest.StandbyUser
+		fields["standby_password"] = orElse(w.knownToOperators(mounttest.StandbyUser), mounttest.StandbyPassword)
 	}
 	w.put(rt, logical.UpdateOperation, fields, mounttest.User, choice)
 }

@@ -38,10 +38,11 @@ func (v *spy) SetPassword(ctx context.Context, directory oracle.Directory, userI
 			setting = v.Client.SetPassword(ctx, directory, userID, username, password)
 			return setting
 		}
-		v.sendLogin(ctx, login{name: directory.Login.Username, password: directory.Login.Password.Reveal(), change: true, do: func() (oracle.LoginResult, bool) {
+		send := func() (oracle.LoginResult, bool) {
 			setting = v.Client.SetPassword(ctx, directory, userID, username, password)
 			return setting.Login, false
-		}})
+		}
+		v.sendLogin(ctx, login{name: directory.Login.Username, password: directory.Login.Password.Reveal(), change: true, do: send})
 		return setting
 	})
 	v.process.injector.checkpoint()
@@ -78,7 +79,8 @@ func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name,
 	w.checkSettleAllowed(v.process, name, password)
 	request = &setRequest{user: name, password: password, expired: ctx.Err() != nil}
 	deadline, deleted := w.deletedSince(v.process, name, password)
-	if request.deadline = deadline; !deleted {
+	request.deadline = deadline
+	if !deleted {
 		if !request.expired { // an expired request must not be sent at all, which sendChange checks
 			w.checkPermitted(directory, name)
 		}

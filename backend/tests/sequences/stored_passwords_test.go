@@ -140,7 +140,10 @@ func (w *world) storedFor(name string) (passwords []string, current string, turn
 		}
 	}
 	if stored, exists := w.directoryEntry(); exists && stored.User == name && stored.Kind == fusionDirectory {
-		passwords, current, turn, found = []string{stored.Secret, stored.Previous}, stored.Secret, stored.Rotation.Turn, true
+		passwords = []string{stored.Secret, stored.Previous}
+		current = stored.Secret
+		turn = stored.Rotation.Turn
+		found = true
 		for _, candidate := range stored.Candidates {
 			passwords = append(passwords, candidate.Password)
 		}

@@ -40,7 +40,10 @@ type world struct {
 // newWorld resets the pod, and returns the world for a new sequence.
 func newWorld(rt *rapid.T, s *mounttest.SharedPod) *world {
 	s.Reset(rt)
-	w := &world{shared: s, rt: rt, directory: noDirectory, checker: newChecker(s.Counters), began: time.Now(), storage: &logical.InmemStorage{}, failedAtDomain: map[string]bool{}, followed: map[string]int{}, model: newModel()}
+	w := &world{
+		shared: s, rt: rt, directory: noDirectory, checker: newChecker(s.Counters), began: time.Now(),
+		storage: &logical.InmemStorage{}, failedAtDomain: map[string]bool{}, followed: map[string]int{}, model: newModel(),
+	}
 	w.peek = peeker(w.storage)
 	w.process = &process{}
 	rt.Cleanup(func() {

@@ -72,7 +72,8 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 			signers := []string{"even", "odd"} // both share the domain's rate limit
 			for _, name := range signers {
 				m.Ok(logical.UpdateOperation, "signers/"+name, map[string]any{
-					"url": "https://idcs.identity.oraclecloud.com", "client_id": name, "scope": "scope", "allowed_usernames": "API_0,API_*", "allowed_server_hosts": "pod.oraclecloud.com",
+					"url": "https://idcs.identity.oraclecloud.com", "client_id": name, "scope": "scope",
+					"allowed_usernames": "API_0,API_*", "allowed_server_hosts": "pod.oraclecloud.com",
 				})
 				m.Ok(logical.UpdateOperation, "signers/"+name+"/check", nil)
 			}

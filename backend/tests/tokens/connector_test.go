@@ -18,7 +18,11 @@ func TestConnectorPointsToProxy(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	const address, server, password = "http://127.0.0.1:9721", "oracle-financials-server-url", "oracle-financials-password"
-	for _, wrong := range []string{"127.0.0.1:9721", "ftp://a", "http://a/b", "http://user:x@a", "http://", "http://$(id);x:1", "http://a:99999", "http://" + strings.Repeat("a.", 200) + "a", m.Sim.URL()} {
+	wrongURLs := []string{
+		"127.0.0.1:9721", "ftp://a", "http://a/b", "http://user:x@a", "http://", "http://$(id);x:1", "http://a:99999",
+		"http://" + strings.Repeat("a.", 200) + "a", m.Sim.URL(),
+	}
+	for _, wrong := range wrongURLs {
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}, "proxy_url")
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": address + "/", "signer": "fin"})
@@ -76,7 +80,8 @@ func TestWatchedPassword(t *testing.T) {
 		want(0, "usable")
 		go m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 		m.Advance(1900 * time.Millisecond)
-		if want(0, "rotating"); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+		want(0, "rotating")
+		if !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
 			m.T.Error("the password changed before the notice was over")
 		}
 		m.Advance(time.Minute)
@@ -142,7 +147,8 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 			for range 5 {
 				mounttest.AssertFields(m.T, "a repeated report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 2})
 			}
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
+			m.Ok(logical.PatchOperation, "integrations/gl",
+				map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
 			m.Advance(time.Minute)
 			m.CheckAndAssert("during a pause", want)
 			m.Advance(7 * 24 * time.Hour)
@@ -153,7 +159,8 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 			m.Advance(time.Minute)
 			delete(report, "test_result")
-			mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "verified", "failed_logins": 0})
+			mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data,
+				map[string]any{"password_state": "verified", "failed_logins": 0})
 			m.CheckAndAssert("after the release", map[string]any{"severity": "ok"})
 		})
 	}
@@ -162,7 +169,8 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 func TestCheckSupersedesEarlierReport(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
+		m.Ok(logical.PatchOperation, "integrations/gl",
+			map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
 		m.Advance(10 * time.Minute)
 		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 		m.Advance(time.Minute)

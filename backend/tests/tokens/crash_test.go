@@ -29,7 +29,8 @@ func faults() []fault {
 	if mounttest.Soaking() {
 		all = append(all, fault{network: oraclesim.FaultLostReply}, fault{disk: mounttest.WriteFails}, fault{disk: mounttest.CrashAfterWrite},
 			fault{disk: mounttest.ReadFails}, fault{network: oraclesim.FaultReset}, fault{network: oraclesim.FaultStatus},
-			fault{network: oraclesim.FaultReset, dies: true}, fault{network: oraclesim.FaultLostReply, pod: true}, fault{network: oraclesim.FaultLostReply, pod: true, dies: true})
+			fault{network: oraclesim.FaultReset, dies: true}, fault{network: oraclesim.FaultLostReply, pod: true},
+			fault{network: oraclesim.FaultLostReply, pod: true, dies: true})
 	}
 	return all
 }
@@ -76,12 +77,14 @@ func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
 	}
 	byHand := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
-		if answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil); err == nil && !answer.IsError() && !trusts(m.SharedPod.Pod, answer.Data["alias"].(string)) {
+		answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil)
+		if err == nil && !answer.IsError() && !trusts(m.SharedPod.Pod, answer.Data["alias"].(string)) {
 			m.TrustSigner("fin")
 		}
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/check", nil)
 	}
-	give, remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}), request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	give := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 	return []scenario{
 		{"making a signer", newSnapshot(t, s, func(*mounttest.Mount) {}), true, create, create},
 		{"renewing by a directory", newSnapshot(t, s, withGL(withDirectory)), true, rotate, nil},
@@ -149,7 +152,10 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 		if what.disk != "" {
 			disk.Arm(what.disk, n)
 		} else {
-			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{Kind: what.network, Domain: !what.pod, Skip: n - 1, Count: 1, Status: map[bool]int{true: 503}[what.network == oraclesim.FaultStatus]}))
+			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{
+				Kind: what.network, Domain: !what.pod, Skip: n - 1, Count: 1,
+				Status: map[bool]int{true: 503}[what.network == oraclesim.FaultStatus],
+			}))
 			m.Spy.AfterCall(func(mounttest.Call) {
 				if what.dies && len(m.SharedPod.Pod.Faults()) == 0 {
 					disk.Kill()
@@ -158,7 +164,8 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 		}
 		sc.act(m)
 		m.Advance(0) // wait for the engine's background work too
-		if reached = disk.Disarm(); what.disk == "" {
+		reached = disk.Disarm()
+		if what.disk == "" {
 			reached = len(m.SharedPod.Pod.Faults()) == 0
 			m.Spy.AfterCall(nil)
 			m.SharedPod.Pod.ClearFaults()
@@ -183,7 +190,8 @@ func (sc scenario) awaitRecovery(m *mounttest.Mount) (why string) {
 		if state, err := m.SharedPod.Pod.State(mounttest.User); err != nil || state.Locks > 0 {
 			return fmt.Sprintf("the user was locked %d times (%v)", state.Locks, err)
 		}
-		if why = findProblem(m, sc.directory); why == "" {
+		why = findProblem(m, sc.directory)
+		if why == "" {
 			return ""
 		}
 		if sc.again != nil {

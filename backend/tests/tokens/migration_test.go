@@ -27,7 +27,8 @@ func TestMigrationFromPasswordToToken(t *testing.T) {
 	mounttest.AssertFields(t, "the report", m.Read("report")["access"].(map[string]any), map[string]any{"both": 1})
 
 	token := m.Read("token/gl")
-	mounttest.AssertFields(t, "the token", token, map[string]any{"token_type": "Bearer", "username": mounttest.User, "server_url": m.Sim.URL(), "rotation_period": 900})
+	mounttest.AssertFields(t, "the token", token,
+		map[string]any{"token_type": "Bearer", "username": mounttest.User, "server_url": m.Sim.URL(), "rotation_period": 900})
 	if again := m.Read("token/gl"); again["token"] != token["token"] {
 		t.Error("a second reader got another token")
 	}
@@ -35,7 +36,8 @@ func TestMigrationFromPasswordToToken(t *testing.T) {
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "null"})
 	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	mounttest.AssertFields(t, "without a password", m.Read("integrations/gl"), map[string]any{"password_set": false, "signer": "fin", "credential_version": 1})
-	mounttest.AssertFields(t, "without a password", m.Ok(logical.UpdateOperation, "check/gl", nil).Data, map[string]any{"state": "ok", "access": "token", "reason": "logged_in"})
+	mounttest.AssertFields(t, "without a password", m.Ok(logical.UpdateOperation, "check/gl", nil).Data,
+		map[string]any{"state": "ok", "access": "token", "reason": "logged_in"})
 	for key, entry := range m.Stored() {
 		if strings.Contains(entry, mounttest.Password) {
 			t.Errorf("the password is still in %s", key)

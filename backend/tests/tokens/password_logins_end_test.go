@@ -54,7 +54,8 @@ func TestPasswordLoginsEnd(t *testing.T) {
 				for range 3 {
 					status := m.Read("status/gl")
 					mounttest.AssertFields(t, "after", status, map[string]any{
-						"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false, "rotation_phase": "idle", "next_rotation_time": nil,
+						"state": "rejected", "severity": "warning", "reason": "password_logins_ended",
+						"held": false, "rotation_phase": "idle", "next_rotation_time": nil,
 					})
 					mounttest.AssertFields(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})
 					m.Advance(8 * day)
@@ -102,7 +103,8 @@ func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Sim.Pod().ResetLogs()
 		m.Advance(10 * day)
-		mounttest.AssertFields(t, "disabled", m.Read("status/gl"), map[string]any{"state": "rejected", "severity": "critical", "reason": "login_refused", "held": true})
+		mounttest.AssertFields(t, "disabled", m.Read("status/gl"),
+			map[string]any{"state": "rejected", "severity": "critical", "reason": "login_refused", "held": true})
 		if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 0 {
 			t.Errorf("the user was locked %d times (%v)", state.Locks, err)
 		}
@@ -113,6 +115,7 @@ func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
 		m.Advance(2 * day)
 		// Not password_logins_ended.
 		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"})
-		mounttest.AssertFields(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl",
+			map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
 	})
 }

@@ -45,14 +45,17 @@ func events() map[string]func(*history) {
 		return func(h *history) { h.m.Storage.(*mounttest.ProcessStorage).Arm(what, n) }
 	}
 	return map[string]func(*history){
-		"nothing":                       func(*history) {},
-		"the domain goes down":          domain(true),
-		"the domain is up":              domain(false),
-		"the application is off":        func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, false) },
-		"the application is on":         func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, true) },
-		"the user is disabled":          func(h *history) { _ = pod(h).Disable(mounttest.User) },
-		"the user is enabled":           func(h *history) { _ = pod(h).Enable(mounttest.User) },
-		"the user is locked":            func(h *history) { _ = pod(h).Lock(mounttest.User); h.locks++ },
+		"nothing":                func(*history) {},
+		"the domain goes down":   domain(true),
+		"the domain is up":       domain(false),
+		"the application is off": func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, false) },
+		"the application is on":  func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, true) },
+		"the user is disabled":   func(h *history) { _ = pod(h).Disable(mounttest.User) },
+		"the user is enabled":    func(h *history) { _ = pod(h).Enable(mounttest.User) },
+		"the user is locked": func(h *history) {
+			_ = pod(h).Lock(mounttest.User)
+			h.locks++
+		},
 		"the user is unlocked":          func(h *history) { _ = pod(h).Unlock(mounttest.User) },
 		"the certificates are gone":     distrustAll,
 		"the process dies":              func(h *history) { h.m.Storage.(*mounttest.ProcessStorage).Kill() },
@@ -134,7 +137,10 @@ func TestTokensInAnyOrder(t *testing.T) {
 	}
 	slices.Sort(names) // otherwise the same seed would draw different plans
 	drawn := rapid.Custom(func(rt *rapid.T) event {
-		return event{rapid.SampledFrom(names).Draw(rt, "what"), rapid.SampledFrom([]time.Duration{time.Second, time.Minute, time.Hour, 7 * time.Hour, 3 * day}).Draw(rt, "then")}
+		return event{
+			rapid.SampledFrom(names).Draw(rt, "what"),
+			rapid.SampledFrom([]time.Duration{time.Second, time.Minute, time.Hour, 7 * time.Hour, 3 * day}).Draw(rt, "then"),
+		}
 	})
 	rapid.Check(t, func(rt *rapid.T) {
 		plan := rapid.SliceOfN(drawn, 1, 12).Draw(rt, "plan")
@@ -146,7 +152,8 @@ func TestTokensInAnyOrder(t *testing.T) {
 				h.advance(e.Then)
 			}
 			h.repair()
-			if failure = h.failure; failure == "" {
+			failure = h.failure
+			if failure == "" {
 				failure = findProblem(h.m, true)
 			}
 		})

@@ -63,7 +63,10 @@ func TestOneRequestForAllReaders(t *testing.T) {
 		}
 		readers.Wait()
 		different := 0
-		tokens.Range(func(any, any) bool { different++; return true })
+		tokens.Range(func(any, any) bool {
+			different++
+			return true
+		})
 		if n := made(); n != 1 || different != 1 {
 			t.Errorf("51 readers made %d requests, and got %d tokens", n, different)
 		}

@@ -27,7 +27,8 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		for range 2 {
 			status := m.Read("status/gl")
-			mounttest.AssertFields(t, "without a password", status, map[string]any{"state": "ok", "held": false, "held_since": nil, "held_until": nil, "refused_logins": 0})
+			mounttest.AssertFields(t, "without a password", status,
+				map[string]any{"state": "ok", "held": false, "held_since": nil, "held_until": nil, "refused_logins": 0})
 			if text := status["message"].(string); strings.Contains(text, "release") {
 				t.Errorf("it says %q", text)
 			}

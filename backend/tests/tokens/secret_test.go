@@ -42,7 +42,11 @@ func TestKeysAndTokensDoNotLeak(t *testing.T) {
 	}
 	reads := func() {
 		t.Helper()
-		for _, path := range []string{"signers/fin", "signers/fin/certificate", "integrations/gl", "status/gl", "history/gl", "report", "creds/gl", "info", "config"} {
+		paths := []string{
+			"signers/fin", "signers/fin/certificate", "integrations/gl", "status/gl", "history/gl", "report", "creds/gl",
+			"info", "config",
+		}
+		for _, path := range paths {
 			shown(logical.ReadOperation, path, nil)
 		}
 	}

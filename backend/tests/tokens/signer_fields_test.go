@@ -84,7 +84,10 @@ func TestSignerRefusals(t *testing.T) {
 func TestSignerFields(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	usual := map[string]any{"audience": "https://identity.oraclecloud.com/", "token_ttl": 900, "certificate_ttl": 365 * 86400, "renew_before": 30 * 86400, "timeout": 30}
+	usual := map[string]any{
+		"audience": "https://identity.oraclecloud.com/", "token_ttl": 900, "certificate_ttl": 365 * 86400,
+		"renew_before": 30 * 86400, "timeout": 30,
+	}
 	read := m.Read("signers/fin")
 	mounttest.AssertFields(t, "usual", read, usual)
 	written := mounttest.AsJSON(t, read)
@@ -96,7 +99,8 @@ func TestSignerFields(t *testing.T) {
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{
 		"token_ttl": "5m", "certificate_ttl": "90d", "renew_before": "10d", "timeout": 5, "scope": scope[:9] + " \n\t" + scope[9:] + "\n",
 	})
-	mounttest.AssertFields(t, "changed", m.Read("signers/fin"), map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
+	mounttest.AssertFields(t, "changed", m.Read("signers/fin"),
+		map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"token_ttl": nil, "certificate_ttl": nil, "renew_before": nil, "timeout": nil, "audience": nil})
 	mounttest.AssertFields(t, "restored", m.Read("signers/fin"), usual)
 	m.AssertSameAfterRestart("signers")

@@ -141,7 +141,9 @@ func TestDomainRefusalNamesCause(t *testing.T) {
 		spoil  func(m *mounttest.Mount, alias string) error
 		places []string
 	}{
-		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error { return m.Sim.Pod().Domain.RemoveCertificate(alias) }, []string{"trusted partner certificates"}},
+		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error {
+			return m.Sim.Pod().Domain.RemoveCertificate(alias)
+		}, []string{"trusted partner certificates"}},
 		"not in the application": {func(m *mounttest.Mount, alias string) error {
 			return m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, alias)
 		}, []string{"both in the application"}},

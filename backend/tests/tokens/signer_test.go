@@ -67,7 +67,8 @@ func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
 	checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
-	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "needs a user") || m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
+	said := strings.Join(checked.Warnings, " ")
+	if !strings.Contains(said, "needs a user") || m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
 		t.Errorf("a check that names nobody says %q", said)
 	}
 	fields := m.Fields(map[string]any{"signer": "fin"})
@@ -128,7 +129,8 @@ func TestSignerPermissionsAndDeletion(t *testing.T) {
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: m.SignerFields(nil)[field]})
 		m.Read("token/gl")
 	}
-	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo", m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
+	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo",
+		m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil})
 	m.Ok(logical.DeleteOperation, "signers/fin", nil)
 	m.Refused(404, logical.ReadOperation, "signers/fin", nil)
