@@ -21,51 +21,51 @@ func TestContradictoryRulesAreRejected(t *testing.T) {
 		r    rules
 		says string
 	}{
-		"no length":                          {rules{}, "password_length is 0: choose one from 16 to 64"},
-		"a length below none":                {rules{Length: -1}, "password_length is -1"},
-		"a length that is too short":         {rules{Length: 15, MaxLength: 12}, "password_length is 15"},
-		"a length that is too long":          {rules{Length: 65, MinLength: 70}, "password_length is 65"},
-		"a domain's is longer than Oracle's": {rules{Length: 24, MinLength: 501}, "501 characters, but Oracle accepts at most 500"},
-		"a domain's is shorter than safe":    {rules{Length: 24, MaxLength: 7}, "only 7 characters, but Oracle's own complexities require 8"},
-		"shortest and longest":               {rules{Length: 24, MinLength: 20, MaxLength: 19}, "20 characters, but may have only 19"},
+		"no length":                             {rules{}, "password_length is 0: choose one from 16 to 64"},
+		"negative length":                       {rules{Length: -1}, "password_length is -1"},
+		"a length that is too short":            {rules{Length: 15, MaxLength: 12}, "password_length is 15"},
+		"a length that is too long":             {rules{Length: 65, MinLength: 70}, "password_length is 65"},
+		"domain minimum above Oracle's maximum": {rules{Length: 24, MinLength: 501}, "501 characters, but Oracle accepts at most 500"},
+		"domain maximum below 8":                {rules{Length: 24, MaxLength: 7}, "only 7 characters, but Oracle's own complexities require 8"},
+		"minimum above maximum":                 {rules{Length: 24, MinLength: 20, MaxLength: 19}, "20 characters, but may have only 19"},
 
-		"no upper case letter":        {rules{Length: 24, Allowed: "abc123#"}, "may use no upper case letter"},
-		"no lower case letter":        {rules{Length: 24, Allowed: "ABC123#"}, "may use no lower case letter"},
-		"no digit":                    {rules{Length: 24, Forbidden: "0123456789"}, "may use no digit"},
-		"no special character":        {rules{Length: 24, Allowed: letters + "0123456789"}, "may use no special character"},
-		"only special ones to avoid":  {rules{Length: 24, Allowed: letters + `0123456789: "\<>&`}, "may use no special character"},
-		"allowed and forbidden":       {rules{Length: 24, Allowed: "aA1#", Forbidden: "#"}, "may use no special character"},
-		"one letter, which is a name": {rules{Length: 24, Allowed: "aA1#-", Username: "A"}, "may use no upper case letter"},
-		"one digit, which is a name":  {rules{Length: 24, Allowed: "aA1#-", Names: []string{"x", "1"}}, "may use no digit"},
+		"no upper case letter":           {rules{Length: 24, Allowed: "abc123#"}, "may use no upper case letter"},
+		"no lower case letter":           {rules{Length: 24, Allowed: "ABC123#"}, "may use no lower case letter"},
+		"no digit":                       {rules{Length: 24, Forbidden: "0123456789"}, "may use no digit"},
+		"no special character":           {rules{Length: 24, Allowed: letters + "0123456789"}, "may use no special character"},
+		"only unsafe special characters": {rules{Length: 24, Allowed: letters + `0123456789: "\<>&`}, "may use no special character"},
+		"allowed and forbidden":          {rules{Length: 24, Allowed: "aA1#", Forbidden: "#"}, "may use no special character"},
+		"one letter, which is a name":    {rules{Length: 24, Allowed: "aA1#-", Username: "A"}, "may use no upper case letter"},
+		"one digit, which is a name":     {rules{Length: 24, Allowed: "aA1#-", Names: []string{"x", "1"}}, "may use no digit"},
 
-		"required, and never used":         {rules{Length: 24, Required: "a<"}, "a required character is one that the built-in generator may not use"},
-		"required, and no ASCII":           {rules{Length: 24, Required: "ä"}, "a required character is one"},
-		"required and forbidden":           {rules{Length: 24, Required: "#", Forbidden: "#"}, "a required character is one"},
-		"required and not allowed":         {rules{Length: 24, Required: "z", Allowed: "aA1#"}, "a required character is one"},
-		"more are required than there are": {rules{Length: 16, Required: letters}, "need more than the length of 16"},
+		"required, but not in the alphabet": {rules{Length: 24, Required: "a<"}, "a required character is one that the built-in generator may not use"},
+		"required, and no ASCII":            {rules{Length: 24, Required: "ä"}, "a required character is one"},
+		"required and forbidden":            {rules{Length: 24, Required: "#", Forbidden: "#"}, "a required character is one"},
+		"required and not allowed":          {rules{Length: 24, Required: "z", Allowed: "aA1#"}, "a required character is one"},
+		"more required than the length":     {rules{Length: 16, Required: letters}, "need more than the length of 16"},
 
-		"too many digits":                    {rules{Length: 16, MinDigits: 14}, "need more than the length of 16"},
-		"the sum of all kinds":               {rules{Length: 16, MinLower: 5, MinUpper: 4, MinDigits: 4, MinSpecial: 4}, "need more than the length of 16"},
-		"letters beside the others":          {rules{Length: 16, MinAlphas: 15}, "need more than the length of 16"},
-		"letters and digits":                 {rules{Length: 16, MinAlphanumerics: 16}, "need more than the length of 16"},
-		"letters, and digits that are asked": {rules{Length: 16, MinAlphas: 10, MinDigits: 6}, "need more than the length of 16"},
-		"more than any number": {rules{
+		"too many digits":      {rules{Length: 16, MinDigits: 14}, "need more than the length of 16"},
+		"the sum of all kinds": {rules{Length: 16, MinLower: 5, MinUpper: 4, MinDigits: 4, MinSpecial: 4}, "need more than the length of 16"},
+		"too many letters":     {rules{Length: 16, MinAlphas: 15}, "need more than the length of 16"},
+		"letters and digits":   {rules{Length: 16, MinAlphanumerics: 16}, "need more than the length of 16"},
+		"letters plus digits":  {rules{Length: 16, MinAlphas: 10, MinDigits: 6}, "need more than the length of 16"},
+		"all minimums overflow": {rules{
 			Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt, MinAlphas: math.MaxInt, MinAlphanumerics: math.MaxInt,
 		}, "need more than the length of 16"},
-		"letters more than any number":       {rules{Length: 16, MinAlphas: math.MaxInt}, "need more than the length of 16"},
-		"two kinds more than any number":     {rules{Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt}, "need more than the length of 16"},
-		"both together more than any number": {rules{Length: 16, MinAlphanumerics: math.MaxInt}, "need more than the length of 16"},
-		"special ones, least and most":       {rules{Length: 24, MinSpecial: 3, MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
-		"special ones, required and most":    {rules{Length: 24, Required: "#-+", MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
+		"letters overflow":                {rules{Length: 16, MinAlphas: math.MaxInt}, "need more than the length of 16"},
+		"two kinds overflow":              {rules{Length: 16, MinLower: math.MaxInt, MinUpper: math.MaxInt}, "need more than the length of 16"},
+		"alphanumerics overflow":          {rules{Length: 16, MinAlphanumerics: math.MaxInt}, "need more than the length of 16"},
+		"special minimum above maximum":   {rules{Length: 24, MinSpecial: 3, MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
+		"required specials above maximum": {rules{Length: 24, Required: "#-+", MaxSpecial: 2}, "more special characters than the 2 that are allowed"},
 
-		"unique in a length":    {rules{Length: 16, MinUnique: 17}, "17 characters must be different, but there are only 88, and the length is 16"},
-		"unique in an alphabet": {rules{Length: 24, Allowed: "abA1#", MinUnique: 6}, "6 characters must be different, but there are only 5"},
-		"new in a length":       {rules{Length: 16, MinNew: 17}, "17 characters must differ from the previous password"},
-		"new in the one before": {
+		"more unique than the length":   {rules{Length: 16, MinUnique: 17}, "17 characters must be different, but there are only 88, and the length is 16"},
+		"more unique than the alphabet": {rules{Length: 24, Allowed: "abA1#", MinUnique: 6}, "6 characters must be different, but there are only 5"},
+		"more new than the length":      {rules{Length: 16, MinNew: 17}, "17 characters must differ from the previous password"},
+		"more new than either password": {
 			rules{Length: 16, MinNew: 21, Previous: secret.New("abcdefghijklmnopqrst")},
 			"21 characters must differ from the previous password",
 		},
-		"so that it can hardly be kept": {rules{Length: 64, MinDigits: 50}, "none was found in 262144 tries"},
+		"too unlikely to be found": {rules{Length: 64, MinDigits: 50}, "none was found in 262144 tries"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -90,23 +90,23 @@ func TestBarelySatisfiableRules(t *testing.T) {
 	for name, r := range map[string]rules{
 		"the shortest":                  {Length: 16, MaxLength: 8},
 		"the longest":                   {Length: 16, MinLength: 500},
-		"exactly so long":               {Length: 24, MinLength: 20, MaxLength: 20},
+		"exact length":                  {Length: 24, MinLength: 20, MaxLength: 20},
 		"one of each kind":              {Length: 16, Allowed: "aA1#"},
-		"letters but for two":           {Length: 16, MaxLength: 10, MinAlphas: 8},
-		"letters and digits but one":    {Length: 16, MaxLength: 10, MinAlphanumerics: 9},
-		"required, and that is all":     {Length: 16, MaxLength: 8, Allowed: "abA12#", Required: "bA12#"},
-		"unique, and that is all":       {Length: 16, MaxLength: 8, Allowed: "abcdAB12#", MinUnique: 7},
-		"new, and that is all":          {Length: 16, Allowed: "abA1#", MinNew: 3, Previous: secret.New("ab")},
-		"each as often as it may":       {Length: 16, MaxLength: 8, Allowed: "aA1#", MaxRepeated: 2},
-		"one digit, as often as it may": {Length: 16, MaxLength: 8, Forbidden: "123456789", MinDigits: 2, MaxRepeated: 2},
-		"special, neither more":         {Length: 16, MinSpecial: 3, MaxSpecial: 3},
-		"figures below none": {
+		"all but two are letters":       {Length: 16, MaxLength: 10, MinAlphas: 8},
+		"all but one alphanumeric":      {Length: 16, MaxLength: 10, MinAlphanumerics: 9},
+		"nearly all required":           {Length: 16, MaxLength: 8, Allowed: "abA12#", Required: "bA12#"},
+		"nearly all unique":             {Length: 16, MaxLength: 8, Allowed: "abcdAB12#", MinUnique: 7},
+		"just enough new characters":    {Length: 16, Allowed: "abA1#", MinNew: 3, Previous: secret.New("ab")},
+		"each at its repeat limit":      {Length: 16, MaxLength: 8, Allowed: "aA1#", MaxRepeated: 2},
+		"one digit at its repeat limit": {Length: 16, MaxLength: 8, Forbidden: "123456789", MinDigits: 2, MaxRepeated: 2},
+		"exact number of specials":      {Length: 16, MinSpecial: 3, MaxSpecial: 3},
+		"negative limits": {
 			Length: 16, MinLength: -1, MaxLength: -1, MinLower: -1, MinSpecial: -1, MaxSpecial: -1, MinUnique: -1,
 			MaxRepeated: -1, MinNew: -1,
 		},
-		"as often as any number":      {Length: 16, MaxRepeated: math.MaxInt, MaxSpecial: math.MaxInt, MaxLength: math.MaxInt},
-		"a word longer than it":       {Length: 16, Names: []string{strings.Repeat("x", 1000)}},
-		"a character that occurs two": {Length: 16, Required: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
+		"huge maximums":            {Length: 16, MaxRepeated: math.MaxInt, MaxSpecial: math.MaxInt, MaxLength: math.MaxInt},
+		"very long forbidden word": {Length: 16, Names: []string{strings.Repeat("x", 1000)}},
+		"duplicates in required":   {Length: 16, Required: "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -124,12 +124,12 @@ func TestBarelySatisfiableRules(t *testing.T) {
 func TestRulesSatisfiableUnderOneInterpretation(t *testing.T) {
 	t.Parallel()
 	for name, r := range map[string]rules{
-		"new in an alphabet":        {Length: 16, Allowed: "abA1#", MinNew: 4, Previous: secret.New("ab")},
-		"too seldom for the length": {Length: 24, Allowed: "abA1#", MaxRepeated: 4},
-		"too seldom for a kind":     {Length: 24, Forbidden: "123456789", MinDigits: 3, MaxRepeated: 2},
-		"more than there are":       {Length: 64, MinLength: 100, MaxRepeated: 1},
-		"more unique than can be":   {Length: 64, MinUnique: 50},
-		"a comma is all there is":   {Length: 24, Allowed: "aA1,"},
+		"few new in the alphabet":     {Length: 16, Allowed: "abA1#", MinNew: 4, Previous: secret.New("ab")},
+		"repeat limit against length": {Length: 24, Allowed: "abA1#", MaxRepeated: 4},
+		"repeat limit against digits": {Length: 24, Forbidden: "123456789", MinDigits: 3, MaxRepeated: 2},
+		"longer than the alphabet":    {Length: 64, MinLength: 100, MaxRepeated: 1},
+		"many unique characters":      {Length: 64, MinUnique: 50},
+		"comma is the only special":   {Length: 24, Allowed: "aA1,"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -149,11 +149,11 @@ func TestRandomSourceFailureIsReported(t *testing.T) {
 		source io.Reader
 		want   error
 	}{
-		"none":                          {iotest.ErrReader(gone), gone},
-		"it ends within a password":     {io.MultiReader(strings.NewReader("012345"), iotest.ErrReader(gone)), gone},
-		"it is empty":                   {strings.NewReader(""), io.EOF},
-		"bytes that can never be used":  {bytes.NewReader(bytes.Repeat([]byte{0xff}, 1000)), nil},
-		"it never says anything at all": {stalledReader{}, io.ErrNoProgress},
+		"none":                         {iotest.ErrReader(gone), gone},
+		"fails within a password":      {io.MultiReader(strings.NewReader("012345"), iotest.ErrReader(gone)), gone},
+		"it is empty":                  {strings.NewReader(""), io.EOF},
+		"bytes that can never be used": {bytes.NewReader(bytes.Repeat([]byte{0xff}, 1000)), nil},
+		"never returns data":           {stalledReader{}, io.ErrNoProgress},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

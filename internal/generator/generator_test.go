@@ -29,9 +29,9 @@ func TestPasswordsDoNotRepeat(t *testing.T) {
 func TestTightRulesAreSatisfied(t *testing.T) {
 	t.Parallel()
 	for name, r := range map[string]rules{
-		"every place of a kind":                 {Length: 16, MaxLength: 16, MinLower: 4, MinUpper: 4, MinDigits: 4, MinSpecial: 4},
+		"minimums fill the length":              {Length: 16, MaxLength: 16, MinLower: 4, MinUpper: 4, MinDigits: 4, MinSpecial: 4},
 		"none twice":                            {Length: 32, MaxRepeated: 1, MinUnique: 32},
-		"none twice, and as long as can be":     {Length: 64, MaxRepeated: 1},
+		"none twice, maximum length":            {Length: 64, MaxRepeated: 1},
 		"six that are required":                 {Length: 24, Required: "##Xy1-+"},
 		"one special character":                 {Length: 24, MaxSpecial: 1},
 		"one character of each kind, and short": {Length: 16, MaxLength: 8, Allowed: "aA1#", Required: "aA1#"},

@@ -14,10 +14,10 @@ import (
 // interpretations returns the ways in which a domain may interpret its password policy.
 func interpretations() map[string]oraclesim.Switches {
 	return map[string]oraclesim.Switches{
-		"as Oracle writes it":       {},
-		"each character is meant":   {CommaIsCharacter: true},
-		"what stands in a row":      {RepeatedInARow: true, UniqueIsDifferent: true},
-		"each, and what is in rows": {CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true},
+		"as documented":                           {},
+		"commas are characters":                   {CommaIsCharacter: true},
+		"repeats must be adjacent":                {RepeatedInARow: true, UniqueIsDifferent: true},
+		"commas are characters, repeats adjacent": {CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true},
 	}
 }
 
@@ -74,11 +74,11 @@ func TestChoose(t *testing.T) {
 		want  string
 		says  string
 	}{
-		"the first":               {rules{}, []string{"abcdefgh", "hgfedcba"}, "abcdefgh", ""},
-		"the first without fault": {rules{MaxRepeated: 1}, []string{"aabcdefg", "abcdefga", "abcdefgh"}, "abcdefgh", ""},
-		"the first without doubt": {rules{Required: "#,@"}, []string{"abcdefgh", "abcdef#@", "abcde,#@"}, "abcde,#@", ""},
-		"the first in doubt":      {rules{MaxRepeated: 1}, []string{"aabcdefg", "abcdefga", "bcdefgab"}, "abcdefga", ""},
-		"none":                    {rules{MaxRepeated: 1}, []string{"aabcdefg"}, "", "repeats a character"},
+		"the first":                  {rules{}, []string{"abcdefgh", "hgfedcba"}, "abcdefgh", ""},
+		"skips invalid ones":         {rules{MaxRepeated: 1}, []string{"aabcdefg", "abcdefga", "abcdefgh"}, "abcdefgh", ""},
+		"prefers the strict reading": {rules{Required: "#,@"}, []string{"abcdefgh", "abcdef#@", "abcde,#@"}, "abcde,#@", ""},
+		"falls back to lenient":      {rules{MaxRepeated: 1}, []string{"aabcdefg", "abcdefga", "bcdefgab"}, "abcdefga", ""},
+		"none":                       {rules{MaxRepeated: 1}, []string{"aabcdefg"}, "", "repeats a character"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -38,7 +38,7 @@ func ruleSets() map[string]rules {
 			Required: "#",
 		},
 		"without characters and words": {Length: 24, Username: "e", Forbidden: "O0Il1'`$ü", Names: []string{"Al", "", "Integration", "7", "-_"}},
-		"as many rules as there are": {
+		"many rules at once": {
 			Length: 20, Username: "b@x", MinLength: 14, MaxLength: 18, MinLower: 2, MinUpper: 2, MinDigits: 2, MinSpecial: 2, MaxSpecial: 8,
 			MinAlphas: 6, MinAlphanumerics: 10, MinUnique: 8, MaxRepeated: 3, Forbidden: "`", Allowed: everything,
 		},

@@ -40,7 +40,7 @@ func TestTrap04NoLoginDuringUnlockDelay(t *testing.T) {
 // The API refuses the right password for an hour after a lock. If the engine remembered that refusal for ever, the account would
 // never recover.
 func TestTrap08PasswordRefusedAfterUnlockIsRetried(t *testing.T) {
-	t.Run("of a rotation", func(t *testing.T) {
+	t.Run("rotated password", func(t *testing.T) {
 		runAfterRotation(t, oraclesim.Switches{}, directoryWays(), func(t *testing.T, tr *trial) {
 			name := tr.target().Username
 			tr.lockAndUnlock(name)
@@ -54,7 +54,7 @@ func TestTrap08PasswordRefusedAfterUnlockIsRetried(t *testing.T) {
 			tr.wantLogins("after unlock_delay", name, "-+")
 		})
 	})
-	t.Run("of a person", func(t *testing.T) {
+	t.Run("adopted password", func(t *testing.T) {
 		runAfterRotation(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 			name := tr.target().Username
 			tr.setByHand(name, handPassword)

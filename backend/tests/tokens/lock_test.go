@@ -22,7 +22,7 @@ func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 		sees      bool          // the engine can see the lock
 		after     time.Duration // how soon after the end of the lock the status is ok
 	}{
-		"alone":                       {nil, false, 30 * time.Hour},
+		"without a directory":         {nil, false, 30 * time.Hour},
 		"with the domain's directory": {func(m *mounttest.Mount) map[string]any { return m.DomainFields(nil) }, true, 4 * time.Hour},
 		"with Fusion's directory":     {func(m *mounttest.Mount) map[string]any { return m.FusionFields(nil) }, false, 30 * time.Hour},
 	} {

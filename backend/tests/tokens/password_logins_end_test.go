@@ -25,7 +25,7 @@ func endPasswordLogins(m *mounttest.Mount) {
 func TestPasswordLoginsEnd(t *testing.T) {
 	t.Parallel()
 	for name, arrange := range map[string]func(*mounttest.Mount){
-		"alone": func(*mounttest.Mount) {},
+		"without a directory": func(*mounttest.Mount) {},
 		"with the domain's directory": func(m *mounttest.Mount) {
 			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})

@@ -189,12 +189,12 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 		before func(*mounttest.Mount)
 		left   bool
 	}{
-		"by its directory": {},
+		"with a directory": {},
 		"after a renewal": {before: func(m *mounttest.Mount) {
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 			m.Advance(time.Minute)
 		}},
-		"without one": {alone: true, left: true},
+		"without a directory": {alone: true, left: true},
 		"the domain is down": {left: true, before: func(m *mounttest.Mount) {
 			m.SharedPod.Outside(func() { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) })
 		}},
