@@ -138,7 +138,7 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 	sc.start.play(t, func(m *mounttest.Mount) {
 		m.Advance(0)
 		disk := m.Storage.(*mounttest.ProcessStorage)
-		base := disk.Storage
+		base := disk.Inner
 		had := false
 		holds := func(string) {
 			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.SharedPod.Pod, k.Alias) })

@@ -42,7 +42,7 @@ func TestSignerDeletionSurvivesCrash(t *testing.T) {
 			t.Fatal("a dead process says that it deleted the signer")
 		}
 		m.Stop()
-		m.Storage = disk.Storage
+		m.Storage = disk.Inner
 		m.Restart()
 		m.Advance(2 * day)
 		m.Read("signers/fin")
