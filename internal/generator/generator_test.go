@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/internal/generator"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 const user = "INT_GL"
@@ -22,30 +21,6 @@ func TestPasswordsDoNotRepeat(t *testing.T) {
 	}
 	if len(seen) != draws {
 		t.Errorf("%d different passwords in %d draws", len(seen), draws)
-	}
-}
-
-// Rules that few passwords satisfy need more tries, but the result is just as valid.
-func TestTightRulesAreSatisfied(t *testing.T) {
-	t.Parallel()
-	for name, r := range map[string]rules{
-		"minimums fill the length":              {Length: 16, MaxLength: 16, MinLower: 4, MinUpper: 4, MinDigits: 4, MinSpecial: 4},
-		"none twice":                            {Length: 32, MaxRepeated: 1, MinUnique: 32},
-		"none twice, maximum length":            {Length: 64, MaxRepeated: 1},
-		"six that are required":                 {Length: 24, Required: "##Xy1-+"},
-		"one special character":                 {Length: 24, MaxSpecial: 1},
-		"one character of each kind, and short": {Length: 16, MaxLength: 8, Allowed: "aA1#", Required: "aA1#"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			pod := startPod(t, oraclesim.PolicyVeryComplex, r)
-			for range 50 {
-				password := mustGenerate(t, r)
-				if fault := rejection(password, r, pod); fault != "" {
-					t.Fatalf("%q %s", password, fault)
-				}
-			}
-		})
 	}
 }
 
@@ -108,39 +83,6 @@ func mustGenerate(t *testing.T, r rules) string {
 		t.Fatal(err)
 	}
 	return password.Reveal()
-}
-
-// rejection returns why this package's checker or one of the pods rejects the password, or "" if none does.
-func rejection(password string, r rules, pods ...*oraclesim.Pod) string {
-	if fault := violation(password, r); fault != "" {
-		return fault
-	}
-	for _, pod := range pods {
-		if err := pod.Domain.JudgePassword(user, password); err != nil {
-			return "is refused by a pod: " + err.Error()
-		}
-	}
-	return ""
-}
-
-// startPod returns a pod with one of Oracle's complexities, and with the rules r in its domain.
-func startPod(t *testing.T, complexity oraclesim.PasswordPolicy, r rules) *oraclesim.Pod {
-	t.Helper()
-	sim, err := oraclesim.Start(oraclesim.Config{
-		Users:    []oraclesim.User{{Name: user, Password: "Welcome1#"}},
-		Switches: oraclesim.Switches{PasswordPolicy: complexity},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(sim.Close)
-	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{
-		MinLength: r.MinLength, MaxLength: r.MaxLength, MinLowerCase: r.MinLower, MinUpperCase: r.MinUpper, MinNumerals: r.MinDigits,
-		MinSpecialChars: r.MinSpecial, MaxSpecialChars: r.MaxSpecial, MinAlphas: r.MinAlphas, MinAlphaNumerals: r.MinAlphanumerics,
-		MinUniqueChars: r.MinUnique, MaxRepeatedChars: r.MaxRepeated, StartsWithAlphabet: r.StartsWithLetter,
-		AllowedChars: r.Allowed, DisallowedChars: r.Forbidden, RequiredChars: r.Required, UserNameDisallowed: true,
-	})
-	return sim.Pod()
 }
 
 // everyWord returns all words of the given length over an alphabet.

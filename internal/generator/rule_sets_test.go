@@ -69,3 +69,113 @@ func TestEveryPasswordSatisfiesRules(t *testing.T) {
 		})
 	}
 }
+
+// Rules that few passwords satisfy need more tries, but the result is just as valid.
+func TestTightRulesAreSatisfied(t *testing.T) {
+	t.Parallel()
+	for name, r := range map[string]rules{
+		"minimums fill the length":              {Length: 16, MaxLength: 16, MinLower: 4, MinUpper: 4, MinDigits: 4, MinSpecial: 4},
+		"none twice":                            {Length: 32, MaxRepeated: 1, MinUnique: 32},
+		"none twice, maximum length":            {Length: 64, MaxRepeated: 1},
+		"six that are required":                 {Length: 24, Required: "##Xy1-+"},
+		"one special character":                 {Length: 24, MaxSpecial: 1},
+		"one character of each kind, and short": {Length: 16, MaxLength: 8, Allowed: "aA1#", Required: "aA1#"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			pod := startPod(t, oraclesim.PolicyVeryComplex, r)
+			for range 50 {
+				password := mustGenerate(t, r)
+				if fault := rejection(password, r, pod); fault != "" {
+					t.Fatalf("%q %s", password, fault)
+				}
+			}
+		})
+	}
+}
+
+// rejection returns why this package's checker or one of the pods rejects the password, or "" if none does.
+func rejection(password string, r rules, pods ...*oraclesim.Pod) string {
+	if fault := violation(password, r); fault != "" {
+		return fault
+	}
+	for _, pod := range pods {
+		if err := pod.Domain.JudgePassword(user, password); err != nil {
+			return "is refused by a pod: " + err.Error()
+		}
+	}
+	return ""
+}
+
+// startPod returns a pod with one of Oracle's complexities, and with the rules r in its domain.
+func startPod(t *testing.T, complexity oraclesim.PasswordPolicy, r rules) *oraclesim.Pod {
+	t.Helper()
+	sim, err := oraclesim.Start(oraclesim.Config{
+		Users:    []oraclesim.User{{Name: user, Password: "Welcome1#"}},
+		Switches: oraclesim.Switches{PasswordPolicy: complexity},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(sim.Close)
+	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{
+		MinLength: r.MinLength, MaxLength: r.MaxLength, MinLowerCase: r.MinLower, MinUpperCase: r.MinUpper, MinNumerals: r.MinDigits,
+		MinSpecialChars: r.MinSpecial, MaxSpecialChars: r.MaxSpecial, MinAlphas: r.MinAlphas, MinAlphaNumerals: r.MinAlphanumerics,
+		MinUniqueChars: r.MinUnique, MaxRepeatedChars: r.MaxRepeated, StartsWithAlphabet: r.StartsWithLetter,
+		AllowedChars: r.Allowed, DisallowedChars: r.Forbidden, RequiredChars: r.Required, UserNameDisallowed: true,
+	})
+	return sim.Pod()
+}
+
+// interpretations returns the ways in which a domain may interpret its password policy.
+func interpretations() map[string]oraclesim.Switches {
+	return map[string]oraclesim.Switches{
+		"as documented":                           {},
+		"commas are characters":                   {CommaIsCharacter: true},
+		"repeats must be adjacent":                {RepeatedInARow: true, UniqueIsDifferent: true},
+		"commas are characters, repeats adjacent": {CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true},
+	}
+}
+
+// A domain accepts the generated passwords under each interpretation of its policy that allows any password.
+func TestPasswordIsAcceptedUnderEveryInterpretation(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		r         rules
+		literal   bool // whether any password is possible if commas count as characters
+		scattered bool // whether any password is possible if repeats count across the whole password
+	}{
+		"required":                       {rules{Length: 24, Required: "#,@"}, true, true},
+		"required, a comma too":          {rules{Length: 24, Required: "#,,,@"}, true, true},
+		"required, with spaces":          {rules{Length: 24, Required: "#, @"}, false, true},
+		"forbidden":                      {rules{Length: 64, Forbidden: "<,>,&,#"}, true, true},
+		"required and forbidden":         {rules{Length: 64, Required: "#,@", Forbidden: "<,>,&"}, false, true},
+		"required and a comma forbidden": {rules{Length: 64, Required: "#@", Forbidden: ","}, true, true},
+		"a comma required, forbidden":    {rules{Length: 64, Required: ",", Forbidden: "<,>,&"}, false, true},
+		"allowed":                        {rules{Length: 24, Allowed: "a,b,c,A,B,C,1,2,3,#,@"}, true, true},
+		"allowed and required":           {rules{Length: 24, Allowed: "a,b,c,A,B,C,1,2,3,#,@", Required: "#,@"}, false, true},
+		"none repeated":                  {rules{Length: 64, MaxRepeated: 1}, true, true},
+		"none repeated, too long":        {rules{Length: 64, MinLength: 90, MaxRepeated: 1}, true, false},
+		"many unique ones":               {rules{Length: 24, MinUnique: 20}, true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for reading, switches := range interpretations() {
+				if switches.CommaIsCharacter && !test.literal || !switches.RepeatedInARow && !test.scattered {
+					continue
+				}
+				pod := startPod(t, oraclesim.PolicyVeryComplex, test.r)
+				switches.PasswordPolicy = oraclesim.PolicyVeryComplex
+				if err := pod.SetSwitches(switches); err != nil {
+					t.Fatal(err)
+				}
+				for range 200 {
+					password := mustGenerate(t, test.r)
+					if err := pod.Domain.JudgePassword(user, password); err != nil {
+						t.Fatalf("%s: %q: %v", reading, password, err)
+					}
+				}
+			}
+		})
+	}
+}
