@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
@@ -82,3 +83,6 @@ func (p *process) check(side account.Side, by account.Initiator) {
 		_, _ = p.rotator.TryKept(ctx, p.owner(), side, keptMayBeLive)
 	}
 }
+
+// foundLook is a directory's answer that shows only the user's ID.
+var foundLook = accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL"})
