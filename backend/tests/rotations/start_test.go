@@ -204,7 +204,8 @@ func TestRotationCorrectsFutureDeadline(t *testing.T) {
 		f.edit(func(entry fields) {
 			entry["rotation"].(fields)["turn"].(fields)["deadline"] = time.Now().AddDate(1, 0, 0)
 		})
-		f.run(account.SetTime) // the request may just have been sent
+		f.run(account.SetTime) // the request may just have been sent, so not even an operator may settle it
+		f.rotate()
 		f.expect("", "sent new1 | old previous=older | answer_lost")
 		f.run(10 * time.Second)
 		f.expect("", "idle | old previous=older kept=new1 | not_applied")

@@ -58,7 +58,9 @@ func TestUnverifiedRotation(t *testing.T) {
 		"budget of 1, again": {fusion, []step{proven, ignored, budgetOfOne}, "+-", inUse, muchLater, "", inUse},
 		"budget of 1, self":  {self, []step{ignored, budgetOfOne}, "++-", pending, muchLater, "", pending},
 		"ignored, pair": {
-			pair, []step{proven, ignored}, "+-", pairs,
+			pair,
+			[]step{proven, ignored},
+			"+-", pairs,
 			afterLag, "-", "idle | old previous=older | old2 previous=older2 kept=new1 | not_proved",
 		},
 	} {
