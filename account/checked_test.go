@@ -14,7 +14,8 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
-	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.NotAnswered(), Asked: true}, accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
+	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.NotAnswered(), Asked: true},
+		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
 		t.Errorf("recorded as %+v", r)
 	}
 }
@@ -25,7 +26,8 @@ func TestAcceptedElsewhere(t *testing.T) {
 	accounttest.WithLogin(account.LoginRefused)(&s)
 	accounttest.WithFailures(3, account.ReasonTimeout)(&s)
 	before := s.Record
-	if s.Record = account.AcceptedElsewhere(s, now); !s.DueAt(now).Equal(now) {
+	s.Record = account.AcceptedElsewhere(s, now)
+	if !s.DueAt(now).Equal(now) {
 		t.Errorf("due at %v", s.DueAt(now))
 	}
 	if v := account.Judge(s, now); v.State == account.StateRejected || v.State == account.StateUnreachable {

@@ -21,25 +21,35 @@ func TestRebased(t *testing.T) {
 		want   account.Decision // at start
 	}{
 		"a refusal: the hold starts again": {
-			at(account.ChargeRefused, account.ByEngine, ahead), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
+			at(account.ChargeRefused, account.ByEngine, ahead), account.ByEngine,
+			account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
 		"a refusal of a person's: the window starts again": {
-			account.Ledger{Charges: append(at(account.ChargeRefused, account.ByPerson, ahead).Charges, at(account.ChargeRefused, account.ByPerson, ahead).Charges...)},
+			account.Ledger{
+				Charges: append(at(account.ChargeRefused, account.ByPerson, ahead).Charges,
+					at(account.ChargeRefused, account.ByPerson, ahead).Charges...),
+			},
 			account.ByPerson,
 			account.Decision{Denial: account.DenyPeopleBudget, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"no answer: the margin starts again": {
-			at(account.ChargeUnanswered, account.ByEngine, ahead), account.ByEngine, account.Decision{Denial: account.DenyInFlight, Until: accounttest.Start.Add(5 * time.Second)},
+			at(account.ChargeUnanswered, account.ByEngine, ahead), account.ByEngine,
+			account.Decision{Denial: account.DenyInFlight, Until: accounttest.Start.Add(5 * time.Second)},
 		},
-		"a pending login blocks nothing": {at(account.ChargePending, account.ByEngine, ahead), account.ByEngine, account.Decision{By: account.ByEngine, Ping: true}},
+		"a pending login blocks nothing": {
+			at(account.ChargePending, account.ByEngine, ahead), account.ByEngine,
+			account.Decision{By: account.ByEngine, Ping: true},
+		},
 		"an unlock: the wait starts again": {
 			account.Ledger{Lifted: ahead}, account.ByEngine, account.Decision{Denial: account.DenyUnlocked, Until: accounttest.Start.Add(time.Hour)},
 		},
 		"a difference of five minutes is trusted": {
-			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute)), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24*time.Hour + 5*time.Minute)},
+			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute)), account.ByEngine,
+			account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24*time.Hour + 5*time.Minute)},
 		},
 		"a larger difference is not": {
-			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute+1)), account.ByEngine, account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
+			at(account.ChargeRefused, account.ByEngine, accounttest.Start.Add(5*time.Minute+1)), account.ByEngine,
+			account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(24 * time.Hour)},
 		},
 	}
 	for name, tt := range tests {

@@ -66,7 +66,10 @@ func New(options Options) (*Agent, error) {
 		return nil, err
 	}
 	now := time.Now()
-	a.generation, a.mounts, a.updatedAt, a.lastTick = loaded, statesFor(nil, loaded.config.Mounts), now, now
+	a.generation = loaded
+	a.mounts = statesFor(nil, loaded.config.Mounts)
+	a.updatedAt = now
+	a.lastTick = now
 	return a, nil
 }
 

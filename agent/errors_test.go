@@ -27,7 +27,11 @@ func TestIncompleteReportIsDiscarded(t *testing.T) {
 			t.Errorf("the second one did not, and is known as %q with %d", got.Revision, len(got.Statuses))
 		}
 		before := s.mount(t, "m")
-		s.vault.change(func() { m.set(numberedNames(700)...); m.remove("i-01100"); m.pagesLeft = 1 })
+		s.vault.change(func() {
+			m.set(numberedNames(700)...)
+			m.remove("i-01100")
+			m.pagesLeft = 1
+		})
 		s.advance(time.Minute)
 		if diff := cmp.Diff(before.Statuses, s.mount(t, "m").Statuses); diff != "" {
 			t.Errorf("changes that broke off were taken over in part:\n%s", diff)
@@ -48,7 +52,11 @@ func TestRestartedEngineIsReadInFull(t *testing.T) {
 		m := newMount("a", "b", "c")
 		s := run(t, map[string]*mount{"m": m})
 		s.log.take(t)
-		s.vault.change(func() { m.remove("b"); m.restart(); m.version = "v2" })
+		s.vault.change(func() {
+			m.remove("b")
+			m.restart()
+			m.version = "v2"
+		})
 		s.advance(minuteAndPhase)
 		if got := s.mount(t, "m"); got.Revision != "p'-2" || !slices.Equal(names(got), []string{"a", "c"}) {
 			t.Errorf("got %s with %v", got.Revision, names(got))

@@ -203,7 +203,10 @@ func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.Sweep
 
 // session stands in for login.Session.Run.
 func (v *fakeVault) session(ctx context.Context) {
-	v.change(func() { v.sessions++; v.sessionsStarted++ })
+	v.change(func() {
+		v.sessions++
+		v.sessionsStarted++
+	})
 	if v.login > 0 {
 		time.Sleep(v.login)
 		v.change(func() { v.loggedIn = true })

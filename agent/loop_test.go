@@ -77,7 +77,10 @@ func TestFullReportIsReadOnceThenOnlyChanges(t *testing.T) {
 			t.Errorf("known (-want +got):\n%s", diff)
 		}
 		m.requests = nil
-		s.vault.change(func() { m.set("new"); m.remove("i-00007") })
+		s.vault.change(func() {
+			m.set("new")
+			m.remove("i-00007")
+		})
 		s.advance(minuteAndPhase)
 		s.advance(time.Minute)
 		if diff := cmp.Diff([]string{"p-1200 ", "p-1202 "}, m.requests); diff != "" {
@@ -278,7 +281,11 @@ func TestSnapshotIsImmutable(t *testing.T) {
 		s := run(t, map[string]*mount{"m": m, "n": newMount()})
 		before := s.Snapshot()
 		taken := before.Taken
-		s.vault.change(func() { m.set("c", "b"); m.remove("a"); m.version = "v2" })
+		s.vault.change(func() {
+			m.set("c", "b")
+			m.remove("a")
+			m.version = "v2"
+		})
 		s.advance(minuteAndPhase)
 		s.vault.change(func() { m.fault = errSealed })
 		s.advance(time.Minute)

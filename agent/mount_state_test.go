@@ -28,16 +28,19 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 		sweep  error
 		lines  []string
 	}{
-		"the first report":                 {agent.NewMountState(never, "", ""), page, nil, nil, []string{"info: first report read"}},
-		"the first report after trouble":   {agent.NewMountState(never, engine.Sealed, ""), page, nil, nil, []string{"info: first report read"}},
-		"one more report":                  {agent.NewMountState(read, "", ""), page, nil, nil, nil},
-		"the first trouble":                {agent.NewMountState(never, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"trouble after a report":           {agent.NewMountState(read, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"the same trouble":                 {agent.NewMountState(read, engine.Sealed, ""), nil, errSealed, nil, nil},
-		"other trouble":                    {agent.NewMountState(read, engine.Unreachable, ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"no more trouble":                  {agent.NewMountState(read, engine.Sealed, ""), page, nil, nil, []string{"info: mount can be read again"}},
-		"a new version":                    {agent.NewMountState(read, "", ""), newer, nil, nil, []string{"info: engine version changed"}},
-		"a new version after trouble":      {agent.NewMountState(read, engine.Sealed, ""), newer, nil, nil, []string{"info: mount can be read again", "info: engine version changed"}},
+		"the first report":               {agent.NewMountState(never, "", ""), page, nil, nil, []string{"info: first report read"}},
+		"the first report after trouble": {agent.NewMountState(never, engine.Sealed, ""), page, nil, nil, []string{"info: first report read"}},
+		"one more report":                {agent.NewMountState(read, "", ""), page, nil, nil, nil},
+		"the first trouble":              {agent.NewMountState(never, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"trouble after a report":         {agent.NewMountState(read, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"the same trouble":               {agent.NewMountState(read, engine.Sealed, ""), nil, errSealed, nil, nil},
+		"other trouble":                  {agent.NewMountState(read, engine.Unreachable, ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"no more trouble":                {agent.NewMountState(read, engine.Sealed, ""), page, nil, nil, []string{"info: mount can be read again"}},
+		"a new version":                  {agent.NewMountState(read, "", ""), newer, nil, nil, []string{"info: engine version changed"}},
+		"a new version after trouble": {
+			agent.NewMountState(read, engine.Sealed, ""), newer, nil, nil,
+			[]string{"info: mount can be read again", "info: engine version changed"},
+		},
 		"no sweep":                         {agent.NewMountState(read, "", ""), page, nil, denied, []string{"warn: sweep cannot be started"}},
 		"still no sweep":                   {agent.NewMountState(read, "", engine.Denied), page, nil, denied, nil},
 		"a sweep again":                    {agent.NewMountState(read, "", engine.Denied), page, nil, nil, []string{"info: sweeps can be started again"}},
@@ -49,7 +52,8 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 			if diff := cmp.Diff(row.lines, lines); diff != "" {
 				t.Errorf("lines (-want +got):\n%s", diff)
 			}
-			if _, again := agent.ApplyPoll(after, []estate.Report{{Revision: "q-2", Version: after.Mount().Version}}, nil, row.sweep, noon); row.fault == nil && len(again) > 0 {
+			if _, again := agent.ApplyPoll(after, []estate.Report{{Revision: "q-2", Version: after.Mount().Version}},
+				nil, row.sweep, noon); row.fault == nil && len(again) > 0 {
 				t.Errorf("the same once more is said again: %q", again)
 			}
 		})

@@ -39,15 +39,17 @@ func TestReportIsReadPageByPage(t *testing.T) {
 		full     bool
 		fault    bool
 	}{
-		"an empty mount":                             {"", pages{whole(0, "")}, []string{" "}, 1, true, false},
-		"one page that is not full":                  {"", pages{whole(size-1, "x")}, []string{" "}, 1, true, false},
-		"one page that is full":                      {"", pages{whole(size, "x"), whole(0, "")}, []string{" ", " x"}, 2, true, false},
-		"two pages":                                  {"", pages{whole(size, "x"), whole(3, "z")}, []string{" ", " x"}, 2, true, false},
-		"nothing changed":                            {"p-1", pages{changed(0, "")}, []string{"p-1 "}, 1, false, false},
-		"two pages of changes":                       {"p-1", pages{changed(size, "x"), changed(1, "y")}, []string{"p-1 ", "p-1 x"}, 2, false, false},
-		"a full report instead of changes":           {"p-1", pages{whole(1, "a")}, []string{"p-1 "}, 1, true, false},
-		"a full report of two pages":                 {"p-1", pages{whole(size, "x"), whole(1, "y")}, []string{"p-1 ", " x"}, 2, true, false},
-		"a full report after a page of changes":      {"p-1", pages{changed(size, "x"), whole(9, "z"), whole(1, "a")}, []string{"p-1 ", "p-1 x", " "}, 1, true, false},
+		"an empty mount":                   {"", pages{whole(0, "")}, []string{" "}, 1, true, false},
+		"one page that is not full":        {"", pages{whole(size-1, "x")}, []string{" "}, 1, true, false},
+		"one page that is full":            {"", pages{whole(size, "x"), whole(0, "")}, []string{" ", " x"}, 2, true, false},
+		"two pages":                        {"", pages{whole(size, "x"), whole(3, "z")}, []string{" ", " x"}, 2, true, false},
+		"nothing changed":                  {"p-1", pages{changed(0, "")}, []string{"p-1 "}, 1, false, false},
+		"two pages of changes":             {"p-1", pages{changed(size, "x"), changed(1, "y")}, []string{"p-1 ", "p-1 x"}, 2, false, false},
+		"a full report instead of changes": {"p-1", pages{whole(1, "a")}, []string{"p-1 "}, 1, true, false},
+		"a full report of two pages":       {"p-1", pages{whole(size, "x"), whole(1, "y")}, []string{"p-1 ", " x"}, 2, true, false},
+		"a full report after a page of changes": {
+			"p-1", pages{changed(size, "x"), whole(9, "z"), whole(1, "a")}, []string{"p-1 ", "p-1 x", " "}, 1, true, false,
+		},
 		"an engine that does not call a report full": {"", pages{changed(1, "a")}, []string{" "}, 1, true, false},
 		"a page that repeats the last name":          {"", pages{whole(size, "x"), whole(size, "x")}, []string{" ", " x"}, 0, false, true},
 		"a page that goes back":                      {"", pages{whole(size, "x"), whole(size, "w")}, []string{" ", " x"}, 0, false, true},

@@ -71,7 +71,8 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 					t.Errorf("got %v, want an error that says %q", err, row.says)
 				}
 				if s.ReloadedOK() || !s.Ready() || !s.Healthy() || s.vault.sessionsStarted != 1 || s.vault.sessions != 1 {
-					t.Errorf("good %t, ready %t, healthy %t, sessions %d of %d", s.ReloadedOK(), s.Ready(), s.Healthy(), s.vault.sessions, s.vault.sessionsStarted)
+					t.Errorf("good %t, ready %t, healthy %t, sessions %d of %d",
+						s.ReloadedOK(), s.Ready(), s.Healthy(), s.vault.sessions, s.vault.sessionsStarted)
 				}
 				if diff := cmp.Diff(before, s.Snapshot()); diff != "" || s.Config().Interval != time.Minute || s.Config().Mounts[0] != "m" {
 					t.Errorf("config %+v, known:\n%s", s.Config(), diff)
@@ -103,9 +104,15 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		s.advance(10 * time.Second)
 		before := s.mount(t, "stays")
 		s.log.take(t)
-		s.vault.change(func() { s.vault.mounts["comes"] = comes; comes.fault = errSealed; stays.fault = errSealed })
+		s.vault.change(func() {
+			s.vault.mounts["comes"] = comes
+			comes.fault = errSealed
+			stays.fault = errSealed
+		})
 		s.vault.change(func() { stays.slow = time.Second }) // the first poll after the reload must not race with the snapshot below
-		s.config.Mounts, s.config.Interval, s.expiry = []string{"comes", "stays"}, 10*time.Minute, time.Now().Add(time.Hour)
+		s.config.Mounts = []string{"comes", "stays"}
+		s.config.Interval = 10 * time.Minute
+		s.expiry = time.Now().Add(time.Hour)
 		s.config.Vault.Auth = otherLogin(t)
 		if err := s.Reload(); err != nil {
 			t.Fatal(err)
@@ -131,7 +138,8 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		s.vault.change(func() { comes.fault, stays.fault, stays.slow = nil, nil, 0 })
 		s.advance(11 * time.Minute)
 		if len(goes.sweeps) != 1 || len(comes.sweeps) != 1 || stays.requests[1] != "p-2 " {
-			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q", len(goes.sweeps), len(comes.sweeps), stays.requests)
+			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q",
+				len(goes.sweeps), len(comes.sweeps), stays.requests)
 		}
 		s.stop()
 		want := []string{
@@ -302,7 +310,10 @@ func TestReloadNamesKeysThatNeedRestart(t *testing.T) {
 	if got := agent.WaitsForRestart(before, after); len(got) > 0 {
 		t.Errorf("what a reload brings into force: %v", got)
 	}
-	after.Listen, after.WebConfigFile, after.StateDir, after.LogFormat = "a", "b", "c", "d"
+	after.Listen = "a"
+	after.WebConfigFile = "b"
+	after.StateDir = "c"
+	after.LogFormat = "d"
 	if diff := cmp.Diff([]string{"listen", "web_config_file", "state_dir", "log_format"}, agent.WaitsForRestart(before, after)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

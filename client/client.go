@@ -220,7 +220,10 @@ func (c *Client) Forgive() {
 	defer c.mu.Unlock()
 	c.refused, c.next, c.paths = nil, time.Time{}, pathHolds{}
 	if h := c.held; h != nil {
-		h.refusedAt, h.suspects, h.succeeded, h.forgiven = time.Time{}, nil, false, h.state != stateRotating
+		h.refusedAt = time.Time{}
+		h.suspects = nil
+		h.succeeded = false
+		h.forgiven = h.state != stateRotating
 		h.logins.clear(h.logins.tick)
 		h.logins.engineCleared, h.probe = h.logins.engine, probeState{running: h.probe.running}
 	}

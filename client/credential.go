@@ -132,18 +132,24 @@ type fields struct {
 }
 
 func (f *fields) tokenInto(c *Credential) {
-	c.Token, c.Expires, c.TTL, c.life = NewPassword(f.text("token")), f.instant("expires_time"), f.seconds("ttl"), f.seconds("rotation_period")
+	c.Token = NewPassword(f.text("token"))
+	c.Expires = f.instant("expires_time")
+	c.TTL = f.seconds("ttl")
+	c.life = f.seconds("rotation_period")
 	if !strings.EqualFold(f.text("token_type"), "Bearer") {
 		f.wrong("token_type", "Bearer")
 	}
 }
 
 func (f *fields) passwordInto(c *Credential) {
-	c.Password, c.Version, c.LastVaultRotation = NewPassword(f.text("password")), int(f.number("credential_version")), f.instant("last_vault_rotation")
+	c.Password = NewPassword(f.text("password"))
+	c.Version = int(f.number("credential_version"))
+	c.LastVaultRotation = f.instant("last_vault_rotation")
 	c.StandbyUsername, _ = f.data["standby_username"].(string)
 	state, _ := f.data["password_state"].(string)
 	c.state = passwordState(state)
-	if _, c.countsTests = f.data["failed_logins"]; c.countsTests {
+	_, c.countsTests = f.data["failed_logins"]
+	if c.countsTests {
 		c.engineFailures, c.readerFailures = int(f.number("failed_logins")), int(f.number("reported_logins"))
 	}
 	if _, scheduled := f.data["ttl"]; scheduled {

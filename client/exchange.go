@@ -101,7 +101,10 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 			cancel(context.Cause(caller))
 		}
 	})
-	release := func() { stop(); cancel(nil) }
+	release := func() {
+		stop()
+		cancel(nil)
+	}
 	sent := request.Clone(httptrace.WithClientTrace(ctx, w.trace()))
 	if sent.URL.Host == "" {
 		sent.URL.Scheme, sent.URL.Host = "https", l.credential.host()
@@ -203,7 +206,8 @@ func (w *wire) trace() *httptrace.ClientTrace {
 	return &httptrace.ClientTrace{
 		// The transport repeats a GET if a reused HTTP/1 connection breaks, and no setting prevents that. Each attempt is a login.
 		GetConn: func(string) {
-			if w.traced.Store(true); w.awaiting.Swap(false) && !w.mayReplay() {
+			w.traced.Store(true)
+			if w.awaiting.Swap(false) && !w.mayReplay() {
 				w.stopped.Store(true)
 				w.cancel(errNoReplay)
 			}

@@ -90,7 +90,8 @@ func TestFallbackIsUsedOnlyForMissingCredential(t *testing.T) {
 	}
 	c, v, _ := newFallbackClient(t)
 	v.passwords.fail(errors.New("no password either"))
-	if _, err := get(t, c, server+"/x"); err == nil || !strings.Contains(err.Error(), "no access tokens") || !strings.Contains(err.Error(), "no password either") {
+	if _, err := get(t, c, server+"/x"); err == nil || !strings.Contains(err.Error(), "no access tokens") ||
+		!strings.Contains(err.Error(), "no password either") {
 		t.Errorf("got %v, want what both paths said", err)
 	}
 }

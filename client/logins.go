@@ -100,7 +100,8 @@ type login struct {
 // begin counts a login as in flight. The caller must hold c.mu.
 func (h *heldCredential) begin(path string, now time.Time) *login {
 	n := &h.logins
-	if n.inFlight++; n.inFlight == 1 {
+	n.inFlight++
+	if n.inFlight == 1 {
 		h.unansweredSince = now
 	}
 	return &login{held: h, credential: h.Credential, path: path, began: now, tick: n.tick, engine: n.engine, wantsProof: len(n.failed)+n.others() > 0}
@@ -124,7 +125,8 @@ func (c *Client) end(l *login, o outcome) {
 func (c *Client) record(l *login, o outcome, now time.Time) {
 	h, late := l.held, l.ended
 	if late {
-		l.stopWaiting, h.logins.open = nil, slices.DeleteFunc(h.logins.open, func(other *login) bool { return other == l })
+		l.stopWaiting = nil
+		h.logins.open = slices.DeleteFunc(h.logins.open, func(other *login) bool { return other == l })
 	} else {
 		l.ended = true
 		h.logins.inFlight--
@@ -148,7 +150,8 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 			c.prove(h, l.tick, now)
 		}
 	case evidence.Nothing:
-		if h.logins.remove(l); late && len(h.logins.failed) == 0 && !h.refused() {
+		h.logins.remove(l)
+		if late && len(h.logins.failed) == 0 && !h.refused() {
 			h.restartProbe()
 		}
 	}

@@ -133,7 +133,8 @@ func (c *Client) proceed(now time.Time) {
 	c.retry = time.AfterFunc(slowPoll, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.retry = nil; c.held.unreported() {
+		c.retry = nil
+		if c.held.unreported() {
 			c.held.logins.tick++
 			c.proceed(time.Now())
 		}
@@ -243,7 +244,10 @@ func (c *Client) endProbe(l *login, o outcome, now time.Time) {
 	case o.status == 0 && !h.byToken(): // there was no connection, so no login was spent
 		p.wanted, p.needsPing, p.next = true, true, now.Add(fastPoll)
 	default:
-		p.wanted, p.paused, p.inconclusive, p.next = false, false, true, now.Add(slowPoll)
+		p.wanted = false
+		p.paused = false
+		p.inconclusive = true
+		p.next = now.Add(slowPoll)
 	}
 	// Requests that were in flight may have ended well meanwhile, and the probe was then within the budget after all.
 	if n := &h.logins; l.step == stepLastProbe && o.verdict != evidence.Nothing && n.own()+n.others() > n.budget {

@@ -185,7 +185,8 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	default:
 		c.next = now.Add(slowPoll)
 	}
-	if c.reading = false; c.held != nil {
+	c.reading = false
+	if c.held != nil {
 		c.proceed(now)
 	}
 	c.broadcast()

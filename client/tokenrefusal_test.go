@@ -33,7 +33,12 @@ func TestRefusedTokenIsReplacedByAFreshOneOnce(t *testing.T) {
 		"a user who was disabled":     {always, nil, 401, []int{1, 2}, 1, 0},
 		"the identity domain is away": {only(1), func(s *tokenVault) { s.down = true }, 401, []int{1}, 1, 0},
 		"Vault is away":               {only(1), func(s *tokenVault) { s.err = errors.New("sealed") }, 401, []int{1}, 0, 10 * time.Second},
-		"another server":              {only(1), func(s *tokenVault) { s.other = map[string]any{"server_url": "https://else.example.com"} }, 401, []int{1}, 1, 0},
+		"another server": {
+			only(1), func(s *tokenVault) { s.other = map[string]any{"server_url": "https://else.example.com"} }, 401,
+			[]int{1},
+			1,
+			0,
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -104,7 +104,8 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *hel
 			return nil, nil, held.errUnproved()
 		}
 		c.refresh(ctx, now)
-		if c.startStep(path, now); (!c.reading || c.vaultHangs(now)) && !held.expectsProof(now) {
+		c.startStep(path, now)
+		if (!c.reading || c.vaultHangs(now)) && !held.expectsProof(now) {
 			return nil, nil, held.errUnproved()
 		}
 		return nil, c.wait(fastPoll), nil
@@ -112,7 +113,8 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *hel
 		return nil, c.wait(refusalTime - now.Sub(held.unansweredSince)%refusalTime), nil
 	}
 	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
-		if c.refresh(ctx, now); c.awaitsRead(now) {
+		c.refresh(ctx, now)
+		if c.awaitsRead(now) {
 			return nil, c.wait(c.readWait.Sub(now)), nil
 		}
 	}

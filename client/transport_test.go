@@ -28,7 +28,10 @@ func TestRefusedRequestIsRepeatedOnceWithNewCredential(t *testing.T) {
 		after     time.Duration
 	}{
 		"a rotation that is over": {
-			func(v *passwordVault, o *passwordPod) { v.serve(2, nil); o.set(password(2)) }, 200, []int{1, 2}, 0,
+			func(v *passwordVault, o *passwordPod) {
+				v.serve(2, nil)
+				o.set(password(2))
+			}, 200, []int{1, 2}, 0,
 		},
 		"a rotation whose verification takes a while": {
 			func(v *passwordVault, o *passwordPod) {
@@ -43,13 +46,22 @@ func TestRefusedRequestIsRepeatedOnceWithNewCredential(t *testing.T) {
 			func(_ *passwordVault, o *passwordPod) { o.set("") }, 401, []int{1}, 10 * time.Second,
 		},
 		"the next one is refused, too": {
-			func(v *passwordVault, o *passwordPod) { v.serve(2, nil); o.set("") }, 401, []int{1, 2}, 0,
+			func(v *passwordVault, o *passwordPod) {
+				v.serve(2, nil)
+				o.set("")
+			}, 401, []int{1, 2}, 0,
 		},
 		"another version of the same password": {
-			func(v *passwordVault, o *passwordPod) { v.serve(2, map[string]any{"password": password(1)}); o.set("") }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) {
+				v.serve(2, map[string]any{"password": password(1)})
+				o.set("")
+			}, 401, []int{1}, 10 * time.Second,
 		},
 		"another password of the same version": {
-			func(v *passwordVault, o *passwordPod) { v.serve(1, map[string]any{"password": password(2)}); o.set("") }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) {
+				v.serve(1, map[string]any{"password": password(2)})
+				o.set("")
+			}, 401, []int{1}, 10 * time.Second,
 		},
 		"two rotations within a second": {
 			func(v *passwordVault, o *passwordPod) {
@@ -76,7 +88,10 @@ func TestRefusedRequestIsRepeatedOnceWithNewCredential(t *testing.T) {
 			}, 401, []int{1}, 10 * time.Second,
 		},
 		"a Vault that is away": {
-			func(v *passwordVault, o *passwordPod) { v.fail(errors.New("sealed")); o.set(password(2)) }, 401, []int{1}, 10 * time.Second,
+			func(v *passwordVault, o *passwordPod) {
+				v.fail(errors.New("sealed"))
+				o.set(password(2))
+			}, 401, []int{1}, 10 * time.Second,
 		},
 		"an account that moved to another server": {
 			func(v *passwordVault, o *passwordPod) {
@@ -237,7 +252,10 @@ func TestQueuedRequestUsesLatestCredential(t *testing.T) {
 		v, o := newPasswordVault(1), newPasswordPod(1)
 		o.delay = 10 * time.Second
 		c := newClient(t, v, o, func(options *client.Options) { options.MaxAge, options.MaxInFlight = 4*time.Second, 1 })
-		time.AfterFunc(2*time.Second, func() { v.serve(2, nil); o.set(password(2)) })
+		time.AfterFunc(2*time.Second, func() {
+			v.serve(2, nil)
+			o.set(password(2))
+		})
 		var all sync.WaitGroup
 		all.Go(func() { wantStatus(t, c, 200) })
 		time.Sleep(time.Second)
@@ -307,7 +325,8 @@ func TestConcurrentRequestsSurviveRotation(t *testing.T) {
 					t.Errorf("%d logins were refused, want %d; and %d with the new one", got, want, o.refused[password(2)])
 				}
 				if o.maxInFlight != want || v.maxInFlight != 1 || v.count() > 6 {
-					t.Errorf("%d logins were under way at once, want %d; %d readings of Vault, want one; %d in all", o.maxInFlight, want, v.maxInFlight, v.count())
+					t.Errorf("%d logins were under way at once, want %d; %d readings of Vault, want one; %d in all",
+						o.maxInFlight, want, v.maxInFlight, v.count())
 				}
 			})
 		})

@@ -29,7 +29,10 @@ func overHTTP(t *testing.T, handler http.HandlerFunc) (*client.Client, *atomic.I
 		logins.Add(1)
 		handler(w, r)
 	}))
-	t.Cleanup(func() { pod.Close(); time.Sleep(time.Hour) })
+	t.Cleanup(func() {
+		pod.Close()
+		time.Sleep(time.Hour)
+	})
 	return newClient(t, newPasswordVault(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, nil), logins
 }
 
@@ -61,7 +64,8 @@ func TestRepeatsOfTheTransportCountAsLogins(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var drop atomic.Int32
 		c, logins := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
-			if time.Sleep(time.Second); drop.Add(-1) >= 0 {
+			time.Sleep(time.Second)
+			if drop.Add(-1) >= 0 {
 				panic(http.ErrAbortHandler)
 			}
 			if r.URL.Path != "/x" { // an unread body would close the connection

@@ -58,7 +58,10 @@ func (a Auth) faults() []Fault {
 	}
 	for _, key := range a.Method.requiredKeys() {
 		if !present[key] {
-			faults = append(faults, Fault{Key: join(section, key), secondary: true, Text: fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method)})
+			faults = append(faults, Fault{
+				Key: join(section, key), secondary: true,
+				Text: fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method),
+			})
 		}
 	}
 	if a.Method == MethodAppRole && present["role_id"] == present["role_id_file"] {

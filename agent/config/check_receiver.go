@@ -61,8 +61,9 @@ func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	switch {
 	case rules.urlFile && r.URL != "":
 		return []Fault{{
-			Key:  join(key, "url"),
-			Text: fmt.Sprintf("is a secret for a receiver of the type %s: put it into a file that only the agent can read, and name that file in url_file", r.Type),
+			Key: join(key, "url"),
+			Text: fmt.Sprintf("is a secret for a receiver of the type %s: "+
+				"put it into a file that only the agent can read, and name that file in url_file", r.Type),
 		}}
 	case rules.urlFile && r.URLFile == "":
 		return []Fault{{

@@ -90,7 +90,8 @@ func (c *Config) normalize() {
 	c.Vault.Auth.Method = lower(c.Vault.Auth.Method)
 	c.Receivers = slices.Clone(c.Receivers)
 	for i := range c.Receivers {
-		c.Receivers[i].Type, c.Receivers[i].MinSeverity = lower(c.Receivers[i].Type), lower(c.Receivers[i].MinSeverity)
+		c.Receivers[i].Type = lower(c.Receivers[i].Type)
+		c.Receivers[i].MinSeverity = lower(c.Receivers[i].MinSeverity)
 	}
 	c.Proxies = slices.Clone(c.Proxies)
 	for i := range c.Proxies {

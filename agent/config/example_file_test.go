@@ -73,7 +73,13 @@ func TestExampleHasEveryKeyAndReceiverType(t *testing.T) {
 func TestExampleUsesDefaultValues(t *testing.T) {
 	t.Parallel()
 	c, defaults := must(config.Load(exampleFile, noEnvironment))(t), config.Defaults()
-	c.Vault, c.Mounts, c.ExternalURL, c.WebConfigFile, c.StateDir, c.Receivers, c.Proxies = defaults.Vault, defaults.Mounts, "", "", "", nil, nil
+	c.Vault = defaults.Vault
+	c.Mounts = defaults.Mounts
+	c.ExternalURL = ""
+	c.WebConfigFile = ""
+	c.StateDir = ""
+	c.Receivers = nil
+	c.Proxies = nil
 	if !c.Equal(defaults) {
 		t.Errorf("got %+v, want %+v", c, defaults)
 	}

@@ -100,7 +100,8 @@ receivers:
 	if !got.Equal(want) {
 		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
-	if got.Interval = time.Second; got.Equal(want) {
+	got.Interval = time.Second
+	if got.Equal(want) {
 		t.Error("two different configurations are equal")
 	}
 }
@@ -111,14 +112,29 @@ func TestAuthMethodsGetTheirDefaults(t *testing.T) {
 		auth string
 		want config.Auth
 	}{
-		"token":                      {"{method: token}", config.Auth{Method: "token"}},
-		"token_file":                 {"{method: token_file, token_file: /t}", config.Auth{Method: "token_file", TokenFile: "/t"}},
-		"approle":                    {"{method: approle, role_id_file: /r, secret_id_file: /s}", config.Auth{Method: "approle", Mount: "approle", RoleIDFile: "/r", SecretIDFile: "/s"}},
-		"kubernetes":                 {"{method: kubernetes, role: a}", config.Auth{Method: "kubernetes", Mount: "kubernetes", Role: "a", JWTFile: config.PodToken}},
-		"kubernetes with its own":    {"{method: kubernetes, role: a, mount: k8s/eu, jwt_file: /j}", config.Auth{Method: "kubernetes", Mount: "k8s/eu", Role: "a", JWTFile: "/j"}},
-		"jwt without a role":         {"{method: jwt, jwt_file: /j}", config.Auth{Method: "jwt", Mount: "jwt", JWTFile: "/j"}},
-		"cert":                       {"{method: cert, client_cert: /c, client_key: /k}", config.Auth{Method: "cert", Mount: "cert", ClientCert: "/c", ClientKey: "/k"}},
-		"cert at a mount of its own": {"{method: cert, client_cert: /c, client_key: /k, mount: auth/c}", config.Auth{Method: "cert", Mount: "c", ClientCert: "/c", ClientKey: "/k"}},
+		"token":      {"{method: token}", config.Auth{Method: "token"}},
+		"token_file": {"{method: token_file, token_file: /t}", config.Auth{Method: "token_file", TokenFile: "/t"}},
+		"approle": {
+			"{method: approle, role_id_file: /r, secret_id_file: /s}",
+			config.Auth{Method: "approle", Mount: "approle", RoleIDFile: "/r", SecretIDFile: "/s"},
+		},
+		"kubernetes": {
+			"{method: kubernetes, role: a}",
+			config.Auth{Method: "kubernetes", Mount: "kubernetes", Role: "a", JWTFile: config.PodToken},
+		},
+		"kubernetes with its own": {
+			"{method: kubernetes, role: a, mount: k8s/eu, jwt_file: /j}",
+			config.Auth{Method: "kubernetes", Mount: "k8s/eu", Role: "a", JWTFile: "/j"},
+		},
+		"jwt without a role": {"{method: jwt, jwt_file: /j}", config.Auth{Method: "jwt", Mount: "jwt", JWTFile: "/j"}},
+		"cert": {
+			"{method: cert, client_cert: /c, client_key: /k}",
+			config.Auth{Method: "cert", Mount: "cert", ClientCert: "/c", ClientKey: "/k"},
+		},
+		"cert at a mount of its own": {
+			"{method: cert, client_cert: /c, client_key: /k, mount: auth/c}",
+			config.Auth{Method: "cert", Mount: "c", ClientCert: "/c", ClientKey: "/k"},
+		},
 	} {
 		text := "vault:\n  auth: " + row.auth + "\n"
 		c := must(config.Parse("agent.yaml", []byte(text), noEnvironment))(t)
@@ -134,18 +150,23 @@ func TestAuthMethodsGetTheirDefaults(t *testing.T) {
 func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	t.Parallel()
 	variables := map[string]string{
-		"MOUNTS": " a/ , team/b", "INTERVAL": "5m", "LISTEN": ":1", "EXTERNAL_URL": "http://a:1/agent/", "WEB_CONFIG_FILE": "/env/web.yaml", "STATE_DIR": "./state",
+		"MOUNTS": " a/ , team/b", "INTERVAL": "5m", "LISTEN": ":1", "EXTERNAL_URL": "http://a:1/agent/",
+		"WEB_CONFIG_FILE": "/env/web.yaml", "STATE_DIR": "./state",
 		"LOG_LEVEL": "debug", "LOG_FORMAT": "json", "RECEIVERS": "nonsense", "VAULT": "nonsense",
 	}
 	want := config.Defaults()
 	want.Mounts, want.Interval, want.Listen = []string{"a", "team/b"}, 5*time.Minute, ":1"
 	want.ExternalURL = "http://a:1/agent"
-	want.WebConfigFile, want.StateDir, want.LogLevel, want.LogFormat = "/env/web.yaml", "./state", "debug", "json"
+	want.WebConfigFile = "/env/web.yaml"
+	want.StateDir = "./state"
+	want.LogLevel = "debug"
+	want.LogFormat = "json"
 	if got := must(config.Load("", environment(variables)))(t); !got.Equal(want) {
 		t.Errorf("without a file: got %+v", got)
 	}
 	file := map[string]string{
-		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c", "web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard",
+		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c",
+		"web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard",
 	}
 	fromFile := config.Config{
 		Vault: want.Vault, Mounts: []string{"c"}, Interval: 7 * time.Second, Listen: ":2", ExternalURL: "https://c",
@@ -163,7 +184,10 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 func TestEmptyVariableIsIgnored(t *testing.T) {
 	t.Parallel()
 	asked := map[string]bool{}
-	got := must(config.Load("", func(name string) string { asked[name] = true; return "" }))(t)
+	got := must(config.Load("", func(name string) string {
+		asked[name] = true
+		return ""
+	}))(t)
 	if !got.Equal(config.Defaults()) {
 		t.Errorf("got %+v", got)
 	}
@@ -188,7 +212,8 @@ func TestEnvironmentErrorNamesVariable(t *testing.T) {
 ORACLE_FINANCIALS_AGENT_INTERVAL: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day
 ORACLE_FINANCIALS_AGENT_LISTEN: listen: has no value: set one, or remove the setting
 ORACLE_FINANCIALS_AGENT_MOUNTS: mounts[1]: is not a valid Vault path: use letters, digits and . _ ~ @ : = + - with single slashes between the parts
-ORACLE_FINANCIALS_AGENT_WEB_CONFIG_FILE: web_config_file: must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file`
+ORACLE_FINANCIALS_AGENT_WEB_CONFIG_FILE: web_config_file: must be a path that begins with /, ./ or ../: ` +
+		"if this is the secret itself, put it into a file and name that file"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("got %s", diff)
 	}
@@ -198,7 +223,8 @@ func TestUnreadableFileIsExplained(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	_, err := config.Load(filepath.Join(folder, "none.yaml"), noEnvironment)
-	if want := folder + "/none.yaml: the file does not exist: correct the path, or omit it to use environment variables only"; err == nil || err.Error() != want {
+	if want := folder + "/none.yaml: the file does not exist: " +
+		"correct the path, or omit it to use environment variables only"; err == nil || err.Error() != want {
 		t.Errorf("got %v", err)
 	}
 	if _, err = config.Load(folder, noEnvironment); err == nil || !strings.HasPrefix(err.Error(), "read the configuration: ") {
@@ -211,7 +237,8 @@ func TestUnreadableFileIsExplained(t *testing.T) {
 	if err := os.WriteFile(long, []byte("#"+strings.Repeat(" ", config.MaxSize)+"\nno: such key"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err = config.Load(long, noEnvironment); err == nil || err.Error() != long+": is longer than 256 KiB, so it is not a configuration of the agent: correct the path" {
+	if _, err = config.Load(long, noEnvironment); err == nil ||
+		err.Error() != long+": is longer than 256 KiB, so it is not a configuration of the agent: correct the path" {
 		t.Errorf("too long: got %v", err)
 	}
 }
@@ -233,7 +260,8 @@ func TestInvalidErrorListsEveryFault(t *testing.T) {
 	t.Parallel()
 	_, err := config.Load("testdata/bad/several.yaml", noEnvironment)
 	var invalid *config.InvalidError
-	if !errors.As(err, &invalid) || len(invalid.Faults) != 4 || invalid.Faults[1].Key != "log_level" || invalid.Faults[1].Place != "testdata/bad/several.yaml:2" {
+	if !errors.As(err, &invalid) || len(invalid.Faults) != 4 || invalid.Faults[1].Key != "log_level" ||
+		invalid.Faults[1].Place != "testdata/bad/several.yaml:2" {
 		t.Errorf("got %+v", invalid)
 	}
 }

@@ -21,29 +21,61 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 		invalid []string
 	}{
 		{"interval: %s", []string{"1s", "1000ms", "1.5m", "1h30m", "48h"}, []string{"0", "1", "0s3", "+1s", "1us", "1 s", ".5s", "''", "~", "[1s]"}},
-		{"listen: %q", []string{":0", ":65535", "a-b.example.com:1", "[::1]:80", "none", "None", "0.0.0.0:9720"}, []string{"", "nobody", ":", "a", ":123456", "a:b:1", "::1:80", "a b:1", "unix:/s", "[::1]"}},
-		{"external_url: %q", []string{"http://a", "https://a:1/b/", "https://[::1]:8200"}, []string{"", "a:9720", "unix:///run/a", "https://", "https://a?b", "https://a#b", "https://u:p@a", "https:///a"}},
+		{
+			"listen: %q",
+			[]string{":0", ":65535", "a-b.example.com:1", "[::1]:80", "none", "None", "0.0.0.0:9720"},
+			[]string{"", "nobody", ":", "a", ":123456", "a:b:1", "::1:80", "a b:1", "unix:/s", "[::1]"},
+		},
+		{
+			"external_url: %q",
+			[]string{"http://a", "https://a:1/b/", "https://[::1]:8200"},
+			[]string{"", "a:9720", "unix:///run/a", "https://", "https://a?b", "https://a#b", "https://u:p@a", "https:///a"},
+		},
 		{"state_dir: %q", []string{"/", "/a b/ü", "./x", "../x", "/%n"}, []string{"", "x", "~/x", ".x", "..", "/a\nb", "/\x00", "/\x7f", "file:///x"}},
 		{"mounts: [%q]", []string{"a", "/a/", "a/b.c_d~e@f:g=h+i-j", "1"}, []string{"", "/", "a//b", "a b", "ä", "a,b", "a?b", "a%b"}},
 		{"log_level: %s", []string{"trace", "debug", "info", "warn", "error", "'info'", "INFO", "Warn"}, []string{"off", "warning", "1", "true"}},
 		{"log_format: %s", []string{"standard", "json", "JSON"}, []string{"text"}},
-		{"vault: {address: %q}", []string{"http://a", "https://a:1/b/", "unix:///run/v.sock", "https://[::1]:8200"}, []string{"", "a:8200", "ftp://a", "https://", "https://a?b", "https://a#b", "https://u:p@a", "https://u@a", "unix://", "https:///a"}},
+		{
+			"vault: {address: %q}",
+			[]string{"http://a", "https://a:1/b/", "unix:///run/v.sock", "https://[::1]:8200"},
+			[]string{
+				"", "a:8200", "ftp://a", "https://", "https://a?b",
+				"https://a#b", "https://u:p@a", "https://u@a", "unix://", "https:///a",
+			},
+		},
 		{"vault: {namespace: %q}", []string{"a", "a/b/"}, []string{"", "a//b", "a b"}},
 		{jwt, []string{"jwt", "auth/jwt", "/a/b/"}, []string{"", "a b", "a//b"}},
 		{
 			receiver,
-			[]string{"min_severity: ok", "min_severity: Critical", "repeat_interval: 0", "repeat_interval: '0'", "repeat_interval: 1m", "send_resolved: true", "quiet_hours: []"},
-			[]string{"min_severity: none", "repeat_interval: 5", "repeat_interval: ''", "send_resolved: yes", "send_resolved: 1", "quiet_hours: {}", "name: a", "routing_key_file: /r"},
+			[]string{
+				"min_severity: ok", "min_severity: Critical", "repeat_interval: 0",
+				"repeat_interval: '0'", "repeat_interval: 1m", "send_resolved: true", "quiet_hours: []",
+			},
+			[]string{
+				"min_severity: none", "repeat_interval: 5", "repeat_interval: ''", "send_resolved: yes",
+				"send_resolved: 1", "quiet_hours: {}", "name: a", "routing_key_file: /r",
+			},
 		},
 		{
 			quiet,
-			[]string{"from: 00:00, to: 24:00, time_zone: UTC", "from: 23:59, to: 00:00, time_zone: Asia/Tokyo, days: [sun]", "from: 01:00, to: 02:00, time_zone: UTC, days: []", "from: 01:00, to: 02:00, time_zone: UTC, days: [Sun, MON]"},
-			[]string{"from: 24:00, to: 01:00, time_zone: UTC", "from: 1:00, to: 02:00, time_zone: UTC", "from: 01:00, to: 02:60, time_zone: UTC", "from: 01:00, to: 02:00", "from: 01:00, time_zone: UTC", "to: 01:00, time_zone: UTC", "from: 01:00, to: 02:00, time_zone: UTC, days: [sonntag]", "from: 01:00, to: 02:00, time_zone: UTC, days: [sun, sun]"},
+			[]string{
+				"from: 00:00, to: 24:00, time_zone: UTC", "from: 23:59, to: 00:00, time_zone: Asia/Tokyo, days: [sun]",
+				"from: 01:00, to: 02:00, time_zone: UTC, days: []", "from: 01:00, to: 02:00, time_zone: UTC, days: [Sun, MON]",
+			},
+			[]string{
+				"from: 24:00, to: 01:00, time_zone: UTC", "from: 1:00, to: 02:00, time_zone: UTC",
+				"from: 01:00, to: 02:60, time_zone: UTC", "from: 01:00, to: 02:00", "from: 01:00, time_zone: UTC",
+				"to: 01:00, time_zone: UTC", "from: 01:00, to: 02:00, time_zone: UTC, days: [sonntag]",
+				"from: 01:00, to: 02:00, time_zone: UTC, days: [sun, sun]",
+			},
 		},
 		{
 			"state_dir: /s\nreceivers: [{name: a, %s}]",
 			[]string{"type: Slack, url_file: /a", "type: PagerDuty, routing_key_file: /a", "type: WEBHOOK, url: https://a, secret_file: /s"},
-			[]string{"type: Slack", "type: Slack, url_file: /a, secret_file: /s", "type: PagerDuty, url_file: /a", "type: Webhook, url: https://a", "type: Email, url_file: /a"},
+			[]string{
+				"type: Slack", "type: Slack, url_file: /a, secret_file: /s",
+				"type: PagerDuty, url_file: /a", "type: Webhook, url: https://a", "type: Email, url_file: /a",
+			},
 		},
 		{
 			"vault: {auth: {%s}}",
@@ -52,8 +84,14 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 		},
 		{
 			"proxies: [{name: gl, %s}]",
-			[]string{"listen: 'unix:/run/gl.sock'", "listen: ':9721'", "login: connector", "login: Connector", "mount: /a/b/", "server_ca_cert: /a", "web_config_file: ./a"},
-			[]string{"listen: none", "listen: 'unix:gl.sock'", "listen: /run/gl.sock", "login: everybody", "login: ''", "mount: a b", "server_ca_cert: a", "port: 1", "name: gl"},
+			[]string{
+				"listen: 'unix:/run/gl.sock'", "listen: ':9721'", "login: connector",
+				"login: Connector", "mount: /a/b/", "server_ca_cert: /a", "web_config_file: ./a",
+			},
+			[]string{
+				"listen: none", "listen: 'unix:gl.sock'", "listen: /run/gl.sock",
+				"login: everybody", "login: ''", "mount: a b", "server_ca_cert: a", "port: 1", "name: gl",
+			},
 		},
 		{"proxies: [{name: %q}]", []string{"gl-prod", "a.b", "_"}, []string{"", "-a", "a/b", "../creds/x", "a b"}},
 		{hook, []string{"http://a", "https://a.example.com:1/b"}, []string{"", "a", "unix:///s", "https://u:p@a", "https://a?b=c", "https://a b"}},

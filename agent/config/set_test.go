@@ -16,14 +16,19 @@ func TestFlagOverridesFileAndIsNamedInErrors(t *testing.T) {
 	kept := before
 	c := before
 	for key, text := range map[string]string{
-		"mounts": "/a/,b", "interval": "2s", "listen": ":1", "external_url": "https://b/", "web_config_file": "./w", "state_dir": "/s", "log_level": "error", "log_format": "json",
+		"mounts": "/a/,b", "interval": "2s", "listen": ":1", "external_url": "https://b/",
+		"web_config_file": "./w", "state_dir": "/s", "log_level": "error", "log_format": "json",
 	} {
 		if err := c.Set("--"+key, key, text); err != nil {
 			t.Errorf("%s: %v", key, err)
 		}
 	}
 	want := before
-	want.Mounts, want.Interval, want.Listen, want.WebConfigFile, want.StateDir = []string{"a", "b"}, 2*time.Second, ":1", "./w", "/s"
+	want.Mounts = []string{"a", "b"}
+	want.Interval = 2 * time.Second
+	want.Listen = ":1"
+	want.WebConfigFile = "./w"
+	want.StateDir = "/s"
 	want.ExternalURL, want.LogLevel, want.LogFormat = "https://b", "error", "json"
 	if !c.Equal(want) || c.Check() != nil {
 		t.Errorf("got %+v, %v", c, c.Check())
@@ -34,7 +39,8 @@ func TestFlagOverridesFileAndIsNamedInErrors(t *testing.T) {
 	if err := c.Set("--listen", "listen", "9720"); err != nil {
 		t.Fatal(err)
 	}
-	if diff := cmp.Diff("--listen: listen: must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP", errorText(c.Check())); diff != "" {
+	if diff := cmp.Diff("--listen: listen: must be host:port, such as 127.0.0.1:9720, "+
+		"or :9720 for all addresses of this machine, or none to disable HTTP", errorText(c.Check())); diff != "" {
 		t.Error(diff)
 	}
 }

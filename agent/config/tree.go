@@ -21,7 +21,8 @@ type tree struct {
 
 func (c *Config) readTree(node *yaml.Node) []Fault {
 	t := &tree{origin: c.origin}
-	if t.rejectIndirection(node); len(t.faults) == 0 {
+	t.rejectIndirection(node)
+	if len(t.faults) == 0 {
 		t.section("", node, reflect.ValueOf(c).Elem())
 	}
 	return t.faults

@@ -80,39 +80,78 @@ func TestValidateChecksEveryFile(t *testing.T) {
 	cert := "vault:\n  auth:\n    method: cert\n    client_cert: DIR/pair.pem\n    client_key: "
 	hook := "state_dir: DIR\nreceivers:\n  - name: a\n    type: webhook\n    url_file: DIR/token\n    secret_file: "
 	for name, row := range map[string]struct{ text, want string }{
-		"an existing token":                     {tokenFile + "DIR/token", ""},
-		"a missing token":                       {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
-		"a token below a file":                  {tokenFile + "DIR/token/below", "agent.yaml:4: vault.auth.token_file: the file cannot be read (not a directory): correct the path"},
-		"an empty token":                        {tokenFile + "DIR/empty", "agent.yaml:4: vault.auth.token_file: " + isEmpty},
-		"a folder for a token":                  {tokenFile + "DIR/folder", "agent.yaml:4: vault.auth.token_file: " + isFolder},
-		"a token that may not be read":          {tokenFile + "DIR/locked", "agent.yaml:4: vault.auth.token_file: " + noRight},
-		"a device for a token":                  {tokenFile + "/dev/null", ""},
-		"a CA file":                             {"vault:\n  ca_cert: DIR/pair.pem", ""},
-		"a CA file without a certificate":       {"vault:\n  ca_cert: DIR/token", "agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the authority of Vault's certificate"},
-		"a proxy's CA file":                     {"proxies: [{name: a, server_ca_cert: DIR/pair.pem, web_config_file: DIR/web.yaml}]", ""},
-		"a proxy's CA file without certificate": {"proxies: [{name: a, server_ca_cert: DIR/token}]", "agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the authority of the server's certificate"},
-		"a proxy's web configuration":           {"proxies: [{name: a, web_config_file: DIR/none}]", "agent.yaml:1: proxies[0].web_config_file: " + noFile},
-		"a certificate and its key":             {cert + "DIR/pair-key.pem", ""},
-		"a certificate and another's key":       {cert + "DIR/other-key.pem", "agent.yaml:5: vault.auth.client_key: " + noPair},
-		"a certificate without a key":           {cert + "DIR/none", "agent.yaml:5: vault.auth.client_key: " + noFile},
-		"a key without a certificate":           {strings.Replace(cert, "pair.pem", "none", 1) + "DIR/pair-key.pem", "agent.yaml:4: vault.auth.client_cert: " + noFile},
-		"an approle":                            {"vault:\n  auth:\n    method: approle\n    role_id_file: DIR/no-role\n    secret_id_file: DIR/no-id", "agent.yaml:4: vault.auth.role_id_file: " + noFile + "\nagent.yaml:5: vault.auth.secret_id_file: " + noFile},
-		"a pod's token outside of a pod":        {"vault:\n  auth:\n    method: kubernetes\n    role: a", "agent.yaml:2: vault.auth.jwt_file: " + noFile},
-		"a webhook":                             {hook + "DIR/token", ""},
-		"a webhook without its secret":          {hook + "DIR/none", "agent.yaml:6: receivers[0].secret_file: " + noFile},
-		"a pager without its key":               {"state_dir: DIR\nreceivers: [{name: a, type: pagerduty, routing_key_file: DIR/none}]", "agent.yaml:2: receivers[0].routing_key_file: " + noFile},
-		"a channel without its address":         {"state_dir: DIR\nreceivers: [{name: a, type: slack, url_file: DIR/none}]", "agent.yaml:2: receivers[0].url_file: " + noFile},
-		"a folder for the state":                {"state_dir: DIR/folder", ""},
-		"a folder that can be created":          {"state_dir: DIR/folder/state", ""},
-		"a folder without a parent":             {"state_dir: DIR/none/state", "agent.yaml:1: state_dir: neither the folder nor its parent exists: create it, or correct the path"},
-		"a file for a folder":                   {"state_dir: DIR/token", "agent.yaml:1: state_dir: is not a folder: name a folder that only the agent uses"},
-		"a web configuration":                   {"web_config_file: DIR/web.yaml", ""},
-		"a missing web configuration":           {"web_config_file: DIR/none", "agent.yaml:1: web_config_file: " + noFile},
-		"a TLS certificate without a key":       {"web_config_file: DIR/web-key.yaml", "agent.yaml:1: web_config_file: " + notWeb + "missing one of key or key_file"},
-		"an invalid password hash":              {"web_config_file: DIR/web-hash.yaml", "agent.yaml:1: web_config_file: " + notWeb + "crypto/bcrypt: hashedSecret too short to be a bcrypted password"},
-		"a password in the wrong place":         {"web_config_file: DIR/web-kind.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]secret.Secret"},
-		"a hash that begins with a star":        {"web_config_file: DIR/web-anchor.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unknown anchor (not shown) referenced"},
-		"a key that exporters do not know":      {"web_config_file: DIR/web-unknown.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: field basic_auth_user not found in type web.Config"},
+		"an existing token": {tokenFile + "DIR/token", ""},
+		"a missing token":   {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
+		"a token below a file": {
+			tokenFile + "DIR/token/below",
+			"agent.yaml:4: vault.auth.token_file: the file cannot be read (not a directory): correct the path",
+		},
+		"an empty token":               {tokenFile + "DIR/empty", "agent.yaml:4: vault.auth.token_file: " + isEmpty},
+		"a folder for a token":         {tokenFile + "DIR/folder", "agent.yaml:4: vault.auth.token_file: " + isFolder},
+		"a token that may not be read": {tokenFile + "DIR/locked", "agent.yaml:4: vault.auth.token_file: " + noRight},
+		"a device for a token":         {tokenFile + "/dev/null", ""},
+		"a CA file":                    {"vault:\n  ca_cert: DIR/pair.pem", ""},
+		"a CA file without a certificate": {
+			"vault:\n  ca_cert: DIR/token",
+			"agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the authority of Vault's certificate",
+		},
+		"a proxy's CA file": {"proxies: [{name: a, server_ca_cert: DIR/pair.pem, web_config_file: DIR/web.yaml}]", ""},
+		"a proxy's CA file without certificate": {
+			"proxies: [{name: a, server_ca_cert: DIR/token}]",
+			"agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the authority of the server's certificate",
+		},
+		"a proxy's web configuration":     {"proxies: [{name: a, web_config_file: DIR/none}]", "agent.yaml:1: proxies[0].web_config_file: " + noFile},
+		"a certificate and its key":       {cert + "DIR/pair-key.pem", ""},
+		"a certificate and another's key": {cert + "DIR/other-key.pem", "agent.yaml:5: vault.auth.client_key: " + noPair},
+		"a certificate without a key":     {cert + "DIR/none", "agent.yaml:5: vault.auth.client_key: " + noFile},
+		"a key without a certificate": {
+			strings.Replace(cert, "pair.pem", "none", 1) + "DIR/pair-key.pem", "agent.yaml:4: vault.auth.client_cert: " + noFile,
+		},
+		"an approle": {
+			"vault:\n  auth:\n    method: approle\n    role_id_file: DIR/no-role\n    secret_id_file: DIR/no-id",
+			"agent.yaml:4: vault.auth.role_id_file: " + noFile + "\nagent.yaml:5: vault.auth.secret_id_file: " + noFile,
+		},
+		"a pod's token outside of a pod": {"vault:\n  auth:\n    method: kubernetes\n    role: a", "agent.yaml:2: vault.auth.jwt_file: " + noFile},
+		"a webhook":                      {hook + "DIR/token", ""},
+		"a webhook without its secret":   {hook + "DIR/none", "agent.yaml:6: receivers[0].secret_file: " + noFile},
+		"a pager without its key": {
+			"state_dir: DIR\nreceivers: [{name: a, type: pagerduty, routing_key_file: DIR/none}]",
+			"agent.yaml:2: receivers[0].routing_key_file: " + noFile,
+		},
+		"a channel without its address": {
+			"state_dir: DIR\nreceivers: [{name: a, type: slack, url_file: DIR/none}]",
+			"agent.yaml:2: receivers[0].url_file: " + noFile,
+		},
+		"a folder for the state":       {"state_dir: DIR/folder", ""},
+		"a folder that can be created": {"state_dir: DIR/folder/state", ""},
+		"a folder without a parent": {
+			"state_dir: DIR/none/state",
+			"agent.yaml:1: state_dir: neither the folder nor its parent exists: create it, or correct the path",
+		},
+		"a file for a folder":         {"state_dir: DIR/token", "agent.yaml:1: state_dir: is not a folder: name a folder that only the agent uses"},
+		"a web configuration":         {"web_config_file: DIR/web.yaml", ""},
+		"a missing web configuration": {"web_config_file: DIR/none", "agent.yaml:1: web_config_file: " + noFile},
+		"a TLS certificate without a key": {
+			"web_config_file: DIR/web-key.yaml", "agent.yaml:1: web_config_file: " + notWeb + "missing one of key or key_file",
+		},
+		"an invalid password hash": {
+			"web_config_file: DIR/web-hash.yaml",
+			"agent.yaml:1: web_config_file: " + notWeb + "crypto/bcrypt: hashedSecret too short to be a bcrypted password",
+		},
+		"a password in the wrong place": {
+			"web_config_file: DIR/web-kind.yaml",
+			"agent.yaml:1: web_config_file: " + notWeb +
+				"yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]secret.Secret",
+		},
+		"a hash that begins with a star": {
+			"web_config_file: DIR/web-anchor.yaml",
+			"agent.yaml:1: web_config_file: " + notWeb + "yaml: unknown anchor (not shown) referenced",
+		},
+		"a key that exporters do not know": {
+			"web_config_file: DIR/web-unknown.yaml",
+			"agent.yaml:1: web_config_file: " + notWeb +
+				"yaml: unmarshal errors: line 1: field basic_auth_user not found in type web.Config",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

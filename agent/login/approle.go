@@ -66,7 +66,8 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
 	text, _ := response.Data["secret_id"].(string)
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
 	a.wrapping, a.unwrapped = read, secret.New(text)

@@ -52,7 +52,10 @@ func TestNoSecretInLogsOrErrors(t *testing.T) {
 				var errors strings.Builder
 				whileRunning(t, session, func() {
 					failedPolls(t, session, 2*time.Hour)
-					v.set(func(v *fakeVault) { clear(v.tokens); v.loginError = "no" })
+					v.set(func(v *fakeVault) {
+						clear(v.tokens)
+						v.loginError = "no"
+					})
 					for range 3 {
 						failedPolls(t, session, time.Hour)
 						_, err := session.Client()

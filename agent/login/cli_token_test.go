@@ -37,10 +37,19 @@ func writeTokenHelper(t *testing.T, script string) (program string) {
 
 func TestTokenSourceMatchesVaultCLI(t *testing.T) {
 	testTokenSources(t, map[string]tokenSource{
-		"the token of vault login":       {func(t *testing.T) { setHome(t, loginToken) }, loginToken},
-		"vault login, and a Vault Agent": {func(t *testing.T) { setHome(t, loginToken); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, loginToken},
-		"none, and a Vault Agent":        {func(t *testing.T) { setHome(t, ""); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, ""},
-		"none, and a Vault Proxy":        {func(t *testing.T) { setHome(t, ""); t.Setenv("VAULT_ADDR", "http://proxy.test") }, ""},
+		"the token of vault login": {func(t *testing.T) { setHome(t, loginToken) }, loginToken},
+		"vault login, and a Vault Agent": {func(t *testing.T) {
+			setHome(t, loginToken)
+			t.Setenv("VAULT_AGENT_ADDR", "http://agent.test")
+		}, loginToken},
+		"none, and a Vault Agent": {func(t *testing.T) {
+			setHome(t, "")
+			t.Setenv("VAULT_AGENT_ADDR", "http://agent.test")
+		}, ""},
+		"none, and a Vault Proxy": {func(t *testing.T) {
+			setHome(t, "")
+			t.Setenv("VAULT_ADDR", "http://proxy.test")
+		}, ""},
 	})
 }
 
@@ -103,10 +112,16 @@ func TestTokenAddedByVaultAgentIsNotRenewed(t *testing.T) {
 
 func TestMissingTokenIsExplained(t *testing.T) {
 	testMissingTokens(t, map[string]missingToken{
-		"none at all":       {func(t *testing.T) { setHome(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
-		"no home directory": {func(t *testing.T) { setHome(t, ""); t.Setenv("HOME", "") }, []string{"there is no token: set VAULT_TOKEN"}},
+		"none at all": {func(t *testing.T) { setHome(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
+		"no home directory": {func(t *testing.T) {
+			setHome(t, "")
+			t.Setenv("HOME", "")
+		}, []string{"there is no token: set VAULT_TOKEN"}},
 		"an invalid configuration file": {
-			func(t *testing.T) { setHome(t, ""); writeFile(t, os.Getenv("VAULT_CONFIG_PATH"), "canary") },
+			func(t *testing.T) {
+				setHome(t, "")
+				writeFile(t, os.Getenv("VAULT_CONFIG_PATH"), "canary")
+			},
 			[]string{"there is no token", "the agent cannot look for a token helper"},
 		},
 		"Vault is sealed": {func(t *testing.T) { setHome(t, "") }, []string{"Vault is sealed"}},

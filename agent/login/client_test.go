@@ -28,7 +28,10 @@ func acceptLogin(w http.ResponseWriter) {
 
 func TestVaultEnvironmentVariablesApply(t *testing.T) {
 	var got *http.Request
-	cfg, server := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; acceptLogin(w) })
+	cfg, server := tlsVault(t, func(w http.ResponseWriter, r *http.Request) {
+		got = r
+		acceptLogin(w)
+	})
 	t.Setenv("VAULT_ADDR", server.URL)
 	t.Setenv("VAULT_CACERT", cfg.CACert)
 	t.Setenv("VAULT_NAMESPACE", "of/environment")
@@ -61,7 +64,10 @@ func TestVaultEnvironmentVariablesApply(t *testing.T) {
 
 func TestConfigurationOverridesEnvironment(t *testing.T) {
 	var got *http.Request
-	cfg, _ := tlsVault(t, func(w http.ResponseWriter, r *http.Request) { got = r; acceptLogin(w) })
+	cfg, _ := tlsVault(t, func(w http.ResponseWriter, r *http.Request) {
+		got = r
+		acceptLogin(w)
+	})
 	t.Setenv("VAULT_ADDR", "https://192.0.2.1:1")
 	t.Setenv("VAULT_AGENT_ADDR", "https://192.0.2.1:2")
 	t.Setenv("VAULT_NAMESPACE", "of/environment")
@@ -92,10 +98,12 @@ func TestNewRejectsInvalidSettings(t *testing.T) {
 			}
 		})
 	}
-	if _, err := login.New(config.Vault{CACert: "/nowhere/ca.pem", Auth: approle(t, "x")}, (&logBuffer{}).logger()); err == nil || !strings.Contains(err.Error(), "vault.ca_cert") {
+	if _, err := login.New(config.Vault{CACert: "/nowhere/ca.pem", Auth: approle(t, "x")}, (&logBuffer{}).logger()); err == nil ||
+		!strings.Contains(err.Error(), "vault.ca_cert") {
 		t.Errorf("vault.ca_cert: %v", err)
 	}
-	if _, err := login.New(config.Vault{Auth: config.Auth{Method: "userpass"}}, (&logBuffer{}).logger()); err == nil || !strings.Contains(err.Error(), "use token") {
+	if _, err := login.New(config.Vault{Auth: config.Auth{Method: "userpass"}}, (&logBuffer{}).logger()); err == nil ||
+		!strings.Contains(err.Error(), "use token") {
 		t.Errorf("an unknown method: %v", err)
 	}
 }
@@ -104,7 +112,10 @@ func TestLoginRequestIsNotRetried(t *testing.T) {
 	t.Setenv("VAULT_MAX_RETRIES", "5")
 	for _, status := range []int{412, 429, 500, 502, 503} {
 		asked := 0
-		cfg, _ := tlsVault(t, func(w http.ResponseWriter, _ *http.Request) { asked++; w.WriteHeader(status) })
+		cfg, _ := tlsVault(t, func(w http.ResponseWriter, _ *http.Request) {
+			asked++
+			w.WriteHeader(status)
+		})
 		session, err := login.New(cfg, (&logBuffer{}).logger())
 		if err != nil {
 			t.Fatal(err)

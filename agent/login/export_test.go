@@ -67,7 +67,8 @@ func AfterRenewal(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 func AfterLookup(now time.Time, facts TokenFacts, seconds int) TokenFacts {
 	held, _ := facts.token(now)
 	facts.Left = 0
-	if held = held.withTTL(now, seconds); held.expires {
+	held = held.withTTL(now, seconds)
+	if held.expires {
 		facts.Left = held.expiry.Sub(now)
 	}
 	return facts

@@ -143,7 +143,8 @@ func responseFailure(response *api.ResponseError) *Failure {
 	case strings.Contains(message, "Vault is sealed"):
 		return fail(Sealed, "Vault is sealed: unseal it, and the agent continues by itself")
 	case isStandby(response.StatusCode, message):
-		return fail(Standby, "this Vault node is a standby that cannot reach an active node: check the cluster, or set vault.address to a load balancer for its nodes")
+		return fail(Standby, "this Vault node is a standby that cannot reach an active node: "+
+			"check the cluster, or set vault.address to a load balancer for its nodes")
 	case errors.Is(cause, client.ErrNoPlugin):
 		return fail(Unreachable, "%v", cause)
 	case response.StatusCode == http.StatusTooManyRequests:

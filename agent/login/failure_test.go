@@ -35,7 +35,8 @@ func TestFailedLoginIsExplained(t *testing.T) {
 	}{
 		"Vault is sealed": {vaultError(503, "Vault is sealed"), nil, login.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
 		"a standby without an active node": {
-			vaultError(500, "local node not active but active cluster node not found"), nil, login.Standby, "is a standby that cannot reach an active node: check the cluster",
+			vaultError(500, "local node not active but active cluster node not found"), nil, login.Standby,
+			"is a standby that cannot reach an active node: check the cluster",
 		},
 		"a failed audit device": {vaultError(500, "internal error"), nil, login.Unreachable, "no audit device could record"},
 		"another 500":           {vaultError(500, "storage is gone"), nil, login.Unreachable, "(message: storage is gone): check Vault's log"},
@@ -53,15 +54,30 @@ func TestFailedLoginIsExplained(t *testing.T) {
 		"a gateway's JSON": {func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, `{"message":"Forbidden"}`, http.StatusForbidden)
 		}, nil, login.Unreachable, "is not Vault"},
-		"an auth plugin that is down":   {vaultError(404, "route entry found, but backend is nil."), nil, login.Unreachable, "checksum"},
-		"an answer that asks for MFA":   {func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"auth":{"mfa_requirement":{}}}`) }, nil, login.Refused, "does not require MFA"},
-		"a secret id that is not known": {vaultError(400, "invalid role or secret ID"), nil, login.Refused, "Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id"},
-		"several errors":                {vaultError(403, "2 errors occurred:\n\t* permission denied\n\t* and more\n\n"), nil, login.Refused, "(403 permission denied; and more)"},
-		"a very long message":           {vaultError(400, strings.Repeat("long ", 1000)), nil, login.Refused, "long …): check"},
-		"nobody listens":                {nil, func(c *config.Vault) { c.Address = "https://127.0.0.1:1" }, login.Unreachable, "connection refused): check that it is running, and check vault.address (or VAULT_ADDR)"},
-		"an unknown CA":                 {vaultError(200), func(c *config.Vault) { c.CACert = "" }, login.Unreachable, "set vault.ca_cert (or VAULT_CACERT)"},
-		"http to an https server":       {vaultError(200), func(c *config.Vault) { c.Address = strings.Replace(c.Address, "https", "http", 1) }, login.Unreachable, "including http or https"},
-		"no secret id":                  {vaultError(200), func(c *config.Vault) { c.Auth.SecretIDFile += "-not" }, login.Unready, "create the file"},
+		"an auth plugin that is down": {vaultError(404, "route entry found, but backend is nil."), nil, login.Unreachable, "checksum"},
+		"an answer that asks for MFA": {
+			func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"auth":{"mfa_requirement":{}}}`) }, nil, login.Refused,
+			"does not require MFA",
+		},
+		"a secret id that is not known": {
+			vaultError(400, "invalid role or secret ID"), nil, login.Refused,
+			"Vault rejected the login with the method approle (400 invalid role or secret ID): check role_id",
+		},
+		"several errors": {
+			vaultError(403, "2 errors occurred:\n\t* permission denied\n\t* and more\n\n"), nil, login.Refused,
+			"(403 permission denied; and more)",
+		},
+		"a very long message": {vaultError(400, strings.Repeat("long ", 1000)), nil, login.Refused, "long …): check"},
+		"nobody listens": {
+			nil, func(c *config.Vault) { c.Address = "https://127.0.0.1:1" }, login.Unreachable,
+			"connection refused): check that it is running, and check vault.address (or VAULT_ADDR)",
+		},
+		"an unknown CA": {vaultError(200), func(c *config.Vault) { c.CACert = "" }, login.Unreachable, "set vault.ca_cert (or VAULT_CACERT)"},
+		"http to an https server": {
+			vaultError(200), func(c *config.Vault) { c.Address = strings.Replace(c.Address, "https", "http", 1) },
+			login.Unreachable, "including http or https",
+		},
+		"no secret id": {vaultError(200), func(c *config.Vault) { c.Auth.SecretIDFile += "-not" }, login.Unready, "create the file"},
 		"an answer that breaks off": {func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "1000")
 			fmt.Fprint(w, `{"auth":`)

@@ -21,7 +21,9 @@ func TestNextStepForToken(t *testing.T) {
 		"non-renewable token is replaced early":        {login.TokenFacts{Left: time.Hour}, 0, "login", 48 * time.Minute},
 		"non-renewable token, with the largest jitter": {login.TokenFacts{Left: time.Hour}, 1, "login", 54 * time.Minute},
 		"external non-renewable token expires":         {login.TokenFacts{Left: time.Hour, External: true}, 0, "end", time.Hour},
-		"token renewed elsewhere is looked up":         {login.TokenFacts{Left: time.Hour, Renewable: true, External: true, RenewedElsewhere: true}, 0, "look", 30 * time.Minute},
+		"token renewed elsewhere is looked up": {
+			login.TokenFacts{Left: time.Hour, Renewable: true, External: true, RenewedElsewhere: true}, 0, "look", 30 * time.Minute,
+		},
 		"lookups are a minute apart":                   {login.TokenFacts{Left: time.Second, External: true, RenewedElsewhere: true}, 0, "look", time.Minute},
 		"expired token is replaced at once":            {login.TokenFacts{Left: -time.Second}, 0, "login", -800 * time.Millisecond},
 		"expired token renewed elsewhere is looked up": {login.TokenFacts{Left: -time.Hour, RenewedElsewhere: true}, 0, "look", time.Minute},

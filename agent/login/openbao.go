@@ -40,7 +40,8 @@ func useOpenBao(address string) (use bool, note string) {
 			return false, ignored + name + " is set"
 		}
 	}
-	switch address = strings.TrimRight(address, "/"); {
+	address = strings.TrimRight(address, "/")
+	switch {
 	case server+agent == "":
 		return false, ignored + "BAO_ADDR is not set"
 	case address != "" && address != strings.TrimRight(server, "/") && address != strings.TrimRight(agent, "/"):
@@ -51,7 +52,8 @@ func useOpenBao(address string) (use bool, note string) {
 
 // readOpenBaoEnvironment applies the BAO_ connection variables, which Vault's client library does not read.
 func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (err error) {
-	settings.Address, settings.AgentAddress = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address), os.Getenv("BAO_AGENT_ADDR")
+	settings.Address = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address)
+	settings.AgentAddress = os.Getenv("BAO_AGENT_ADDR")
 	tls := api.TLSConfig{
 		CACert: os.Getenv("BAO_CACERT"), CACertBytes: []byte(os.Getenv("BAO_CACERT_BYTES")), CAPath: os.Getenv("BAO_CAPATH"),
 		ClientCert: os.Getenv("BAO_CLIENT_CERT"), ClientKey: os.Getenv("BAO_CLIENT_KEY"), TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
@@ -86,7 +88,8 @@ func openBaoToken() (*cliToken, error) {
 	}
 	configFile, tokenFile := os.Getenv("BAO_CONFIG_PATH"), os.Getenv("BAO_TOKEN_PATH")
 	if home, err := os.UserHomeDir(); err == nil {
-		configFile, tokenFile = cmp.Or(configFile, filepath.Join(home, ".bao")), cmp.Or(tokenFile, filepath.Join(home, ".vault-token"))
+		configFile = cmp.Or(configFile, filepath.Join(home, ".bao"))
+		tokenFile = cmp.Or(tokenFile, filepath.Join(home, ".vault-token"))
 		if rest, ok := strings.CutPrefix(configFile, "~/"); ok {
 			configFile = filepath.Join(home, rest)
 		}

@@ -28,7 +28,8 @@ func (q *quota) send() error {
 		q.window, q.used = now, 0
 	}
 	if !now.Before(q.until) {
-		if q.used++; q.used <= 10 {
+		q.used++
+		if q.used <= 10 {
 			return nil
 		}
 		q.until = q.window.Add(time.Second + q.block)
@@ -87,7 +88,10 @@ func TestPacerGivesUpInTime(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			start, requests := time.Now(), 0
-			err := login.NewPacer(5*time.Second, nil).Do(t.Context(), func() error { requests++; return test.err })
+			err := login.NewPacer(5*time.Second, nil).Do(t.Context(), func() error {
+				requests++
+				return test.err
+			})
 			if err == nil || login.IsQuota(err) != login.IsQuota(test.err) || requests != test.requests || time.Since(start) > test.limit {
 				t.Errorf("%#v: got %v after %d requests and %s", test.err, err, requests, time.Since(start))
 			}

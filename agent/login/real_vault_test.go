@@ -110,7 +110,10 @@ func (r realVault) startSession(t *testing.T, cfg config.Vault) (*login.Session,
 		cancel()
 		<-ended
 	})
-	await(t, "a login", func() bool { _, err := session.Client(); return err == nil })
+	await(t, "a login", func() bool {
+		_, err := session.Client()
+		return err == nil
+	})
 	return session, log
 }
 
@@ -246,7 +249,8 @@ func realDenied(t *testing.T, vault realVault) {
 }
 
 func realTokenFile(t *testing.T, vault realVault) {
-	first, second := vault.createToken(t, map[string]any{"ttl": "5s", "explicit_max_ttl": "1h"}), vault.createToken(t, map[string]any{"ttl": "1h"})
+	first := vault.createToken(t, map[string]any{"ttl": "5s", "explicit_max_ttl": "1h"})
+	second := vault.createToken(t, map[string]any{"ttl": "1h"})
 	path := file(t, first)
 	session, log := vault.startSession(t, config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: path}})
 	await(t, "the first to end, for nobody renews it", func() bool { return !hasValidToken(t, session) })
@@ -290,7 +294,10 @@ func realCertificate(t *testing.T, vault realVault) {
 	}})
 	first := currentToken(t, session)
 	end, _ := session.Expiry()
-	await(t, "a renewal", func() bool { now, known := session.Expiry(); return known && now.After(end) })
+	await(t, "a renewal", func() bool {
+		now, known := session.Expiry()
+		return known && now.After(end)
+	})
 	if currentToken(t, session) != first {
 		t.Errorf("it was replaced, not renewed:\n%s", log)
 	}

@@ -145,10 +145,12 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 		return nil
 	}
 	clock := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
-	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. Five lock the role for all its users, so the agent waits until %s before the next one: %s",
+	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. "+
+		"Five lock the role for all its users, so the agent waits until %s before the next one: %s",
 		refused.InARow, s.method.name, clock(refused.Last), clock(until), s.method.hint)
 	if refused.Hash == hash {
-		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
+		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. "+
+			"Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
 			s.method.name, clock(refused.Last), clock(until), s.method.hint)
 	}
 	if s.refused.file != "" {

@@ -75,7 +75,10 @@ func TestRestartsDoNotLockRole(t *testing.T) {
 		if err != nil || len(kept) != 1 {
 			t.Fatalf("kept are %v, %v", kept, err)
 		}
-		for _, words := range []string{"Vault rejected this login with the method approle at 2000-01-01T00:00:00Z", "does not repeat it before 2000-01-01T01:04:00Z", auth.SecretIDFile, "delete " + kept[0]} {
+		for _, words := range []string{
+			"Vault rejected this login with the method approle at 2000-01-01T00:00:00Z",
+			"does not repeat it before 2000-01-01T01:04:00Z", auth.SecretIDFile, "delete " + kept[0],
+		} {
 			if !strings.Contains(second.Error(), words) {
 				t.Errorf("the second does not say %q: %v", words, second)
 			}

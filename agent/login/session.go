@@ -227,6 +227,7 @@ func (s *Session) currentToken() *token {
 func (s *Session) drop() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.token, s.failure = nil, &Failure{Reason: Refused, Text: "the agent's Vault token is no longer valid: the agent logs in again"}
+	s.token = nil
+	s.failure = &Failure{Reason: Refused, Text: "the agent's Vault token is no longer valid: the agent logs in again"}
 	s.client.ClearToken()
 }

@@ -295,7 +295,8 @@ func TestLeaveRevokesOnlyOwnToken(t *testing.T) {
 		if err := given.Login(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if given.Leave(t.Context()); len(v.tokens) != 1 {
+		given.Leave(t.Context())
+		if len(v.tokens) != 1 {
 			t.Error("a token that somebody else made was taken from him")
 		}
 		v.set(func(v *fakeVault) { v.down = true })
@@ -324,7 +325,10 @@ func TestEachOutageIsLoggedOnce(t *testing.T) {
 		session, log := newSession(t, v, approle(t, "secret-id-1"))
 		whileRunning(t, session, func() {
 			for range 3 {
-				v.set(func(v *fakeVault) { v.down = true; clear(v.tokens) })
+				v.set(func(v *fakeVault) {
+					v.down = true
+					clear(v.tokens)
+				})
 				time.Sleep(8 * time.Hour)
 				v.set(func(v *fakeVault) { v.down = false })
 				time.Sleep(8 * time.Hour)

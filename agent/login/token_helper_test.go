@@ -12,15 +12,21 @@ import (
 
 func TestTokenHelperSuppliesToken(t *testing.T) {
 	testTokenSources(t, map[string]tokenSource{
-		"a token helper":                  {func(t *testing.T) { writeTokenHelper(t, `[ "$*" = get ] && echo `+helperToken) }, helperToken},
-		"a token helper, and VAULT_TOKEN": {func(t *testing.T) { writeTokenHelper(t, "exit 1"); t.Setenv("VAULT_TOKEN", envToken) }, envToken},
-		"a helper without a token":        {func(t *testing.T) { writeTokenHelper(t, "exit 0") }, ""},
+		"a token helper": {func(t *testing.T) { writeTokenHelper(t, `[ "$*" = get ] && echo `+helperToken) }, helperToken},
+		"a token helper, and VAULT_TOKEN": {func(t *testing.T) {
+			writeTokenHelper(t, "exit 1")
+			t.Setenv("VAULT_TOKEN", envToken)
+		}, envToken},
+		"a helper without a token": {func(t *testing.T) { writeTokenHelper(t, "exit 0") }, ""},
 	})
 }
 
 func TestTokenHelperFailureIsReported(t *testing.T) {
 	testMissingTokens(t, map[string]missingToken{
-		"a helper that fails":      {func(t *testing.T) { writeTokenHelper(t, "echo canary >&2; echo canary; exit 3") }, []string{"/helper failed (exit status 3): run it with the argument get"}},
+		"a helper that fails": {
+			func(t *testing.T) { writeTokenHelper(t, "echo canary >&2; echo canary; exit 3") },
+			[]string{"/helper failed (exit status 3): run it with the argument get"},
+		},
 		"a helper without a token": {func(t *testing.T) { writeTokenHelper(t, "exit 0") }, []string{"/helper has no token: run vault login"}},
 	})
 }

@@ -299,7 +299,8 @@ func TestRejectedTokenIsReported(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		session, _ := newSession(t, newFakeVault(), config.Auth{Method: config.MethodToken})
 		err := session.Login(t.Context())
-		want := "Vault rejected the token (403 permission denied; invalid token): restart the agent with a new VAULT_TOKEN, or use an auth method that can log in again"
+		want := "Vault rejected the token (403 permission denied; invalid token): " +
+			"restart the agent with a new VAULT_TOKEN, or use an auth method that can log in again"
 		if err == nil || err.Error() != want {
 			t.Errorf("it says %v", err)
 		}

@@ -68,7 +68,8 @@ func (w *watcher) plan() {
 	now := time.Now()
 	w.timer.Stop()
 	todo, at := w.currentToken().next(now, w.method, randomFraction())
-	if w.step = todo; todo != stepNone {
+	w.step = todo
+	if todo != stepNone {
 		w.timer.Reset(at.Sub(now))
 	}
 }
@@ -98,7 +99,8 @@ func (w *watcher) renew(ctx context.Context) endReason {
 	now := time.Now()
 	switch failure := cmp.Or(Unavailable(err), serverFailure(err)); {
 	case failure != nil:
-		if w.failures++; w.failures == 1 && Unavailable(err) == nil {
+		w.failures++
+		if w.failures == 1 && Unavailable(err) == nil {
 			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", failure.Text)
 		}
 		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))

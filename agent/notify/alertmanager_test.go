@@ -83,7 +83,9 @@ func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
 	t.Helper()
 	am := &alertmanager{ends: map[string]time.Time{}, told: map[string]bool{}, over: map[string]bool{}, said: map[string]time.Time{}}
 	settings := defaultReceiver()
-	settings.Name, settings.Type, settings.URL = "am", config.ReceiverAlertmanager, "http://alertmanager.example.com"
+	settings.Name = "am"
+	settings.Type = config.ReceiverAlertmanager
+	settings.URL = "http://alertmanager.example.com"
 	made, err := receiver.New(settings, &http.Client{Transport: am})
 	if err != nil {
 		t.Fatal(err)
@@ -93,7 +95,10 @@ func newAlertmanager(t *testing.T) (*alertmanager, notify.To) {
 
 func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {
 	t.Parallel()
-	soon := func(s *estate.Status) { at := time.Now().Add(5 * day); s.Expiry = &at }
+	soon := func(s *estate.Status) {
+		at := time.Now().Add(5 * day)
+		s.Expiry = &at
+	}
 	lighter := func(s *estate.Status) { s.Severity = account.SeverityWarning }
 	for name, row := range map[string]struct {
 		behind    time.Duration
@@ -103,11 +108,20 @@ func TestAlertmanagerResolvesDespiteRestartsAndClockSkew(t *testing.T) {
 		then      estate.Status
 		over      string
 	}{
-		"its clock is behind":  {behind: 5 * time.Millisecond, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
-		"it restarts":          {restarts: true, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
-		"both restart":         {restarts: true, restarted: true, first: integration("a", limited, 2), then: integration("a", ok, 3), over: "Trouble a warning"},
-		"the severity changes": {restarts: true, restarted: true, first: integration("a", account.StateExpired, 2), then: integration("a", account.StateExpired, 3, lighter), over: "Trouble a critical"},
-		"an expiry reminder":   {behind: 5 * time.Millisecond, first: integration("a", ok, 2, soon), then: integration("a", ok, 3), over: "ExpiryReminder a warning"},
+		"its clock is behind": {behind: 5 * time.Millisecond, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
+		"it restarts":         {restarts: true, first: integration("a", locked, 2), then: integration("a", ok, 3), over: "Trouble a critical"},
+		"both restart": {
+			restarts: true, restarted: true, first: integration("a", limited, 2), then: integration("a", ok, 3),
+			over: "Trouble a warning",
+		},
+		"the severity changes": {
+			restarts: true, restarted: true, first: integration("a", account.StateExpired, 2),
+			then: integration("a", account.StateExpired, 3, lighter), over: "Trouble a critical",
+		},
+		"an expiry reminder": {
+			behind: 5 * time.Millisecond, first: integration("a", ok, 2, soon), then: integration("a", ok, 3),
+			over: "ExpiryReminder a warning",
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -29,7 +29,8 @@ func TestEachMessageHasItsOwnBackoff(t *testing.T) {
 	tried := map[string]int{}
 	for end := now.Add(10 * time.Hour); now.Before(end); { // the receiver is down
 		m, found, wait := q.Next(pending, now)
-		if now = now.Add(wait); !found {
+		now = now.Add(wait)
+		if !found {
 			continue
 		}
 		tried[m.ID]++

@@ -22,12 +22,24 @@ func (p *planner) announce(i Incident) {
 func (p *planner) openEntry(i Incident, base string) Entry {
 	before := p.ledger.Entries[i.Key]
 	e := before.countFlap(i.fingerprint(), p.now).markSent(i.fingerprint(), p.now).withNewID(base)
-	e.Fingerprint, e.State, e.Reason, e.Severity, e.Title, e.Mount, e.Name, e.URL = i.fingerprint(), i.State, i.Reason, i.Severity, i.Title, i.Mount, i.Name, i.URL
+	e.Fingerprint = i.fingerprint()
+	e.State = i.State
+	e.Reason = i.Reason
+	e.Severity = i.Severity
+	e.Title = i.Title
+	e.Mount = i.Mount
+	e.Name = i.Name
+	e.URL = i.URL
 	e.Since, e.About = i.Since, i.About
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
-	e.Resolved, e.Repeats, e.Group, e.Own, e.Members, e.Day = false, 0, "", false, nil, ""
+	e.Resolved = false
+	e.Repeats = 0
+	e.Group = ""
+	e.Own = false
+	e.Members = nil
+	e.Day = ""
 	// Alertmanager treats each severity as a separate alert. If the severity has changed, end the alert with the old severity.
 	if was := before.alert(); before.hasOwnAlert() && was.Kind == receiver.Trouble && was != e.alert() {
 		e.Ended = before.withEnding(was, p.now)

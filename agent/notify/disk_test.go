@@ -17,7 +17,8 @@ import (
 
 func TestStateSurvivesRoundTrip(t *testing.T) {
 	t.Parallel()
-	messages, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2), integration("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
+	messages, told := runSteps(t, defaultReceiver(), []step{{0, snapshotOf(integration("gl", locked, 2),
+		integration("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
 	want := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: told, Pending: messages}}}
 	data, err := want.Encode()
 	if err != nil {
@@ -67,7 +68,8 @@ func TestInvalidStateIsSetAsideAndReported(t *testing.T) {
 			if kept, err := os.ReadFile(aside); err != nil || string(kept) != data {
 				t.Errorf("set aside is %q, %v", kept, err)
 			}
-			if _, warning = notify.Load(disk); warning != "" {
+			_, warning = notify.Load(disk)
+			if warning != "" {
 				t.Errorf("the next start says %q", warning)
 			}
 		})

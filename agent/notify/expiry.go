@@ -70,12 +70,16 @@ func (p *planner) remindExpiry(due Expiring) {
 	m := receiver.Message{
 		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
 		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", due.Name, inDays(due.Threshold)),
-		Text: "The password expires on " + stamp(due.At) + ". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + due.Name + ".",
+		Text: "The password expires on " + stamp(due.At) +
+			". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + due.Name + ".",
 		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At, About: due.About,
 	}
 	e, known := p.ledger.Entries[due.Key]
 	if i, troubled := p.current[due.Key]; troubled {
-		m.State, m.Reason, m.Severity, m.Since = i.State, i.Reason, i.Severity, i.Since
+		m.State = i.State
+		m.Reason = i.Reason
+		m.Severity = i.Severity
+		m.Since = i.Since
 		if i.Text != "" && i.State == string(account.StateExpiring) { // the engine's message has the date and the next step
 			m.Text = i.Text
 		}
@@ -117,8 +121,19 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 // expiryEntry returns the ledger entry that records the expiry reminder m as an open incident.
 func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) Entry {
 	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
-	e.Resolved, e.Repeats, e.Group, e.Own, e.Fingerprint, e.Day = false, 0, "", false, StateExpiry+"/"+day, day
-	e.State, e.Severity, e.Title, e.Mount, e.Name, e.URL, e.Since = m.State, m.Severity, m.Title, m.Mount, m.Name, m.ServerURL, now
+	e.Resolved = false
+	e.Repeats = 0
+	e.Group = ""
+	e.Own = false
+	e.Fingerprint = StateExpiry + "/" + day
+	e.Day = day
+	e.State = m.State
+	e.Severity = m.Severity
+	e.Title = m.Title
+	e.Mount = m.Mount
+	e.Name = m.Name
+	e.URL = m.ServerURL
+	e.Since = now
 	e.About = m.About
 	return e
 }

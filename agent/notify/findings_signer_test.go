@@ -50,14 +50,19 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 		snapshot estate.Snapshot
 		want     map[string]string // title to severity
 	}{
-		"well":                              {withSigner(account.SignerOK, year), map[string]string{}},
-		"being set up":                      {withSigner(account.SignerUnproven, year), map[string]string{}},
-		"refused":                           {withSigner(account.SignerRefused, year, users...), map[string]string{"signers/fin: refused": "critical"}},
-		"unreachable":                       {withSigner(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "critical"}},
-		"its certificate ends":              {withSigner(account.SignerOK, 9*day), map[string]string{"signers/fin: certificate expiring": "warning"}},
-		"its certificate has ended":         {withSigner(account.SignerRefused, 0, users...), map[string]string{"signers/fin: certificate expired": "critical"}},
-		"a user's own incident is separate": {withSigner(account.SignerRefused, year, own), map[string]string{"signers/fin: refused": "critical", "denied: rejected": "critical"}},
-		"a signer that nobody reports":      {snapshotOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
+		"well":                 {withSigner(account.SignerOK, year), map[string]string{}},
+		"being set up":         {withSigner(account.SignerUnproven, year), map[string]string{}},
+		"refused":              {withSigner(account.SignerRefused, year, users...), map[string]string{"signers/fin: refused": "critical"}},
+		"unreachable":          {withSigner(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "critical"}},
+		"its certificate ends": {withSigner(account.SignerOK, 9*day), map[string]string{"signers/fin: certificate expiring": "warning"}},
+		"its certificate has ended": {
+			withSigner(account.SignerRefused, 0, users...), map[string]string{"signers/fin: certificate expired": "critical"},
+		},
+		"a user's own incident is separate": {
+			withSigner(account.SignerRefused, year, own),
+			map[string]string{"signers/fin: refused": "critical", "denied: rejected": "critical"},
+		},
+		"a signer that nobody reports": {snapshotOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
 	} {
 		got := map[string]string{}
 		for _, i := range notify.Look(row.snapshot, nil, start).Incidents {

@@ -31,30 +31,55 @@ func TestLookFindsIncidents(t *testing.T) {
 		severity account.Severity
 		text     string
 	}{
-		"all is well":                {snapshot: snapshotOf(integration("gl", ok, 1))},
-		"locked":                     {snapshotOf(integration("gl", locked, 1)), 0, "gl: locked", account.SeverityCritical, "What to do about gl."},
-		"never checked":              {snapshotOf(integration("gl", account.StateUnchecked, 1)), 0, "gl: unchecked", account.SeverityUnknown, "What to do about gl."},
+		"all is well": {snapshot: snapshotOf(integration("gl", ok, 1))},
+		"locked":      {snapshotOf(integration("gl", locked, 1)), 0, "gl: locked", account.SeverityCritical, "What to do about gl."},
+		"never checked": {
+			snapshotOf(integration("gl", account.StateUnchecked, 1)), 0, "gl: unchecked", account.SeverityUnknown,
+			"What to do about gl.",
+		},
 		"paused":                     {snapshot: snapshotOf(integration("gl", paused, 1))},
 		"one that cannot be reached": {snapshotOf(integration("gl", unreachable, 1)), 0, "gl: unreachable", account.SeverityWarning, "What to do about gl."},
-		"two that cannot be reached": {snapshotOf(many(2, unreachable, 1)...), 0, "pod.example.com: 2 unreachable", account.SeverityWarning, "What to do about i000."},
+		"two that cannot be reached": {
+			snapshotOf(many(2, unreachable, 1)...), 0, "pod.example.com: 2 unreachable", account.SeverityWarning,
+			"What to do about i000.",
+		},
 		"somebody else's logins": {
 			snapshotOf(integration("gl", ok, 1, func(s *estate.Status) {
 				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailures, &left
 			})), 0, "gl: foreign failed logins", account.SeverityWarning,
 			"What to do about gl. Failed logins left before Oracle locks the account: 2.",
 		},
-		"a directory that is well":           {snapshot: directory(account.DirectoryOK, account.PhaseIdle)},
-		"a directory that was never asked":   {snapshot: directory(account.DirectoryUnchecked, account.PhaseIdle)},
-		"a directory on hold":                {directory(account.DirectoryHeld, account.PhaseIdle), 0, "directories/idm: held", account.SeverityWarning, "Do this."},
-		"a directory that cannot be reached": {directory(account.DirectoryUnreachable, account.PhaseIdle), 0, "directories/idm: unreachable", account.SeverityWarning, "Do this."},
-		"a directory whose password is lost": {directory(account.DirectoryOK, account.PhaseUnresolved), 0, "directories/idm: unresolved", account.SeverityCritical, "Do this."},
+		"a directory that is well":         {snapshot: directory(account.DirectoryOK, account.PhaseIdle)},
+		"a directory that was never asked": {snapshot: directory(account.DirectoryUnchecked, account.PhaseIdle)},
+		"a directory on hold": {
+			directory(account.DirectoryHeld, account.PhaseIdle), 0, "directories/idm: held", account.SeverityWarning, "Do this.",
+		},
+		"a directory that cannot be reached": {
+			directory(account.DirectoryUnreachable, account.PhaseIdle), 0, "directories/idm: unreachable", account.SeverityWarning,
+			"Do this.",
+		},
+		"a directory whose password is lost": {
+			directory(account.DirectoryOK, account.PhaseUnresolved), 0, "directories/idm: unresolved", account.SeverityCritical,
+			"Do this.",
+		},
 		"a directory whose rotation failed": {snapshot: mount(func(m *estate.Mount) {
-			m.Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: account.DirectoryOK, Message: "Answers.", RotationError: "policy_refused: Oracle refused it: adjust the policy"}}
-		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "The directory works, but its own password was not rotated: Oracle refused it: adjust the policy."},
-		"a mount that is away for a moment":    {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
-		"a mount that stays away":              {mount(func(m *estate.Mount) { m.Up, m.Fault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read", account.SeverityCritical, "The agent has no current data about its integrations. Unseal it."},
-		"a sweep that is late by little":       {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag = 900 })},
-		"a sweep that is late":                 {mount(func(m *estate.Mount) { m.Sweep.Lag, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late", account.SeverityWarning, "The longest overdue check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it."},
+			m.Directories = []estate.Directory{{
+				Mount: "m", Name: "idm", URL: pod, State: account.DirectoryOK, Message: "Answers.",
+				RotationError: "policy_refused: Oracle refused it: adjust the policy",
+			}}
+		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "The directory works, " +
+			"but its own password was not rotated: Oracle refused it: adjust the policy."},
+		"a mount that is away for a moment": {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
+		"a mount that stays away": {
+			mount(func(m *estate.Mount) { m.Up, m.Fault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",
+			account.SeverityCritical, "The agent has no current data about its integrations. Unseal it.",
+		},
+		"a sweep that is late by little": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag = 900 })},
+		"a sweep that is late": {
+			mount(func(m *estate.Mount) { m.Sweep.Lag, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late",
+			account.SeverityWarning,
+			"The longest overdue check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
+		},
 		"a late sweep of a mount that is away": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag, m.Up = 901, false })},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -80,16 +105,23 @@ func TestLookFindsIncidents(t *testing.T) {
 func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 	t.Parallel()
 	snapshot := snapshotOf(
-		integration("a", unreachable, 1), integration("b", unreachable, 1, on("https://POD.example.com/")), integration("c", unreachable, 1, on("https://pod.example.com:8443")),
+		integration("a", unreachable, 1), integration("b", unreachable, 1, on("https://POD.example.com/")),
+		integration("c", unreachable, 1, on("https://pod.example.com:8443")),
 		integration("d", unreachable, 1, on("::no address")), integration("e", locked, 1),
 	)
 	snapshot.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "idm", URL: pod, State: account.DirectoryUnreachable}}
-	snapshot.Mounts = append(snapshot.Mounts, estate.Mount{Path: "n", Up: true, Revision: "r", Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })}})
+	snapshot.Mounts = append(snapshot.Mounts, estate.Mount{
+		Path: "n", Up: true, Revision: "r",
+		Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })},
+	})
 	got := map[string]int{}
 	for _, i := range notify.Look(snapshot, nil, start).Incidents {
 		got[i.Key] = len(i.Members)
 	}
-	want := map[string]int{"host/m/pod.example.com": 3, "host/m/pod.example.com:8443": 1, "host/m/::no address": 1, "integration/m/e": 0, "host/n/pod.example.com": 1}
+	want := map[string]int{
+		"host/m/pod.example.com": 3, "host/m/pod.example.com:8443": 1,
+		"host/m/::no address": 1, "integration/m/e": 0, "host/n/pod.example.com": 1,
+	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("members by key (-want +got):\n%s", diff)
 	}
@@ -119,10 +151,12 @@ func TestOutageStartsWhenFirstSeen(t *testing.T) {
 	if !o["m"].Equal(start) {
 		t.Errorf("since %s", o["m"])
 	}
-	if o = o.After(up, start); len(o) != 0 {
+	o = o.After(up, start)
+	if len(o) != 0 {
 		t.Errorf("an outage is left: %v", o)
 	}
-	if o = (notify.Outages{"m": start.Add(day)}).After(away, start); !o["m"].Equal(start) {
+	o = (notify.Outages{"m": start.Add(day)}).After(away, start)
+	if !o["m"].Equal(start) {
 		t.Errorf("a clock that was put back makes it begin in the future, at %s", o["m"])
 	}
 }

@@ -119,7 +119,10 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 			recent[fact] = at
 		}
 	}
-	e.Recent, e.At, e.Changed, e.Gone = recent, now, now, time.Time{}
+	e.Recent = recent
+	e.At = now
+	e.Changed = now
+	e.Gone = time.Time{}
 	return e
 }
 

@@ -78,7 +78,10 @@ func TestDeliveriesAreStoredInBatches(t *testing.T) {
 			t.Fatal(err)
 		}
 		disk, from, r := &fakeDisk{data: data, slow: time.Second}, &source{}, &fakeReceiver{began: time.Now()}
-		r.answer = func(int) error { time.Sleep(10 * time.Millisecond); return nil }
+		r.answer = func(int) error {
+			time.Sleep(10 * time.Millisecond)
+			return nil
+		}
 		s := run(t, disk, from, to("a", r))
 		advance(31 * time.Second)
 		if n := len(r.messages()); n != 3000 || disk.writes > 10 {

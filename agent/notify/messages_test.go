@@ -38,12 +38,15 @@ func TestExpiryReminderYieldsToMoreSevereIncident(t *testing.T) {
 		now  []estate.Status
 		want int // expiry reminders
 	}{
-		"a module cannot be used":                {[]estate.Status{integration("gl", limited, 1, soon)}, 1},
-		"it expires so soon that it is critical": {[]estate.Status{integration("gl", expiring, 1, soon, func(s *estate.Status) { s.Severity = account.SeverityCritical })}, 1},
-		"it is locked":                           {[]estate.Status{integration("gl", locked, 1, soon)}, 0},
-		"many expire, as the first look says":    {many(12, expiring, 1, soon), 2},
-		"the pod is down":                        {[]estate.Status{integration("gl", unreachable, 1, soon)}, 0},
-		"the pod is down, and it is close":       {[]estate.Status{integration("gl", unreachable, 1, expires(start.Add(20*time.Hour)))}, 1},
+		"a module cannot be used": {[]estate.Status{integration("gl", limited, 1, soon)}, 1},
+		"it expires so soon that it is critical": {
+			[]estate.Status{integration("gl", expiring, 1, soon, func(s *estate.Status) { s.Severity = account.SeverityCritical })},
+			1,
+		},
+		"it is locked":                        {[]estate.Status{integration("gl", locked, 1, soon)}, 0},
+		"many expire, as the first look says": {many(12, expiring, 1, soon), 2},
+		"the pod is down":                     {[]estate.Status{integration("gl", unreachable, 1, soon)}, 0},
+		"the pod is down, and it is close":    {[]estate.Status{integration("gl", unreachable, 1, expires(start.Add(20*time.Hour)))}, 1},
 	} {
 		reminders, told := 0, notify.Ledger{}
 		for i := range 3 { // the incident comes first, and the reminder a day later
@@ -91,15 +94,36 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		at            time.Duration
 		want          string
 	}{
-		"ok again":                             {snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", ok, 2)), day, "The state is ok now. The problem (locked) began at 2026-03-02T10:59:00Z."},
-		"below min_severity":                   {snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day, "The state is unchecked now, about which this receiver gets no notifications."},
-		"deleted":                              {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted."},
-		"its mount is not watched":             {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},
-		"somebody else's logins":               {snapshotOf(integration("gl", ok, 1, foreign)), snapshotOf(integration("gl", ok, 2)), day, "The state is ok now. The problem (foreign failed logins) began at 2026-03-02T10:59:00Z."},
-		"a group":                              {snapshotOf(many(12, ok, 1, foreign)...), snapshotOf(many(12, ok, 2)...), day, "The problem (foreign failed logins) is resolved for all of them. It began at 2026-03-02T10:59:00Z."},
-		"a group of expiries that have passed": {snapshotOf(many(12, ok, 1, soon)...), snapshotOf(many(12, account.StateExpired, 2, soon)...), 7*day + time.Hour, "The expiry date has been reached"},
-		"an expiry date that changed":          {snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, expires(start.Add(90*day)))), day, "The date 2026-03-09 no longer applies."},
-		"an expiry during a pause":             {snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon)), day, "is paused"},
+		"ok again": {
+			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", ok, 2)), day,
+			"The state is ok now. The problem (locked) began at 2026-03-02T10:59:00Z.",
+		},
+		"below min_severity": {
+			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day,
+			"The state is unchecked now, about which this receiver gets no notifications.",
+		},
+		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted."},
+		"its mount is not watched": {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},
+		"somebody else's logins": {
+			snapshotOf(integration("gl", ok, 1, foreign)), snapshotOf(integration("gl", ok, 2)), day,
+			"The state is ok now. The problem (foreign failed logins) began at 2026-03-02T10:59:00Z.",
+		},
+		"a group": {
+			snapshotOf(many(12, ok, 1, foreign)...), snapshotOf(many(12, ok, 2)...), day,
+			"The problem (foreign failed logins) is resolved for all of them. It began at 2026-03-02T10:59:00Z.",
+		},
+		"a group of expiries that have passed": {
+			snapshotOf(many(12, ok, 1, soon)...), snapshotOf(many(12, account.StateExpired, 2, soon)...), 7*day + time.Hour,
+			"The expiry date has been reached",
+		},
+		"an expiry date that changed": {
+			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, expires(start.Add(90*day)))), day,
+			"The date 2026-03-09 no longer applies.",
+		},
+		"an expiry during a pause": {
+			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon)), day,
+			"is paused",
+		},
 	} {
 		_, told := notify.Next(notify.Ledger{}, notify.Look(row.before, nil, start), defaultReceiver(), start)
 		now := start.Add(row.at)

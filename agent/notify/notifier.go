@@ -84,7 +84,8 @@ func newGeneration(to []To, before map[string]chan struct{}) *generation {
 	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, replaced: make(chan struct{})}
 	for _, one := range to {
 		name := one.Settings.Name
-		if g.wake[name] = before[name]; g.wake[name] == nil {
+		g.wake[name] = before[name]
+		if g.wake[name] == nil {
 			g.wake[name] = make(chan struct{}, 1)
 		}
 	}

@@ -225,8 +225,14 @@ func run(t *testing.T, disk *fakeDisk, from *source, everyone ...notify.To) *fix
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan struct{})
-	go func() { n.Run(ctx); close(done) }()
-	return &fixture{Notifier: n, source: from, disk: disk, log: log, stop: func() { cancel(); <-done }}
+	go func() {
+		n.Run(ctx)
+		close(done)
+	}()
+	return &fixture{Notifier: n, source: from, disk: disk, log: log, stop: func() {
+		cancel()
+		<-done
+	}}
 }
 
 // advance lets fake time pass.
@@ -349,7 +355,9 @@ func TestRestartRepeatsNoMessage(t *testing.T) {
 func TestFullDiskIsReportedAndDoesNotStopDelivery(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk, from, r := &fakeDisk{fault: errors.New("no space left on device")}, &source{}, &fakeReceiver{began: time.Now()}
+		disk := &fakeDisk{fault: errors.New("no space left on device")}
+		from := &source{}
+		r := &fakeReceiver{began: time.Now()}
 		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
 		advance(time.Hour)
@@ -388,7 +396,9 @@ func TestInvalidStateIsLoggedAndIncidentsAreResent(t *testing.T) {
 func TestUnreadableStateIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk, from, r := &fakeDisk{data: []byte("precious"), readErr: errors.New("input/output error"), setAsideErr: errors.New("read-only file system")}, &source{}, &fakeReceiver{began: time.Now()}
+		disk := &fakeDisk{data: []byte("precious"), readErr: errors.New("input/output error"), setAsideErr: errors.New("read-only file system")}
+		from := &source{}
+		r := &fakeReceiver{began: time.Now()}
 		from.set(integration("a", locked, 2))
 		s := run(t, disk, from, to("a", r))
 		advance(time.Minute)
@@ -460,7 +470,8 @@ func TestDroppedMessagesAreLoggedOnce(t *testing.T) {
 		advance(11 * time.Second)
 		from.set(integration("a", locked, 2), integration("b", locked, 2), integration("c", locked, 2))
 		advance(11 * time.Second)
-		if got := s.counts("a")[notify.Dropped]; got != 3 || strings.Count(s.log.String(), "too many notifications") != 1 || !strings.Contains(s.log.String(), "lost=2") {
+		if got := s.counts("a")[notify.Dropped]; got != 3 ||
+			strings.Count(s.log.String(), "too many notifications") != 1 || !strings.Contains(s.log.String(), "lost=2") {
 			t.Errorf("%d dropped, the log:\n%s", got, s.log)
 		}
 		s.stop()

@@ -136,8 +136,15 @@ func TestNextPlansMessages(t *testing.T) {
 		}},
 		"quiet hours postpone incidents that are not critical": {
 			change: func(r *config.Receiver) { r.QuietHours = night }, steps: []step{
-				{11 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", limited, 2), integration("c", locked, 2)), []string{"trouble m/c/2"}},
-				{12 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), []string{"resolved m/c/2/resolved"}},
+				{
+					11 * time.Hour,
+					snapshotOf(integration("a", limited, 2), integration("b", limited, 2), integration("c", locked, 2)),
+					[]string{"trouble m/c/2"},
+				},
+				{
+					12 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)),
+					[]string{"resolved m/c/2/resolved"},
+				},
 				{18*time.Hour - minute, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), nil},
 				{19 * time.Hour, snapshotOf(integration("a", limited, 2), integration("b", ok, 3), integration("c", ok, 3)), []string{"trouble m/a/2"}},
 			},
@@ -157,7 +164,11 @@ func TestNextPlansMessages(t *testing.T) {
 			{4 * day, gl(expiring, 2, expires(start.Add(6*day))), nil},
 			{5 * day, gl(expiring, 2, expires(start.Add(6*day))), []string{"expiry m/gl/expiry/2026-03-08/1"}},
 			{6 * day, gl(expiring, 3, expires(start.Add(6*day)), func(s *estate.Status) { s.Severity = account.SeverityCritical }), []string{"trouble m/gl/3"}},
-			{7 * day, gl(expiring, 3, expires(start.Add(6*day)), func(s *estate.Status) { s.Severity = account.SeverityCritical }), []string{"reminder m/gl/3/r1"}},
+			{
+				7 * day,
+				gl(expiring, 3, expires(start.Add(6*day)), func(s *estate.Status) { s.Severity = account.SeverityCritical }),
+				[]string{"reminder m/gl/3/r1"},
+			},
 			{7*day + minute, gl(ok, 4, expires(start.Add(90*day))), []string{"resolved m/gl/3/resolved"}},
 		}},
 		"several missed thresholds cause one reminder": {steps: []step{
@@ -182,15 +193,32 @@ func TestNextPlansMessages(t *testing.T) {
 			{time.Hour, gl(ok, 4, expires(start.Add(5*day))), nil},
 		}},
 		"a pod's outage is one incident from the start": {steps: []step{
-			{0, snapshotOf(integration("a", unreachable, 2), integration("b", ok, 1)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
+			{
+				0, snapshotOf(integration("a", unreachable, 2), integration("b", ok, 1)),
+				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())},
+			},
 			{minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), nil},
-			{2 * minute, snapshotOf(integration("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }), integration("b", unreachable, 2)), nil},
+			{
+				2 * minute,
+				snapshotOf(integration("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }),
+					integration("b", unreachable, 2)),
+				nil,
+			},
 			{3 * minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), nil},
-			{day, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), []string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r1", start.Unix())}},
-			{day + minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)), []string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Unix())}},
+			{
+				day, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
+				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r1", start.Unix())},
+			},
+			{
+				day + minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
+				[]string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Unix())},
+			},
 		}},
 		"an integration's own incident is sent during the pod's outage": {steps: []step{
-			{0, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), []string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())}},
+			{
+				0, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)),
+				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())},
+			},
 			{minute, snapshotOf(integration("a", locked, 3), integration("b", unreachable, 2)), []string{"trouble m/a/3"}},
 		}},
 		"an outage does not resolve an earlier incident": {steps: []step{
@@ -230,7 +258,13 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 		{0, snapshotOf(many(200, locked, 3)...), []string{"trouble " + id("locked/account_locked/critical")}},
 		{time.Minute, snapshotOf(mixed...), []string{"trouble m/i000/4", "trouble m/i001/4"}},
 		{day, snapshotOf(mixed...), []string{"reminder " + id("locked/account_locked/critical") + "/r1"}},
-		{day + 2*time.Minute, snapshotOf(many(200, ok, 5)...), []string{"resolved m/i000/4/resolved", "resolved m/i001/4/resolved", "resolved " + id("locked/account_locked/critical") + "/resolved"}},
+		{
+			day + 2*time.Minute, snapshotOf(many(200, ok, 5)...),
+			[]string{
+				"resolved m/i000/4/resolved", "resolved m/i001/4/resolved",
+				"resolved " + id("locked/account_locked/critical") + "/resolved",
+			},
+		},
 		{3 * day, snapshotOf(many(200, ok, 5)...), nil},
 	})
 	if m := messages[0]; m.MemberCount != 200 || len(m.Members) != 50 || m.Title != "pod.example.com: 200 locked" || m.Name != "" {
@@ -274,7 +308,10 @@ func TestExpiriesOnSameDateAreGrouped(t *testing.T) {
 		{4 * day, snapshotOf(many(50, ok, 1, soon)...), []string{"expiry " + id(3, 4*day)}},
 		{5 * day, snapshotOf(rotated...), nil},
 		{6 * day, snapshotOf(rotated...), []string{"expiry m/i049/expiry/2026-03-09/1"}},
-		{6*day + time.Hour, snapshotOf(many(50, ok, 2, later)...), []string{"resolved m/i049/expiry/2026-03-09/1/resolved", "resolved " + id(3, 4*day) + "/resolved"}},
+		{
+			6*day + time.Hour, snapshotOf(many(50, ok, 2, later)...),
+			[]string{"resolved m/i049/expiry/2026-03-09/1/resolved", "resolved " + id(3, 4*day) + "/resolved"},
+		},
 	})
 }
 

@@ -96,7 +96,8 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 		return q.afterSuccess(id), q.logged || before.logged
 	}
 	next = q
-	if next.retries = maps.Clone(q.retries); next.retries == nil {
+	next.retries = maps.Clone(q.retries)
+	if next.retries == nil {
 		next.retries = map[string]retry{}
 	}
 	var refused *receiver.Refused

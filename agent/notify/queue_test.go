@@ -52,10 +52,9 @@ func TestFailingReceiverBacksOff(t *testing.T) {
 	if !news {
 		t.Error("that messages arrive again is no news")
 	}
-	if q, _ = q.After("1", errNoAnswer, start, 1); true {
-		if _, _, wait := q.Next(pending, start); wait != 3750*time.Millisecond {
-			t.Errorf("the shortest first wait is %s", wait)
-		}
+	q, _ = q.After("1", errNoAnswer, start, 1)
+	if _, _, wait := q.Next(pending, start); wait != 3750*time.Millisecond {
+		t.Errorf("the shortest first wait is %s", wait)
 	}
 }
 
@@ -93,7 +92,8 @@ func TestPermanentRefusalDelaysOnlyItsOwnKey(t *testing.T) {
 	if m, found, _ := q.Next(pending[:2], now); !found || m.ID != "1" {
 		t.Errorf("after an hour got %t %q", found, m.ID)
 	}
-	if _, news = q.After("1", errPermanent, now, 0); news {
+	_, news = q.After("1", errPermanent, now, 0)
+	if news {
 		t.Error("the same refusal is news again")
 	}
 }
@@ -123,7 +123,8 @@ func TestPermanentRefusalsDoNotStarveOtherMessages(t *testing.T) {
 			err = errPermanent
 		}
 		var news bool
-		if q, news = q.After(m.ID, err, now, 0); news {
+		q, news = q.After(m.ID, err, now, 0)
+		if news {
 			said++
 		}
 		tried[m.ID]++
@@ -183,15 +184,25 @@ func TestOutboxKeepsNewestMessageAndResolutionPerKey(t *testing.T) {
 		want        []string
 		dropped     int
 	}{
-		"other keys":                    {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("b", "2", trouble)}, []string{"1", "2"}, 0},
-		"a newer trouble":               {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", trouble)}, []string{"2"}, 1},
-		"a trouble and its end":         {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
-		"a newer trouble after an end":  {[]receiver.Message{msg("a", "1", trouble), msg("a", "2", end)}, []receiver.Message{msg("a", "3", trouble)}, []string{"3"}, 2},
+		"other keys":            {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("b", "2", trouble)}, []string{"1", "2"}, 0},
+		"a newer trouble":       {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", trouble)}, []string{"2"}, 1},
+		"a trouble and its end": {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
+		"a newer trouble after an end": {
+			[]receiver.Message{msg("a", "1", trouble), msg("a", "2", end)},
+			[]receiver.Message{msg("a", "3", trouble)},
+			[]string{"3"},
+			2,
+		},
 		"a reminder beside its trouble": {[]receiver.Message{msg("a", "1", trouble)}, []receiver.Message{msg("a", "2", reminder)}, []string{"1", "2"}, 0},
 		"a second reminder":             {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", reminder)}, []string{"2"}, 1},
 		"a resolution after a reminder": {[]receiver.Message{msg("a", "1", reminder)}, []receiver.Message{msg("a", "2", end)}, []string{"2"}, 1},
 		"a date and its end":            {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
-		"a nearer date":                 {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", receiver.Expiry)}, []string{"2"}, 1},
+		"a nearer date": {
+			[]receiver.Message{msg("a", "1", receiver.Expiry)},
+			[]receiver.Message{msg("a", "2", receiver.Expiry)},
+			[]string{"2"},
+			1,
+		},
 	} {
 		before := notify.Outbox{Pending: row.waits}
 		after, dropped, lost := before.With(row.adds...)

@@ -70,7 +70,10 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	open := n.open[r.name] // safe to share, because the slice is never modified
 	n.mu.Unlock()
 	if len(r.round) == 0 {
-		r.at, r.single, r.failed, r.misses = time.Now().Add(r.to.Every()), 0, 0, 0
+		r.at = time.Now().Add(r.to.Every())
+		r.single = 0
+		r.failed = 0
+		r.misses = 0
 		for _, m := range open {
 			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // the messages are sorted by key, so duplicates are adjacent
 				r.round = append(r.round, m.Key)
@@ -146,7 +149,8 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		r.failed += failed
 		if !r.logged {
 			r.logged = true
-			log.Warn("open problems could not be sent again, the agent tries again: the receiver regards a problem as resolved if it is not repeated", "error", err)
+			log.Warn("open problems could not be sent again, the agent tries again: "+
+				"the receiver regards a problem as resolved if it is not repeated", "error", err)
 		}
 	}
 	if len(r.round) == 0 {

@@ -115,7 +115,8 @@ func TestRefusedIncidentWithTwoAlertsIsNotResentInALoop(t *testing.T) {
 		r.requests, r.refuse = 0, func(receiver.Message) error { return errPermanent }
 		r.mu.Unlock()
 		advance(10 * time.Minute)
-		if s.stop(); r.requests == 0 || r.requests > 6 {
+		s.stop()
+		if r.requests == 0 || r.requests > 6 {
 			t.Errorf("%d requests in five rounds", r.requests)
 		}
 	})

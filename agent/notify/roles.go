@@ -58,7 +58,8 @@ func (p *planner) roleChanges() {
 		i := batch[0]
 		if len(batch) > 1 {
 			i = mergeIncidents(batch)
-			i.Key, i.Title = batch[0].Key+"/group", fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
+			i.Key = batch[0].Key + "/group"
+			i.Title = fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
 		}
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, p.now))
 	}

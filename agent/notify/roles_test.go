@@ -43,7 +43,8 @@ func TestRoleChangeIsSentOnce(t *testing.T) {
 	t.Parallel()
 	expect := newRestartingPlanner(t, defaultReceiver())
 	status := integration("gl", account.StateOK, 2, gains)
-	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" || !strings.Contains(m.Title, "GL_B") || !strings.Contains(m.Text, "Added: ADMIN") {
+	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" ||
+		!strings.Contains(m.Title, "GL_B") || !strings.Contains(m.Text, "Added: ADMIN") {
 		t.Errorf("got %+v", m)
 	}
 	expect(0, time.Minute) // the row is missing for a moment
@@ -68,7 +69,8 @@ func TestRoleChangesSurviveQuietHoursAndLaterMessages(t *testing.T) {
 
 func TestRoleChangesAreGroupedAndFiltered(t *testing.T) {
 	t.Parallel()
-	to, statuses := defaultReceiver(), append(many(20, account.StateOK, 2, gains), integration("z", account.StateOK, 2, loses))
+	to := defaultReceiver()
+	statuses := append(many(20, account.StateOK, 2, gains), integration("z", account.StateOK, 2, loses))
 	if got := newRestartingPlanner(t, to)(2, 0, statuses...); got[0].MemberCount != 20 || got[1].Name != "z" {
 		t.Errorf("got %+v", got)
 	}

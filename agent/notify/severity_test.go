@@ -49,7 +49,8 @@ func TestCriticalProblemPagesOnceAndIsResolved(t *testing.T) {
 				var messages []receiver.Message
 				messages, told = notify.Next(told, notify.Look(snapshot, nil, now), to, now)
 				for _, m := range messages {
-					if delete(pages, m.Key); m.Kind == receiver.Trouble && m.Severity == critical {
+					delete(pages, m.Key)
+					if m.Kind == receiver.Trouble && m.Severity == critical {
 						pages[m.Key] = true
 					}
 				}

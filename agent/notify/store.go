@@ -122,8 +122,8 @@ func (n *Notifier) setStoreFault(err error) {
 	n.store.fault = ""
 	switch {
 	case err != nil:
-		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, so a restart of the agent may lose or repeat notifications: check state_dir: %v",
-			err)
+		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, "+
+			"so a restart of the agent may lose or repeat notifications: check state_dir: %v", err)
 		if before == "" {
 			n.options.Log.Error("notifications are not stored", "fault", n.store.fault)
 		}

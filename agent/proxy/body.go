@@ -28,7 +28,8 @@ type body struct {
 
 // read buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
 func (b *body) read(ctx context.Context, t *ticket, service message.Service, header http.Header) error {
-	if b.whole = b.upload.length == 0; b.whole {
+	b.whole = b.upload.length == 0
+	if b.whole {
 		return nil
 	}
 	classes := []bufferClass{t.queue.memory.normal, t.queue.memory.large}
@@ -125,7 +126,8 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 		text, free := allocate(limit + 1)
 		defer free()
 		head, err = decodeInto(text, coding, b.head)
-		if whole = whole && len(head) <= limit; b.whole && !whole && err == nil {
+		whole = whole && len(head) <= limit
+		if b.whole && !whole && err == nil {
 			_, err = io.Copy(io.Discard, coding.Verify(bytes.NewReader(b.head)))
 		}
 		if err != nil && (b.whole || !errors.Is(err, io.ErrUnexpectedEOF)) {
@@ -199,7 +201,8 @@ func (b *body) edit(r io.Reader, length int64, login message.Login) (_ io.Reader
 	if r, err = b.coding.Decode(raw); err != nil {
 		return nil, 0, errDamaged
 	}
-	if r = b.coding.Encode(message.Splice(b.checked(r), edits)); !b.whole {
+	r = b.coding.Encode(message.Splice(b.checked(r), edits))
+	if !b.whole {
 		return io.MultiReader(r, raw), -1, nil
 	}
 	if length > normalBuffer {

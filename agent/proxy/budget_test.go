@@ -90,7 +90,8 @@ func TestImpatientProgramStaysWithinTheBudget(t *testing.T) {
 				f.giveUp(time.Second, get("/health"))
 				time.Sleep(time.Second)
 			}
-			if f.set(func() {}); f.most == 0 || f.most > budget {
+			f.set(func() {})
+			if f.most == 0 || f.most > budget {
 				t.Errorf("answers after %s: %d failed logins, want at most %d", delay, f.most, budget)
 			}
 		})
@@ -121,7 +122,8 @@ func TestLostRequestsAreFollowedByOneTest(t *testing.T) {
 		down := true
 		f.set(func() {
 			f.gateway = func(_ http.ResponseWriter, r *http.Request) (answered bool) {
-				if f.set(func() { answered = down }); answered {
+				f.set(func() { answered = down })
+				if answered {
 					f.set(func() { f.inARow += len(r.Header["Authorization"]) })
 					time.Sleep(time.Second)
 					panic(http.ErrAbortHandler)
@@ -134,12 +136,14 @@ func TestLostRequestsAreFollowedByOneTest(t *testing.T) {
 			time.Sleep(time.Minute)
 		}
 		f.set(func() {
-			if down = false; f.inARow > 3 || f.tests > 0 {
+			down = false
+			if f.inARow > 3 || f.tests > 0 {
 				t.Errorf("a pod that answers nothing got %d logins and %d tests", f.inARow, f.tests)
 			}
 		})
 		parallel(5, func(int) { f.within(20*time.Second, 200, get(rest)) })()
-		if f.wantNoRefusal(); f.tests != 1 {
+		f.wantNoRefusal()
+		if f.tests != 1 {
 			t.Errorf("%d tests, want 1", f.tests)
 		}
 	})
@@ -172,7 +176,8 @@ func fault(status int, code, text string) http.HandlerFunc {
 		time.Sleep(time.Second)
 		body := envelope("", fmt.Sprintf(`<s:Fault><faultcode>%s</faultcode><faultstring>%s</faultstring></s:Fault>`, code, text))
 		if status == http.StatusBadRequest {
-			body = envelope("", fmt.Sprintf(`<s:Fault><s:Code><s:Value>s:Sender</s:Value><s:Subcode><s:Value>%s</s:Value></s:Subcode></s:Code></s:Fault>`, code))
+			body = envelope("", fmt.Sprintf(`<s:Fault><s:Code><s:Value>s:Sender</s:Value>`+
+				`<s:Subcode><s:Value>%s</s:Value></s:Subcode></s:Code></s:Fault>`, code))
 		}
 		w.Header().Set("Content-Type", "text/xml")
 		w.Header().Set("Content-Encoding", "gzip")
@@ -192,7 +197,8 @@ func TestBusinessFaultsStopNothing(t *testing.T) {
 				parallel(6, func(int) { f.want(500, request) })()
 				f.within(10*time.Second, 200, get(rest))
 			}
-			if f.wantNoRefusal(); f.proxy.HeldPaths() != 0 {
+			f.wantNoRefusal()
+			if f.proxy.HeldPaths() != 0 {
 				t.Errorf("%d paths are held", f.proxy.HeldPaths())
 			}
 		})
@@ -228,7 +234,8 @@ func TestServiceThatRefusesTokensIsHeldAlone(t *testing.T) {
 		f.want(400, post(erp, envelope("", "")))
 		synctest.Wait()
 		f.want(502, post(erp, envelope("", "")))
-		if f.want(200, get(rest)); f.tests != 1 || f.proxy.HeldPaths() != 1 {
+		f.want(200, get(rest))
+		if f.tests != 1 || f.proxy.HeldPaths() != 1 {
 			t.Errorf("%d tests, %d held paths", f.tests, f.proxy.HeldPaths())
 		}
 	})
@@ -270,7 +277,8 @@ func TestAbandonedRequestsDoNotPileUpAtABusyService(t *testing.T) {
 		f.within(time.Second, 200, get(rest))
 		f.set(func() { f.served, f.live = 2, 2 })
 		time.Sleep(time.Minute)
-		if f.set(func() {}); failed != 3 {
+		f.set(func() {})
+		if failed != 3 {
 			t.Errorf("%d logins failed, want 3", failed)
 		}
 	})

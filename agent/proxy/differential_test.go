@@ -70,15 +70,24 @@ type scenario struct {
 // and the proxy's address in links.
 func generate(seed uint64, direct bool) (s scenario) {
 	r := rand.New(rand.NewPCG(seed, 1))
-	authorization, token, username, secret, address := basic("OLD", "Stale"), security("Stale§"), "OLD", "Stale§", podURL
+	authorization := basic("OLD", "Stale")
+	token := security("Stale§")
+	username := "OLD"
+	secret := "Stale§"
+	address := podURL
 	if direct {
-		authorization, token, username, secret, address = basic("API_GL", password(1)), "", "API_GL", "Live&lt;&#167;&gt;1", proxyURL
+		authorization = basic("API_GL", password(1))
+		token = ""
+		username = "API_GL"
+		secret = "Live&lt;&#167;&gt;1"
+		address = proxyURL
 	}
 	method := pick(r, "GET", "GET", "POST", "PUT", "PATCH", "DELETE", "HEAD", "OPTIONS", "MERGE")
 	path := rest + strings.Join(some(r, "invoices", "a%2Fb", "%252F", "{id}", "..", "", "é", "a;v=1", "%7e", "a|b", `"q"`), "x/")
 	query := pick(r, "", "?") + strings.Join(some(r, "?q=A=1;B=2", "?finder=F;a=1,b=2", "?q=N+LIKE+'50%'", "?z=%zz", "?a=1&a=1", "?=", "?[]=é#x"), "&")
 	headers := append(some(r, "Accept: a/b", "Accept: */*", "Accept-Encoding: br, gzip", "Cookie: a=1", "Cookie: b=2", "X-Forwarded-For: 127.0.0.2",
-		"Forwarded: for=x", "X-Forwarded-Host: h", "If-Match: \"1\"", "X-Empty:", "X_Under: é", "Idempotency-Key: 1", "REST-Framework-Version: 4"), authorization)
+		"Forwarded: for=x", "X-Forwarded-Host: h", "If-Match: \"1\"", "X-Empty:",
+		"X_Under: é", "Idempotency-Key: 1", "REST-Framework-Version: 4"), authorization)
 	headers = append(headers, pick(r, "User-Agent: curl", "Range: bytes=3-79", "Range: bytes=-9", "X-A: 1"))
 	data := noise(pick(r, 1, 100, 100, 100, 9_000, 9_000, 256<<10, 400_000))
 	var body, media string
@@ -88,14 +97,16 @@ func generate(seed uint64, direct bool) (s scenario) {
 	case 1:
 		path, body, media = rest+"invoices/1/enclosure/FileContents", envelope(security("a file"), data), "text/xml"
 	case 2:
-		body, media = "--b\r\nContent-Disposition: form-data; name=password\r\n\r\n"+data+"\r\n--b--\r\n", "multipart/form-data; boundary=b"
+		body = "--b\r\nContent-Disposition: form-data; name=password\r\n\r\n" + data + "\r\n--b--\r\n"
+		media = "multipart/form-data; boundary=b"
 	case 3, 4, 5:
 		method, path, s.login = "POST", erp, kind != 3
 		body = envelope(map[int]string{4: token}[kind]+"<é a='§'/>", "<user><password>business</password>"+data+"</user>")
 		if kind == 5 {
 			path, body = publisher, report("é"+data, username, secret)
 		}
-		switch media = pick(r, "text/xml", "application/soap+xml", "application/x-www-form-urlencoded"); r.IntN(4) {
+		media = pick(r, "text/xml", "application/soap+xml", "application/x-www-form-urlencoded")
+		switch r.IntN(4) {
 		case 0:
 			body, _ = unicode.UTF16(pick(r, unicode.BigEndian, unicode.LittleEndian), pick(r, unicode.UseBOM, unicode.IgnoreBOM)).NewEncoder().String(body)
 		case 1:
@@ -112,14 +123,16 @@ func generate(seed uint64, direct bool) (s scenario) {
 	if c := coding(); c != "" && body != "" {
 		body, headers, s.encoded = compress(c, body), append(headers, "Content-Encoding: "+c), true
 	}
-	switch s.chunked = body != "" && r.IntN(2) == 0; {
+	s.chunked = body != "" && r.IntN(2) == 0
+	switch {
 	case s.chunked:
 		var b strings.Builder
 		for chunk := range slices.Chunk([]byte(body), len(data)/500+pick(r, 1, 7, 4096, 70_000)) {
 			fmt.Fprintf(&b, "%x\r\n%s\r\n", len(chunk), chunk)
 		}
 		trailer := pick(r, [2]string{"X-B: 1", ""}, [2]string{"Trailer: X-Sum", "X-Sum: 1\r\n"})
-		body, headers = b.String()+"0\r\n"+trailer[1]+"\r\n", append(headers, "Transfer-Encoding: chunked", trailer[0], "Content-Type: "+media)
+		body = b.String() + "0\r\n" + trailer[1] + "\r\n"
+		headers = append(headers, "Transfer-Encoding: chunked", trailer[0], "Content-Type: "+media)
 	case body != "" || method != "GET" && method != "HEAD":
 		headers = append(headers, fmt.Sprint("Content-Length: ", len(body)), "Content-Type: "+media)
 	}
@@ -132,14 +145,20 @@ func generate(seed uint64, direct bool) (s scenario) {
 	record := func(link string) string {
 		return `{ "Url" : "` + podURL + `/x", "href":"` + podURL + `", "n":1.0e3, "d":"` + data + `\\", "links":[{"href":"` + link + `/next?q=a;b"}]}`
 	}
-	status, content, c, flush, file := pick(r, 200, 200, 201, 302, 403, 404, 429, 503), record(podURL), coding(), r.IntN(2) == 0, false
-	switch header["Content-Type"] = []string{"application/json"}; r.IntN(4) {
+	status := pick(r, 200, 200, 201, 302, 403, 404, 429, 503)
+	content := record(podURL)
+	c := coding()
+	flush := r.IntN(2) == 0
+	file := false
+	header["Content-Type"] = []string{"application/json"}
+	switch r.IntN(4) {
 	case 0:
 		header["Content-Disposition"], file = []string{"attachment"}, true
 	case 1:
 		header["Content-Type"], content = pick(r, nil, []string{"text/xml"}), `<schema location="`+podURL+`"/>`
 	default:
-		if s.links = !strings.Contains(path, "enclosure"); s.links {
+		s.links = !strings.Contains(path, "enclosure")
+		if s.links {
 			content = record(address)
 		}
 	}

@@ -70,7 +70,9 @@ func TestNetworkErrors(t *testing.T) {
 func TestNoInventedSuccess(t *testing.T) {
 	t.Parallel()
 	pod := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.Proto, http.StatusTeapot) }))
-	pod.EnableHTTP2, pod.Config.DisableGeneralOptionsHandler, pod.TLS = true, true, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	pod.EnableHTTP2 = true
+	pod.Config.DisableGeneralOptionsHandler = true
+	pod.TLS = &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
 	pod.StartTLS()
 	defer pod.Close()
 	if a := exchange(listen(t, pod.URL, pod.Certificate()), head("OPTIONS", "*")); a.Body != "HTTP/1.1\n" {
@@ -109,7 +111,8 @@ func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
 		} {
 			for _, request := range requests {
 				f.want(status, request)
-				if synctest.Wait(); len(f.take()) != 0 || f.results[len(f.results)-1] != proxy.Invalid {
+				synctest.Wait()
+				if len(f.take()) != 0 || f.results[len(f.results)-1] != proxy.Invalid {
 					t.Errorf("%.100q reached the pod, or counts as %s", request, f.results[len(f.results)-1])
 				}
 			}
@@ -131,7 +134,8 @@ func TestSOAPClientGetsAFault(t *testing.T) {
 			}
 			a := f.want(502, post(erp, envelope("", ""), "Content-Type: "+media))
 			err := xml.Unmarshal([]byte(a.Body), &fault)
-			if err != nil || (fault.V11 != "") != (media == "text/xml") || !strings.Contains(fault.V11+fault.V12, "<sealed> & away") || !strings.HasPrefix(a.Header.Get("Content-Type"), media) {
+			if err != nil || (fault.V11 != "") != (media == "text/xml") ||
+				!strings.Contains(fault.V11+fault.V12, "<sealed> & away") || !strings.HasPrefix(a.Header.Get("Content-Type"), media) {
 				t.Errorf("%v: %+v", err, a)
 			}
 		}

@@ -129,7 +129,8 @@ func (f *fixture) take() (all []received) {
 
 // login counts a login as Oracle does. The lock is held.
 func (f *fixture) login(accepted bool) bool {
-	if f.inARow++; accepted {
+	f.inARow++
+	if accepted {
 		f.inARow = 0
 	}
 	f.most = max(f.most, f.inARow)
@@ -149,7 +150,10 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 	}
 	defer f.mu.Unlock()
 	f.reads[path]++
-	data := map[string]any{"server_url": f.server, "rest_api_url": f.server + rest, "username": "API_GL", "timeout": 30, "retry_attempts": 3, "modules": []any{}}
+	data := map[string]any{
+		"server_url": f.server, "rest_api_url": f.server + rest,
+		"username": "API_GL", "timeout": 30, "retry_attempts": 3, "modules": []any{},
+	}
 	switch {
 	case f.vaultErr != nil:
 		return nil, f.vaultErr
@@ -158,7 +162,10 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 	case path == "m/token/gl" && !f.tokens:
 		return nil, &api.ResponseError{StatusCode: 400, Errors: []string{"this integration has no access tokens"}}
 	case path == "m/token/gl":
-		maps.Copy(data, map[string]any{"token": "Live-token", "token_type": "Bearer", "expires_time": "2030-01-01T00:00:00Z", "ttl": 600, "rotation_period": 900})
+		maps.Copy(data, map[string]any{
+			"token": "Live-token", "token_type": "Bearer",
+			"expires_time": "2030-01-01T00:00:00Z", "ttl": 600, "rotation_period": 900,
+		})
 	default:
 		data["standby_username"] = f.standby
 		state := cmp.Or(f.state, "usable")
@@ -174,11 +181,15 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 			f.checks = false // the engine counts the test as its own check
 		}
 		if f.checks && f.state == "" && reported {
-			if state = "verified"; !f.login(f.served == f.live) {
+			state = "verified"
+			if !f.login(f.served == f.live) {
 				state, f.state = "refused", "refused"
 			}
 		}
-		maps.Copy(data, map[string]any{"password": password(f.served), "credential_version": f.served, "last_vault_rotation": "2026-01-01T00:00:00Z", "password_state": state})
+		maps.Copy(data, map[string]any{
+			"password": password(f.served), "credential_version": f.served,
+			"last_vault_rotation": "2026-01-01T00:00:00Z", "password_state": state,
+		})
 		data["failed_logins"], data["reported_logins"] = 0, 0
 	}
 	return &api.Secret{Data: data}, nil
@@ -199,7 +210,8 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		f.serveTest(w, r)
 		return
 	}
-	accepted := s.noHeaderAuth || f.login((sent == password(s.live) || r.Header.Get("Authorization") == "Bearer Live-token") && !strings.Contains(r.URL.Path, "closed"))
+	accepted := s.noHeaderAuth || f.login((sent == password(s.live) || r.Header.Get("Authorization") == "Bearer Live-token") &&
+		!strings.Contains(r.URL.Path, "closed"))
 	f.mu.Unlock()
 	if !accepted {
 		if s.readsFirst {
@@ -228,7 +240,8 @@ func (f *fixture) serveTest(w http.ResponseWriter, r *http.Request) {
 	authorization, accepted := r.Header.Get("Authorization"), false
 	var intercept http.HandlerFunc
 	f.set(func() {
-		if intercept = f.handleTest; authorization != "" {
+		intercept = f.handleTest
+		if authorization != "" {
 			f.tests++
 			accepted = f.login(sent == password(f.live) || authorization == "Bearer Live-token")
 		}

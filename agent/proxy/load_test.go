@@ -38,7 +38,8 @@ func TestThirtyTwoRequestsOfAnySizeRunConcurrently(t *testing.T) {
 			f.take()
 			f.handle = func(http.ResponseWriter, *http.Request) { time.Sleep(time.Hour) }
 			defer parallel(32, func(int) { f.want(200, request) })()
-			if synctest.Wait(); len(f.take()) != 32 {
+			synctest.Wait()
+			if len(f.take()) != 32 {
 				t.Errorf("%.60q: %d requests wait in the proxy", request, f.proxy.Waiting())
 			}
 		})

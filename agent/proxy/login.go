@@ -221,7 +221,8 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 		<-time.After(connectorGap)
 		answer, err = c.vault.ReadWithContext(ctx, c.path)
 	}
-	switch next.unreachable = err != nil && !client.IsWithdrawn(err); {
+	next.unreachable = err != nil && !client.IsWithdrawn(err)
+	switch {
 	case next.unreachable && last != nil && last.err == nil:
 		next.Login = last.Login
 	case err != nil:
@@ -232,7 +233,8 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 		password, _ := answer.Data["oracle-financials-password"].(string)
 		next.Username, _ = answer.Data["oracle-financials-username"].(string)
 		next.serverURL, _ = answer.Data["oracle-financials-server-url"].(string)
-		if next.Password = secret.New(password); next.Username == "" || password == "" {
+		next.Password = secret.New(password)
+		if next.Username == "" || password == "" {
 			next.err = errors.New("connector/ has no user name or no password: set proxy_url for the integration")
 		}
 	}

@@ -13,7 +13,10 @@ func TestConnectorLogin(t *testing.T) {
 	t.Parallel()
 	run(t, config.Proxy{Login: config.LoginConnector}, func(t *testing.T, f *fixture) {
 		for secret, status := range map[string]int{f.connector: 200, "Stale": 401, "": 401} {
-			for _, request := range []string{get(rest, basic("api_gl", secret)), post(erp, envelope(security(secret), "")), post(publisher, report("", "API_GL", secret))} {
+			for _, request := range []string{
+				get(rest, basic("api_gl", secret)),
+				post(erp, envelope(security(secret), "")), post(publisher, report("", "API_GL", secret)),
+			} {
 				f.want(status, request)
 				if got := f.take(); (len(got) == 1) != (status == 200) || strings.Contains(fmt.Sprint(got), f.connector) {
 					t.Errorf("%q: the pod got %+v", request, got)

@@ -153,7 +153,8 @@ func (x *exchange) checkTarget() error {
 	case new(http.CrossOriginProtection).Check(&unsafe) != nil:
 		return invalid(http.StatusForbidden, "it comes from a web page of another site: use a program instead of a browser")
 	case x.proxy.options.Local && !x.proxy.isOwnHost(r.Host):
-		return invalid(http.StatusForbidden, "the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
+		return invalid(http.StatusForbidden,
+			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}
 	return x.checkLoginPage()
 }

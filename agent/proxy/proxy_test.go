@@ -189,7 +189,8 @@ func TestPasswordStateIsObeyed(t *testing.T) {
 			time.Sleep(time.Second)
 			parallel(5, func(int) { f.want(status, get(rest)) })()
 			time.Sleep(20 * time.Second)
-			if f.want(200, get(rest)); f.most != 0 {
+			f.want(200, get(rest))
+			if f.most != 0 {
 				t.Errorf("%s: %d failed logins", state, f.most)
 			}
 		})
@@ -201,7 +202,8 @@ func TestQueuedRequestReadsVaultAgain(t *testing.T) {
 	run(t, config.Proxy{MaxInFlight: 1}, func(t *testing.T, f *fixture) {
 		f.handle = func(http.ResponseWriter, *http.Request) { time.Sleep(10 * time.Second) }
 		time.AfterFunc(5*time.Second, func() { f.set(func() { f.served, f.live = 2, 2 }) })
-		if parallel(2, func(int) { f.want(200, get(rest)) })(); f.most != 0 {
+		parallel(2, func(int) { f.want(200, get(rest)) })()
+		if f.most != 0 {
 			t.Errorf("%d failed logins", f.most)
 		}
 	})

@@ -77,7 +77,8 @@ func (q *queue) report() {
 
 func (t *ticket) startTimers() {
 	t.since = time.Now()
-	t.slow, t.expired = time.AfterFunc(slowWait-t.waited, t.queue.report), time.AfterFunc(maxWait-t.waited, t.expire)
+	t.slow = time.AfterFunc(slowWait-t.waited, t.queue.report)
+	t.expired = time.AfterFunc(maxWait-t.waited, t.expire)
 }
 
 // stopTimers returns false if maxWait has already passed.

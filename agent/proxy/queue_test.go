@@ -42,7 +42,8 @@ func TestQueueIsBoundedInLengthAndTime(t *testing.T) {
 		}
 		waiting()
 		reports()
-		if f.want(200, upload); len(f.take()) != 5 {
+		f.want(200, upload)
+		if len(f.take()) != 5 {
 			t.Error("a request was sent after its 503")
 		}
 	})
@@ -72,7 +73,8 @@ func TestStalledUploadTimesOut(t *testing.T) {
 			stalled := parallel(3, func(int) { f.within(30*time.Second, 408, post(rest, noise(600_000))[:sent]) })
 			synctest.Wait()
 			f.within(delay, 200, post(rest, "{}"))
-			if stalled(); len(f.take()) != 2 {
+			stalled()
+			if len(f.take()) != 2 {
 				t.Error("a stalled upload arrived as a complete request")
 			}
 		})

@@ -96,10 +96,11 @@ func setContent(response *http.Response, content io.Reader, length int64) {
 		response.Header.Set("Content-Length", strconv.FormatInt(length, 10))
 	}
 	original := response.Body
-	response.Body, response.ContentLength = readCloser{content, closerFunc(func() error {
+	response.ContentLength = length
+	response.Body = readCloser{content, closerFunc(func() error {
 		deleteChecksums(response.Trailer) // net/http adds the trailers at the end of the body
 		return original.Close()
-	})}, length
+	})}
 }
 
 func deleteChecksums(fields http.Header) {

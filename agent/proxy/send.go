@@ -70,10 +70,12 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		return nil, err
 	}
 	// Forward any trailers, which requires chunked encoding (length -1). net/http fills in their values once the body is read.
-	if r.Trailer = x.request.Trailer; r.Trailer != nil {
+	r.Trailer = x.request.Trailer
+	if r.Trailer != nil {
 		length = -1
 	}
-	switch r.ContentLength, r.TransferEncoding = length, nil; {
+	r.ContentLength, r.TransferEncoding = length, nil
+	switch {
 	case a != nil || x.body.coding != "":
 		r.Body = newSentBody(content, a)
 	case length != 0:

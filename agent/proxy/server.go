@@ -64,7 +64,8 @@ func (s *Server) Ready(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("start the proxy of %s: %w", s.config.Name, err)
 	}
-	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(), "server", credential.ServerURL, "user", credential.Username, "for", s.audience())
+	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(),
+		"server", credential.ServerURL, "user", credential.Username, "for", s.audience())
 	return nil
 }
 

@@ -105,7 +105,8 @@ func (x *exchange) trackSession(response *http.Response) {
 	case application != message.ContentServer: // the content server opens a session with any request that logs in
 		return
 	}
-	if ids = append(ids, message.SessionCookies(response.Cookies())...); len(ids) == 0 {
+	ids = append(ids, message.SessionCookies(response.Cookies())...)
+	if len(ids) == 0 {
 		return
 	}
 	host, _, _ := net.SplitHostPort(x.request.RemoteAddr)
@@ -240,7 +241,8 @@ func (t *sessionTable) link(s *session) {
 
 func (t *sessionTable) unlink(s *session) {
 	group := t.groups[s.group]
-	if group.Remove(s.place); group.Len() == 0 {
+	group.Remove(s.place)
+	if group.Len() == 0 {
 		delete(t.groups, s.group)
 	}
 	s.place = nil

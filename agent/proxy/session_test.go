@@ -36,7 +36,10 @@ func (f *fixture) openSessions() {
 	f.noHeaderAuth = true
 	f.handle = func(w http.ResponseWriter, r *http.Request) {
 		var id int
-		f.set(func() { n++; id = n })
+		f.set(func() {
+			n++
+			id = n
+		})
 		w.Header()["Set-Cookie"] = []string{fmt.Sprint("JSESSIONID=cookie-no-", id), "balancer=the-same-for-all"}
 		answer := envelope("", fmt.Sprintf("<v:logonResult><v:sessionID>session-%d</v:sessionID></v:logonResult>", id))
 		if r.URL.Path == securityService {
@@ -166,7 +169,8 @@ func TestSecureCookieOverHTTPIsLoggedOnce(t *testing.T) {
 	for public, warnings := range map[string]int{"": 1, "https://fusion.example": 0} {
 		run(t, config.Proxy{PublicURL: public}, func(t *testing.T, f *fixture) {
 			f.handle = func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Set-Cookie", r.Header.Get("X-Cookie")) }
-			if f.want(200, get(analytics, "X-Cookie: a=secure")); f.logged("proxy-https.md") {
+			f.want(200, get(analytics, "X-Cookie: a=secure"))
+			if f.logged("proxy-https.md") {
 				t.Error("a warning for an ordinary cookie")
 			}
 			f.want(200, get(analytics, "X-Cookie: "+cookie))

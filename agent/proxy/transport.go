@@ -36,7 +36,8 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 		// retries. But the transport calls Proxy before each attempt, so an error here stops the second attempt.
 		Proxy: func(r *http.Request) (*url.URL, error) {
 			if x := exchangeOf(r); x != nil {
-				if x.attempts++; x.attempts > 1 {
+				x.attempts++
+				if x.attempts > 1 {
 					return nil, errBroken
 				}
 			}
@@ -117,5 +118,6 @@ func describe(server string, err error) error {
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return fmt.Errorf("%s cannot be reached (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
 	}
-	return fmt.Errorf("the connection to %s ended before a response arrived (%w): Oracle may have processed the request, so check that before you send it again", server, err)
+	return fmt.Errorf("the connection to %s ended before a response arrived (%w): "+
+		"Oracle may have processed the request, so check that before you send it again", server, err)
 }

@@ -41,10 +41,16 @@ func TestIncidentIsOneAlertmanagerAlert(t *testing.T) {
 	}
 	m := locked()
 	first, now := send(m)
-	if len(first) != 1 || !first[0].StartsAt.Equal(began) || first[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery || first[0].EndsAt.Sub(now) > receiver.FiresFor {
+	if len(first) != 1 || !first[0].StartsAt.Equal(began) ||
+		first[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery || first[0].EndsAt.Sub(now) > receiver.FiresFor {
 		t.Errorf("a trouble is %+v", first)
 	}
-	m.ID, m.Kind, m.State, m.Reason, m.Text, m.Time = "x/18", receiver.Reminder, "expired", "expired", "Something else.", m.Time.Add(time.Hour)
+	m.ID = "x/18"
+	m.Kind = receiver.Reminder
+	m.State = "expired"
+	m.Reason = "expired"
+	m.Text = "Something else."
+	m.Time = m.Time.Add(time.Hour)
 	if again, _ := send(m); len(again) != 1 || !maps.Equal(again[0].Labels, first[0].Labels) {
 		t.Errorf("the same trouble has the labels %v, and had %v", again[0].Labels, first[0].Labels)
 	}
@@ -91,7 +97,8 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 		t.Fatal(err)
 	}
 	alerts, now := lastAlerts(t, fake)
-	if len(fake.Delivered()) != requests+1 || len(alerts) != 2 || !maps.Equal(alerts[0].Labels, first[0].Labels) || !maps.Equal(alerts[1].Labels, first[1].Labels) ||
+	if len(fake.Delivered()) != requests+1 || len(alerts) != 2 ||
+		!maps.Equal(alerts[0].Labels, first[0].Labels) || !maps.Equal(alerts[1].Labels, first[1].Labels) ||
 		alerts[0].EndsAt.Sub(now) < 3*receiver.RefreshEvery {
 		t.Errorf("%d letters, the last %+v", len(fake.Delivered())-requests, alerts)
 	}
@@ -99,7 +106,8 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 	if err := again.Refresh(t.Context(), []receiver.Message{one, two}); err != nil {
 		t.Fatal(err)
 	}
-	if alerts, now = lastAlerts(t, fake); len(alerts) != 3 || !maps.Equal(alerts[2].Labels, first[1].Labels) || alerts[2].EndsAt.After(now) {
+	alerts, now = lastAlerts(t, fake)
+	if len(alerts) != 3 || !maps.Equal(alerts[2].Labels, first[1].Labels) || alerts[2].EndsAt.After(now) {
 		t.Errorf("less severe, one is %+v", alerts)
 	}
 	fake.Fail(receiverfake.Status(503))
@@ -111,7 +119,8 @@ func TestRefreshSendsOpenAlertsInOneRequest(t *testing.T) {
 	if err := again.Refresh(t.Context(), []receiver.Message{two}); err != nil {
 		t.Fatal(err)
 	}
-	if alerts, _ = lastAlerts(t, fake); len(alerts) != 1 {
+	alerts, _ = lastAlerts(t, fake)
+	if len(alerts) != 1 {
 		t.Errorf("what was not taken is remembered: %+v", alerts)
 	}
 }
@@ -127,7 +136,8 @@ func TestExpiryAndTestAlertsEndByThemselves(t *testing.T) {
 			t.Fatal(err)
 		}
 		alerts, now := lastAlerts(t, fake)
-		if len(alerts) != 1 || !alerts[0].StartsAt.Equal(m.Time) || alerts[0].EndsAt.Sub(now) > time.Hour || alerts[0].Labels["alertname"] == "OracleFinancialsTrouble" {
+		if len(alerts) != 1 || !alerts[0].StartsAt.Equal(m.Time) || alerts[0].EndsAt.Sub(now) > time.Hour ||
+			alerts[0].Labels["alertname"] == "OracleFinancialsTrouble" {
 			t.Errorf("%s: %+v", kind, alerts)
 		}
 		m.Kind, m.Severity = receiver.Trouble, account.SeverityWarning

@@ -67,10 +67,12 @@ func TestErrorsContainNoSecret(t *testing.T) {
 		t.Cleanup(echoes[i].Close)
 	}
 	addresses := map[string]string{
-		"dropped": drop.URL, "redirected": elsewhere.URL, "not trusted": secure.URL, "http where https is said": strings.Replace(drop.URL, "http:", "https:", 1),
-		"no HTTP": notHTTP.URL, "echoed with 400": echoes[0].URL, "echoed with 404": echoes[1].URL, "echoed with 503": echoes[2].URL,
+		"dropped": drop.URL, "redirected": elsewhere.URL, "not trusted": secure.URL,
+		"http where https is said": strings.Replace(drop.URL, "http:", "https:", 1),
+		"no HTTP":                  notHTTP.URL, "echoed with 400": echoes[0].URL, "echoed with 404": echoes[1].URL, "echoed with 503": echoes[2].URL,
 		"nobody listens": "http://127.0.0.1:1", "no such host": "https://name.invalid", "with a password": "http://user:canary@127.0.0.1:1",
-		"no address": "canary", "a scheme nobody speaks": "canary://127.0.0.1", "a broken one": "http://127.0.0.1:canary", "two lines": "https://127.0.0.1/\ncanary",
+		"no address": "canary", "a scheme nobody speaks": "canary://127.0.0.1",
+		"a broken one": "http://127.0.0.1:canary", "two lines": "https://127.0.0.1/\ncanary",
 		"control characters": "https://127.0.0.1/\x01canary",
 	}
 	for _, kind := range config.ReceiverTypes() {
@@ -110,8 +112,11 @@ func TestErrorsContainNoPartOfURL(t *testing.T) {
 		"its last part":          func(r *http.Request) string { return path.Base(r.URL.Path) },
 		"a value":                func(r *http.Request) string { return r.URL.Query().Get("sig") },
 		"a value as it was sent": func(r *http.Request) string { return r.URL.RawQuery },
-		"a password":             func(r *http.Request) string { _, password, _ := r.BasicAuth(); return password },
-		"in capitals":            func(r *http.Request) string { return strings.ToUpper(r.URL.Path) },
+		"a password": func(r *http.Request) string {
+			_, password, _ := r.BasicAuth()
+			return password
+		},
+		"in capitals": func(r *http.Request) string { return strings.ToUpper(r.URL.Path) },
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.WriteHeader(http.StatusNotFound)

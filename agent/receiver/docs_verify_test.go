@@ -39,7 +39,8 @@ func deliveries(t *testing.T) map[string]delivery {
 	if err := newReceiver(t, cfg, nil).Send(t.Context(), hostileMessage(1)); err != nil {
 		t.Fatal(err)
 	}
-	one, two := newDelivery(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body), newDelivery(t, fake.Delivered()[1].Header, fake.Delivered()[1].Body)
+	one := newDelivery(t, fake.Delivered()[0].Header, fake.Delivered()[0].Body)
+	two := newDelivery(t, fake.Delivered()[1].Header, fake.Delivered()[1].Body)
 	all := map[string]delivery{"as sent": one, "hostile, the second secret": two}
 	two.Secret = raw
 	all["hostile, the first secret, raw"] = two
@@ -132,7 +133,10 @@ func TestDocumentedVerifiersAcceptOnlyValidSignatures(t *testing.T) {
 		command []string
 		files   map[string]string
 	}{
-		"go":         {[]string{"go", "run", "."}, map[string]string{"go.mod": "module check\n\ngo 1.26\n", "verify.go": codeBlock(t, "go"), "main.go": goDriver}},
+		"go": {
+			[]string{"go", "run", "."},
+			map[string]string{"go.mod": "module check\n\ngo 1.26\n", "verify.go": codeBlock(t, "go"), "main.go": goDriver},
+		},
 		"python":     {[]string{"python3", "check.py"}, map[string]string{"check.py": codeBlock(t, "python") + pythonDriver}},
 		"javascript": {[]string{"node", "check.js"}, map[string]string{"check.js": codeBlock(t, "javascript") + javascriptDriver}},
 	}

@@ -87,7 +87,11 @@ func locked() receiver.Message {
 // group returns a message about an unreachable pod with count integrations.
 func group(count int) receiver.Message {
 	m := locked()
-	m.Name, m.Title, m.Reason, m.State, m.MemberCount = "", "abcd.fa.us2.oraclecloud.com: unreachable", "timeout", "unreachable", count
+	m.Name = ""
+	m.Title = "abcd.fa.us2.oraclecloud.com: unreachable"
+	m.Reason = "timeout"
+	m.State = "unreachable"
+	m.MemberCount = count
 	for range count {
 		m.Members = append(m.Members, receiver.Member{Name: "gl-prod", State: "unreachable", Reason: "timeout"})
 	}
@@ -105,6 +109,15 @@ func hostileMessage(times int) receiver.Message {
 	for i := range m.Members {
 		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, About: m.About}
 	}
-	m.Title, m.Text, m.Mount, m.Name, m.State, m.Reason, m.ServerURL, m.ID, m.Key, m.Link = text, text, text, text, text, text, text, text, text, text
+	m.Title = text
+	m.Text = text
+	m.Mount = text
+	m.Name = text
+	m.State = text
+	m.Reason = text
+	m.ServerURL = text
+	m.ID = text
+	m.Key = text
+	m.Link = text
 	return m
 }

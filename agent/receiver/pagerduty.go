@@ -40,11 +40,15 @@ type pagerDutyPayload struct {
 func encodePagerDuty(m Message, key secret.Value, _ time.Time) (payload, error) {
 	routing := key.Reveal()
 	if len(routing) > maxRoutingKey || strings.ContainsAny(routing, " \t\r\n") {
-		return payload{}, fmt.Errorf("the content of routing_key_file is not an integration key: write only the 32 characters from the integration's page into it")
+		return payload{}, fmt.Errorf("the content of routing_key_file is not an integration key: " +
+			"write only the 32 characters from the integration's page into it")
 	}
 	out := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: dedupKey(m.Key)}
 	if m.Kind != Resolved {
-		out.Action, out.Client, out.ClientURL, out.Payload = "trigger", "oracle-financials-agent", m.Link, newPagerDutyPayload(m)
+		out.Action = "trigger"
+		out.Client = "oracle-financials-agent"
+		out.ClientURL = m.Link
+		out.Payload = newPagerDutyPayload(m)
 	}
 	body, err := json.Marshal(out)
 	if err != nil {

@@ -34,7 +34,8 @@ func TestProxyRefusalIsExplained(t *testing.T) {
 		client := receiver.NewClient()
 		client.Transport.(*http.Transport).Proxy = http.ProxyURL(address)
 		err = newReceiver(t, settings(t, config.ReceiverWebhook, row.scheme+"://hooks.example.com/x"), client).Send(t.Context(), locked())
-		if err == nil || !strings.Contains(err.Error(), "the proxy") || !strings.Contains(err.Error(), row.says) || !strings.Contains(err.Error(), "NO_PROXY") || strings.Contains(err.Error(), "canary") {
+		if err == nil || !strings.Contains(err.Error(), "the proxy") || !strings.Contains(err.Error(), row.says) ||
+			!strings.Contains(err.Error(), "NO_PROXY") || strings.Contains(err.Error(), "canary") {
 			t.Errorf("%s, %d: %v", row.scheme, row.status, err)
 		}
 	}

@@ -33,8 +33,10 @@ func responseError(status int, header http.Header, message, advice string, now t
 	case status >= 200 && status < 300:
 		return nil
 	case status >= 300 && status < 400:
-		return &Refused{Permanent: true, text: fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects",
-			text)}
+		return &Refused{
+			Permanent: true,
+			text:      fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects", text),
+		}
 	case status == http.StatusProxyAuthRequired: // only proxies send this status
 		return &Refused{Permanent: true, text: proxyAdvice(status)}
 	case isTransient(status):

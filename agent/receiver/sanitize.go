@@ -34,7 +34,8 @@ func oneLine(text string, limit int) string {
 		if space {
 			line, space = append(line, ' '), false
 		}
-		if line = append(line, r); len(line) > limit {
+		line = append(line, r)
+		if len(line) > limit {
 			return string(line[:limit-1]) + "…"
 		}
 	}
@@ -46,10 +47,12 @@ func cleanLines(text string, limit int) string {
 	var kept []string
 	size := 0
 	for line := range strings.Lines(text) {
-		if line = oneLine(line, limit); line == "" {
+		line = oneLine(line, limit)
+		if line == "" {
 			continue
 		}
-		if kept, size = append(kept, line), size+len(line); size > limit*utf8.UTFMax {
+		kept, size = append(kept, line), size+len(line)
+		if size > limit*utf8.UTFMax {
 			break
 		}
 	}

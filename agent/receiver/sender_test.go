@@ -93,7 +93,10 @@ func TestInvalidSecretFileIsExplained(t *testing.T) {
 func TestInvalidURLFileIsExplained(t *testing.T) {
 	t.Parallel()
 	cfg := settings(t, config.ReceiverTeams, "")
-	for _, text := range []string{"example.com", "ftp://example.com", "https://", "https:///path", "https://example.com/a b", "https://example.com\nhttps://example.org", "http://[::1", "%%"} {
+	for _, text := range []string{
+		"example.com", "ftp://example.com", "https://", "https:///path",
+		"https://example.com/a b", "https://example.com\nhttps://example.org", "http://[::1", "%%",
+	} {
 		cfg.URLFile = file(t, text)
 		if err := newReceiver(t, cfg, nil).Send(t.Context(), locked()); err == nil || !strings.Contains(err.Error(), cfg.URLFile+" is not a URL") {
 			t.Errorf("%q: %v", text, err)
@@ -109,7 +112,8 @@ func (e *endless) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func (e *endless) Read(into []byte) (int, error) {
-	if e.read += len(into); e.read > 1<<20 {
+	e.read += len(into)
+	if e.read > 1<<20 {
 		return 0, io.EOF
 	}
 	return copy(into, strings.Repeat("no ", len(into))), nil

@@ -31,7 +31,8 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 		if text, coded := strings.CutPrefix(line, secretPrefix); coded {
 			var err error
 			if key, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "=")); err != nil {
-				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again") // omit err, which reveals details of the secret
+				// Omit err, which reveals details of the secret.
+				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again")
 			}
 		}
 		if len(key) < minSecret {

@@ -100,7 +100,8 @@ func slackEscaped(text string, limit int) string {
 		case '>':
 			out, size = "&gt;", 4
 		}
-		if left -= size; left < 0 {
+		left -= size
+		if left < 0 {
 			return escaped.String() + "…"
 		}
 		escaped.WriteString(out)

@@ -28,7 +28,8 @@ func transportError(err error) error {
 	case errors.As(err, &proxy):
 		return proxy
 	case errors.As(err, &certificate), errors.As(err, &authority):
-		return errors.New("its certificate is not trusted: add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
+		return errors.New("its certificate is not trusted: " +
+			"add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
 	case errors.As(err, &operation) && operation.Op == "proxyconnect":
 		return errors.New("cannot connect to the proxy in HTTPS_PROXY: check that it is running, or add the receiver's host to NO_PROXY")
 	case errors.As(err, &lookup):

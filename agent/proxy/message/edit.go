@@ -60,7 +60,8 @@ type filter struct {
 func (f *filter) Read(p []byte) (int, error) {
 	for f.out.Len() <= f.keep && f.err == nil && len(p) > 0 {
 		n, err := f.src.Read(p)
-		if f.err = cmp.Or(f.write(p[:n], errors.Is(err, io.EOF)), err); errors.Is(f.err, io.EOF) {
+		f.err = cmp.Or(f.write(p[:n], errors.Is(err, io.EOF)), err)
+		if errors.Is(f.err, io.EOF) {
 			f.keep = 0
 		}
 	}

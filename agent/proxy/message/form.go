@@ -115,7 +115,8 @@ func (f *Form) scanParts(piece []byte) bool {
 		case bytes.Equal(text, f.boundary):
 			f.header, f.inHeader = f.header[:0], true
 		case f.inHeader && len(text) == 0:
-			if f.inHeader = false; f.isPasswordPart() {
+			f.inHeader = false
+			if f.isPasswordPart() {
 				return true
 			}
 		case f.inHeader && len(f.header) < 4*maxFieldStart:

@@ -59,7 +59,8 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 	copied := 0
 	for i := 0; i < len(p); i++ {
 		if t.state == betweenStrings {
-			if t.punctuation(p[i]); t.state == inLink {
+			t.punctuation(p[i])
+			if t.state == inLink {
 				t.out.Write(p[copied : i+1])
 				copied = i + 1
 			}

@@ -27,7 +27,8 @@ func TestJSONLinks(t *testing.T) {
 		"https://pod.example:4430/": "", "https://pod.example.org/": "", "https://pod.example@other/": "", "https://pod.exa": "",
 	} {
 		for path, format := range map[string]string{
-			"/x":                     `{"a\"":"\\","href":"%[1]s","meta":{"location":"%[1]s"},"items":[{"links":[{"name":"%[1]s","href" : "%[2]s"}],"b":[{"href":"%[1]s"}]}]}`,
+			"/x": `{"a\"":"\\","href":"%[1]s","meta":{"location":"%[1]s"},` +
+				`"items":[{"links":[{"name":"%[1]s","href" : "%[2]s"}],"b":[{"href":"%[1]s"}]}]}`,
 			"/hcmRestApi/scim/Users": `{"location":"%[1]s","meta":{"location":"%[2]s"}}`,
 			"/invoices/describe":     `{"url":"%[1]s","servers":[{"url":"%[2]s"}]}`,
 		} {
@@ -66,11 +67,13 @@ func FuzzJSONLinks(f *testing.F) {
 
 // Each edit replaces the pod's address and nothing else.
 func FuzzXMLLinks(f *testing.F) {
-	f.Add(`<?xml version="1.0" encoding="latin1"?><definitions a="é"><a location="https://pod.example:443/x"/><Address xmlns="addressing"> https://pod.example</Address></definitions>`)
+	f.Add(`<?xml version="1.0" encoding="latin1"?><definitions a="é"><a location="https://pod.example:443/x"/>` +
+		`<Address xmlns="addressing"> https://pod.example</Address></definitions>`)
 	f.Fuzz(func(t *testing.T, in string) {
 		end := 0
 		for _, e := range links.XML([]byte(in), "text/xml") {
-			if old := strings.NewReplacer("\x00", "", `\`, "", ":443", "").Replace(in[e.From:e.To]); e.From < end || !strings.EqualFold(old, "https://pod.example") {
+			if old := strings.NewReplacer("\x00", "", `\`, "", ":443", "").Replace(in[e.From:e.To]); e.From < end ||
+				!strings.EqualFold(old, "https://pod.example") {
 				t.Fatalf("%q is replaced", old)
 			}
 			end = e.To

@@ -157,7 +157,8 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 			if !strings.EqualFold(token.Name.Local, "Envelope") {
 				return errNotSOAP
 			}
-			if in.inEnvelope = true; doctype {
+			in.inEnvelope = true
+			if doctype {
 				return errors.New("it has a DOCTYPE, which SOAP forbids")
 			}
 			err = in.doc.children(&element{}, in.section)

@@ -36,15 +36,28 @@ var soapCases = []struct{ path, media, in, want string }{
 	{erp, `application/soap+xml;action="a`, security("<Timestamp/>" + token), security("<Timestamp/>")},
 	{erp, "", envelope("<Security>"+token+"</Security><A/><Security><Assertion/></Security>", ""), envelope("<A/>", "")},
 	{erp, "text/xml", strings.Replace(security(token), "Stale<]]>", "]]>\xa7", 1), envelope("", "")},
-	{erp, "text/xml; charset=Shift_JIS", "<Envelope><Header><A>\x93\xfa</A>" + token + "</Header><Body/></Envelope>", "<Envelope><Header><A>\x93\xfa</A></Header><Body/></Envelope>"},
+	{
+		erp, "text/xml; charset=Shift_JIS", "<Envelope><Header><A>\x93\xfa</A>" + token + "</Header><Body/></Envelope>",
+		"<Envelope><Header><A>\x93\xfa</A></Header><Body/></Envelope>",
+	},
 	{erp, "text/xml", "<Envelope><Body/><Header>" + token + "</Header></Envelope>", "<Envelope><Body/><Header></Header></Envelope>"},
 	{erp, "multipart/related; boundary=b", "--b\n\n" + security(token) + "\n--b--", "--b\n\n" + envelope("", "") + "\n--b--"},
 	{erp, "text/xml", call("createUser", "<userID>a</userID><password>b</password>"+token), ""},
 	{erp, "text/xml", "<Invoice><password>b", ""},
 	{erp, "application/json", `{"password":"<b"}`, ""},
-	{publisher, "text/xml", call("runReport", `<r><password>ftp</password></r><v:userID/><v:password i:nil="true" />`), call("runReport", "<r><password>ftp</password></r><v:userID>NEW</v:userID><v:password >a&amp;b</v:password>")},
-	{"//XMLPSERVER;a/x", "text/xml", call("createUser", "<userName>a</userName><password>b</password><adminUser/><adminPassword/>"), call("createUser", "<userName>a</userName><password>b</password><adminUser>NEW</adminUser><adminPassword>a&amp;b</adminPassword>")},
-	{"/analytics-ws/saw.dll", "text/xml", call("logon", "<name>a</name><password>Stale</password>"), call("logon", "<name>NEW</name><password>a&amp;b</password>")},
+	{
+		publisher, "text/xml", call("runReport", `<r><password>ftp</password></r><v:userID/><v:password i:nil="true" />`),
+		call("runReport", "<r><password>ftp</password></r><v:userID>NEW</v:userID><v:password >a&amp;b</v:password>"),
+	},
+	{
+		"//XMLPSERVER;a/x", "text/xml",
+		call("createUser", "<userName>a</userName><password>b</password><adminUser/><adminPassword/>"),
+		call("createUser", "<userName>a</userName><password>b</password><adminUser>NEW</adminUser><adminPassword>a&amp;b</adminPassword>"),
+	},
+	{
+		"/analytics-ws/saw.dll", "text/xml", call("logon", "<name>a</name><password>Stale</password>"),
+		call("logon", "<name>NEW</name><password>a&amp;b</password>"),
+	},
 	{"/xmlpserver/..;/other", "text/xml", envelope("", `<r xmlns="http://xmlns.oracle.com/oxp/service/v2"><password>Stale</password></r>`), refused},
 	{publisher, "text/xml", call("login", "<in0>OLD</in0><in1>Stale</in1>"), refused},
 	{publisher, "text/xml", call("runReport", `<password href="#1"/>`), refused},
@@ -88,7 +101,10 @@ func TestInspect(t *testing.T) {
 
 func TestBufferMayEndAnywhere(t *testing.T) {
 	t.Parallel()
-	for path, body := range map[string]string{erp: envelope(token, `<é a="é&amp;"><![CDATA[é]]></é>`), publisher: call("run", "<é/><userID>a</userID><password>Stale</password>")} {
+	for path, body := range map[string]string{
+		erp:       envelope(token, `<é a="é&amp;"><![CDATA[é]]></é>`),
+		publisher: call("run", "<é/><userID>a</userID><password>Stale</password>"),
+	} {
 		for media, body := range map[string]string{"text/xml": body, "multipart/related; boundary=b": "--b\r\nA: b\r\n\r\n" + body + "\r\n--b--"} {
 			want, _ := edit(path, media, body, len(body))
 			for n := 20; n < len(body); n++ {

@@ -34,8 +34,12 @@ func TestDirectoryLoginIsChargedAndSettled(t *testing.T) {
 		"accepted":  {func(*fixture) {}, nil, "ok"},
 		"forbidden": {func(f *fixture) { f.must(f.pod.SetIdentityAdmin(mounttest.AdminUser, false)) }, nil, "forbidden"},
 		"refused":   {(*fixture).changeAdminPassword, []account.ChargeState{account.ChargeRefused}, "held"},
-		"no answer": {inject(oraclesim.Fault{Kind: oraclesim.FaultReset, User: mounttest.AdminUser}), []account.ChargeState{account.ChargeUnanswered}, "unreachable"},
-		"503":       {inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, User: mounttest.AdminUser}), nil, "unreachable"},
+		"no answer": {
+			inject(oraclesim.Fault{Kind: oraclesim.FaultReset, User: mounttest.AdminUser}),
+			[]account.ChargeState{account.ChargeUnanswered},
+			"unreachable",
+		},
+		"503": {inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, User: mounttest.AdminUser}), nil, "unreachable"},
 	}, func(t *testing.T, tt test) {
 		run(t, fusion, func(t *testing.T, f *fixture) {
 			tt.arrange(f)

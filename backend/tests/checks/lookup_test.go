@@ -28,19 +28,22 @@ func TestLookupsAroundLogin(t *testing.T) {
 	others := func(n int) func(*fixture) { return func(f *fixture) { f.failLogins(n) } }
 	refused := (*fixture).changePassword
 	each(t, map[string]test{
-		"accepted":                   {directory: domain, logins: 1, lookups: 1, foreign: 0},
-		"accepted after others":      {directory: domain, before: others(2), logins: 1, lookups: 2, foreign: 2},
-		"refused":                    {directory: domain, during: refused, logins: 1, lookups: 2, foreign: 0, counted: true},
-		"refused after another":      {directory: domain, before: others(1), during: refused, logins: 1, lookups: 2, foreign: 1, counted: true},
-		"refused, others meanwhile":  {directory: domain, before: refused, during: others(2), logins: 1, lookups: 2, foreign: 2, counted: true},
-		"no answer":                  {directory: domain, during: inject(oraclesim.Fault{Kind: oraclesim.FaultReset}), logins: 1, lookups: 1, foreign: 0},
-		"no connection after others": {directory: domain, before: others(2), during: inject(oraclesim.Fault{Kind: oraclesim.FaultDrop}), logins: 1, lookups: 1, foreign: 2},
-		"one attempt left, forced":   {directory: domain, before: others(4), force: true, lookups: 1, foreign: 4},
-		"locked, forced":             {directory: domain, before: others(5), force: true, lookups: 1, foreign: 5},
-		"fusion, accepted":           {directory: fusion, logins: 1, lookups: 1},
-		"fusion, refused":            {directory: fusion, during: refused, logins: 1, lookups: 2},
-		"fusion, inactive":           {directory: fusion, before: (*fixture).disable, lookups: 1},
-		"fusion, inactive, forced":   {directory: fusion, before: (*fixture).disable, force: true, logins: 1, lookups: 2},
+		"accepted":                  {directory: domain, logins: 1, lookups: 1, foreign: 0},
+		"accepted after others":     {directory: domain, before: others(2), logins: 1, lookups: 2, foreign: 2},
+		"refused":                   {directory: domain, during: refused, logins: 1, lookups: 2, foreign: 0, counted: true},
+		"refused after another":     {directory: domain, before: others(1), during: refused, logins: 1, lookups: 2, foreign: 1, counted: true},
+		"refused, others meanwhile": {directory: domain, before: refused, during: others(2), logins: 1, lookups: 2, foreign: 2, counted: true},
+		"no answer":                 {directory: domain, during: inject(oraclesim.Fault{Kind: oraclesim.FaultReset}), logins: 1, lookups: 1, foreign: 0},
+		"no connection after others": {
+			directory: domain, before: others(2), during: inject(oraclesim.Fault{Kind: oraclesim.FaultDrop}), logins: 1, lookups: 1,
+			foreign: 2,
+		},
+		"one attempt left, forced": {directory: domain, before: others(4), force: true, lookups: 1, foreign: 4},
+		"locked, forced":           {directory: domain, before: others(5), force: true, lookups: 1, foreign: 5},
+		"fusion, accepted":         {directory: fusion, logins: 1, lookups: 1},
+		"fusion, refused":          {directory: fusion, during: refused, logins: 1, lookups: 2},
+		"fusion, inactive":         {directory: fusion, before: (*fixture).disable, lookups: 1},
+		"fusion, inactive, forced": {directory: fusion, before: (*fixture).disable, force: true, logins: 1, lookups: 2},
 	}, func(t *testing.T, tt test) {
 		run(t, tt.directory, func(t *testing.T, f *fixture) {
 			if tt.before != nil {
