@@ -265,6 +265,7 @@ func TestChangedPasswordRules(t *testing.T) {
 	rules := func(digits int) step {
 		return func(f *fixture) { f.pod.Domain.SetDomainRules(oraclesim.DomainRules{MinNumerals: digits}) }
 	}
+	hideRules := editStatus(func(status *oracle.UserStatus) { status.Rules.Password = nil })
 	const tooMany = 200 // more digits than a password has characters
 	check := func(f *fixture) {
 		f.write("check/gl", nil)
@@ -288,6 +289,11 @@ func TestChangedPasswordRules(t *testing.T) {
 		},
 		{
 			name: "impossible, then corrected", mode: domain, given: given(rules(tooMany), check, rules(2)),
+			trace: "set new2 accepted, 5s, login new2 accepted",
+			state: "idle: new2 was old",
+		},
+		{
+			name: "impossible, then removed", mode: domain, given: given(rules(tooMany), check, rules(0), hideRules),
 			trace: "set new2 accepted, 5s, login new2 accepted",
 			state: "idle: new2 was old",
 		},

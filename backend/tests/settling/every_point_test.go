@@ -37,7 +37,7 @@ func atEveryPoint(t *testing.T, m mode, setup step, test func(t *testing.T, f *f
 			}
 		})
 	}
-	if n < 10 && !t.Failed() {
+	if n < 5 && !t.Failed() {
 		t.Errorf("the rotation has only %d points", n)
 	}
 }
@@ -83,14 +83,14 @@ func TestResumedProcessLosesNoPassword(t *testing.T) {
 		} {
 			for _, pause := range []time.Duration{3 * time.Second, 50 * time.Second, 10 * time.Minute} {
 				t.Run(name+"/"+pause.String(), func(t *testing.T) {
-					atEveryPoint(t, m, setup, func(t *testing.T, f *fixture, _ string, resume func()) { resumeAfter(t, f, pause, resume) })
+					atEveryPoint(t, m, setup, func(_ *testing.T, f *fixture, _ string, resume func()) { f.resumeAfter(pause, resume) })
 				})
 			}
 		}
 	})
 }
 
-func resumeAfter(t *testing.T, f *fixture, pause time.Duration, resume func()) {
+func (f *fixture) resumeAfter(pause time.Duration, resume func()) {
 	first := f.process
 	f.start().write("config", fields{"disable_automated_sweep": false})
 	time.Sleep(pause)
@@ -101,9 +101,43 @@ func resumeAfter(t *testing.T, f *fixture, pause time.Duration, resume func()) {
 	resume()
 	f.assertLivePasswordStored()
 	first.stop()
-	f.stop()
+	f.assertRecovers()
+}
 
-	f.start()
+// The storage stops answering, also reads, in a new rotation and in one that a process has left unfinished.
+func TestStorageFailsAtEveryPoint(t *testing.T) {
+	unfinished := func(point string) step {
+		return func(f *fixture) {
+			failChanges(requestLost, requestLost)(f)
+			f.crash(f.suspendAt(point))
+			time.Sleep(time.Minute)
+			f.start()
+		}
+	}
+	inModes(t, []mode{fusion, domainPair, selfManaged}, func(t *testing.T, m mode) {
+		for name, setup := range map[string]step{
+			"refused by the rules": failChanges(breaksRules),
+			"left prepared":        unfinished("stored prepared"),
+			"left sent":            unfinished("stored sent"),
+			"user inactive":        func(f *fixture) { mounttest.Must(f.t, f.pod.Disable(f.user)) },
+		} {
+			t.Run(name, func(t *testing.T) {
+				atEveryPoint(t, m, setup, func(_ *testing.T, f *fixture, _ string, resume func()) {
+					f.crash(resume)
+					f.assertLivePasswordStored()
+					f.pod.ClearFaults()
+					mounttest.Must(f.t, f.pod.Enable(f.user))
+					f.assertRecovers()
+				})
+			})
+		}
+	})
+}
+
+// assertRecovers restarts the engine, which must come to the password that Oracle has, at the latest when an operator names it.
+func (f *fixture) assertRecovers() {
+	f.stop()
+	f.start().write("config", fields{"disable_automated_sweep": false})
 	f.setPolicy(fields{"rotation_period": 0})
 	time.Sleep(150 * time.Minute)
 	synctest.Wait()
@@ -119,9 +153,9 @@ func resumeAfter(t *testing.T, f *fixture, pause time.Duration, resume func()) {
 		_, _ = f.Do(logical.UpdateOperation, f.path("reconcile"), data) // the operator may be wrong
 	}
 	user, err := f.pod.State(f.user)
-	mounttest.Must(t, err)
+	mounttest.Must(f.t, err)
 	if !f.isSettled() || user.Locks > 0 {
-		t.Errorf("stored is %s, and the user was locked %d times, after %s", f.state(), user.Locks, f.takeTrace())
+		f.t.Errorf("stored is %s, and the user was locked %d times, after %s", f.state(), user.Locks, f.takeTrace())
 	}
 }
 

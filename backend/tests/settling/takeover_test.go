@@ -84,6 +84,13 @@ func (f *fixture) suspendAt(want string) (resume func()) {
 	return resume
 }
 
+// crash cuts the suspended process off from storage, resumes it, and stops it.
+func (f *fixture) crash(resume func()) {
+	f.Storage.(*mounttest.Storage).SetHook(mounttest.Fail)
+	resume()
+	f.stop()
+}
+
 // overtake increases the rotation's revision, as any step of another process does.
 func (f *fixture) overtake() {
 	revision := f.entry().Rotation.Revision
@@ -134,6 +141,63 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 				t.Errorf("the resumed process sent %q, and changed %s to %s", trace, settled, f.state())
 			}
 		})
+	})
+}
+
+// The stored request may come from a restored snapshot, and another Vault may have set a password since.
+func TestOldRequestedRotationFollowsRulesOfSchedule(t *testing.T) {
+	t.Parallel()
+	for age, want := range map[time.Duration]string{time.Hour: "idle: new1 was old", 25 * time.Hour: "idle (password_not_own): old"} {
+		run(t, fusion, func(t *testing.T, f *fixture) {
+			f.write("config", fields{"disable_automated_sweep": true})
+			at("stored prepared", 1, func(f *fixture) { f.Storage.(*mounttest.Storage).SetHook(mounttest.Fail) })(f)
+			_, _ = f.Do(logical.UpdateOperation, "rotate/gl", nil) // fails
+			f.stop()
+			setForeignPassword(f)
+			time.Sleep(age)
+			f.start().sweep()
+			if state := f.state(); state != want {
+				t.Errorf("after %v, got %s, want %s", age, state, want)
+			}
+		})
+	}
+}
+
+func TestSuccessorSendsNothingIfLedgerIsUnreadable(t *testing.T) {
+	t.Parallel()
+	for _, point := range []string{"stored prepared", "stored sent"} {
+		run(t, fusion, func(t *testing.T, f *fixture) {
+			f.crash(f.suspendAt(point))
+			time.Sleep(time.Minute)
+			before := f.state()
+			f.start().Storage.(*mounttest.Storage).SetHook(mounttest.On(mounttest.Get, "ledger/", mounttest.Fail))
+			f.pod.ResetLogs()
+			f.sweep()
+			if requests := f.pod.Requests(); len(requests) > 0 || f.state() != before {
+				t.Errorf("%s became %s, and Oracle got %+v", before, f.state(), requests)
+			}
+		})
+	}
+}
+
+func TestStopBeforeVerificationStoresConfirmedChange(t *testing.T) {
+	t.Parallel()
+	run(t, domain, func(t *testing.T, f *fixture) {
+		f.scheduleRotation()
+		time.Sleep(time.Second)
+		f.stop()
+		if state := f.state(); state != "unverified new1: old" {
+			t.Errorf("the stopped process left %s", state)
+		}
+	})
+}
+
+func TestCASSeesRotationOfOtherProcess(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(_ *testing.T, f *fixture) {
+		first, version := f.process, f.Read("creds/gl")["credential_version"]
+		f.start().write("rotate/gl", nil)
+		first.RefusedAs(usererror.CASMismatch, logical.UpdateOperation, "rotate/gl", fields{"cas": version})
 	})
 }
 

@@ -115,6 +115,11 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 			state: "idle: new1 was old or new1",
 		},
 		{
+			name: "budget of one, login lost", mode: fusion, given: given(lostTwice, budget(1), at("after set", 2, failLogin(requestLost))),
+			trace: twice + "login new1 unanswered",
+			state: "unresolved new1 (outcome_unknown): old",
+		},
+		{
 			name: "during a hold", mode: fusion, requested: true, given: given(refuseEngine(1), lostTwice),
 			trace: "set new1 unknown, 5s, ping, set new1 unknown, 5s, ping, ping, login new1 refused",
 			state: "unresolved new1 (outcome_unknown): old",
@@ -280,5 +285,22 @@ func TestUnansweredChangeOfOwnPassword(t *testing.T) {
 			trace: "login old accepted, set new1 unknown, 5s, ping, login new1 accepted",
 			state: "idle: new1 was old or new1",
 		},
+	})
+}
+
+// The directory's stored password may have been replaced, so each lookup could count towards a lock of its user.
+func TestDirectoryIsNotUsedWhileItsChangeIsUnanswered(t *testing.T) {
+	t.Parallel()
+	run(t, directory, func(t *testing.T, f *fixture) {
+		f.write("integrations/gl", fields{
+			"server_url": "https://pod.example", "username": mounttest.User, "password": mounttest.Password, "directory": "idm",
+		})
+		failChanges(replyLost)(f)
+		f.write("directories/idm/rotate", nil)
+		f.pod.ResetLogs()
+		f.write("check/gl", nil)
+		if admin, user := f.pod.Logins(mounttest.AdminUser), f.pod.Logins(mounttest.User); len(admin) > 0 || len(user) == 0 {
+			t.Errorf("the check logged in %d times as the directory's user, and %d times as its own", len(admin), len(user))
+		}
 	})
 }
