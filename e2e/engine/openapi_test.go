@@ -132,6 +132,8 @@ func (s schemas) fields(operation map[string]any, kind string) map[string]string
 func openAPI(t *testing.T, m e2etest.Mount) (map[string]openAPIPath, schemas) {
 	t.Helper()
 	// Vault queries all its mounts, and answers 500 if one is being unmounted. These tests therefore start their own Vault.
+	// Vault also answers 500 if auditing a response takes more than 10 seconds, as this large document can on a busy machine.
+	e2etest.MustDo(t, m.Client.Sys().DisableAuditWithContext(t.Context(), "file"))
 	response, err := m.Client.Logical().ReadRawWithContext(t.Context(), "sys/internal/specs/openapi")
 	e2etest.MustDo(t, err)
 	defer response.Body.Close()
