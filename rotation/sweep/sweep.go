@@ -228,6 +228,10 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	if !e.inQueue.at.IsZero() && !e.at().After(now) {
 		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
+		if e.times.Due.After(now) {
+			// Only a state change is left to store. That must not delay the next step of a rotation.
+			e.notBefore = clock.Earlier(e.notBefore, e.times.Due)
+		}
 		s.queue.set(&e.inQueue, e.at())
 	}
 	s.wake()

@@ -24,6 +24,7 @@ type fakeWork struct {
 	storeTime  time.Duration            // how long it stores its result; if zero, it does not call Leave
 	period     time.Duration
 	storeFails bool // storing fails, so the due times do not advance
+	unsaved    bool // a state change is never stored, so Wake is always now
 	ran        []string
 	lastRan    map[string]time.Time
 	running    map[string]int
@@ -46,11 +47,15 @@ func newWork(limits sweep.Limits) *fakeWork {
 
 func (w *fakeWork) add(name, host string, due time.Time) { w.due[name], w.hosts[name] = due, host }
 
-func (w *fakeWork) TimesOf(name string, _ time.Time) (sweep.Times, bool) {
+func (w *fakeWork) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	due, found := w.due[name]
-	return sweep.Times{Host: w.hosts[name], Due: due}, found
+	times := sweep.Times{Host: w.hosts[name], Due: due}
+	if w.unsaved {
+		times.Wake = now
+	}
+	return times, found
 }
 
 func (w *fakeWork) Limits() sweep.Limits {
@@ -283,6 +288,20 @@ func TestStorageFailureCausesNoBusyLoop(t *testing.T) {
 		time.Sleep(10*time.Minute + time.Second)
 		if n := w.count(); n < 9 || n > 11 {
 			t.Errorf("in ten minutes it ran %d times", n)
+		}
+	})
+}
+
+func TestUnsavedStateDoesNotDelayNextJob(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWork(limits)
+		w.unsaved, w.period = true, 5*time.Second
+		w.add("gl", "pod", time.Now())
+		startSweeper(t, w)
+		time.Sleep(11 * time.Second)
+		if n := w.count(); n != 3 {
+			t.Errorf("the job ran %d times, want 3: at once, and after 5 and 10 seconds", n)
 		}
 	})
 }
