@@ -48,13 +48,16 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 		return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
 	}
 	if len(*a.integrations) > maxPatterns || slices.ContainsFunc(*a.integrations, invalid) {
-		return nil, usererror.BadRequest("allowed_integrations must be at most %d names of integrations in which * matches any characters, such as gl-*", maxPatterns)
+		return nil, usererror.BadRequest(
+			"allowed_integrations must be at most %d names of integrations in which * matches any characters, such as gl-*", maxPatterns)
 	}
 	switch {
 	case slices.ContainsFunc(*a.usernames, matchesAll):
-		warnings = append(warnings, "allowed_usernames matches every user, so everybody who can write integrations can have any user of the pod read and changed: list only the integration users")
+		warnings = append(warnings, "allowed_usernames matches every user, "+
+			"so everybody who can write integrations can have any user of the pod read and changed: list only the integration users")
 	case slices.ContainsFunc(*a.usernames, matchesMostUsers):
-		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: list the integration users, or a prefix that only they have")
+		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: "+
+			"list the integration users, or a prefix that only they have")
 	}
 	if slices.ContainsFunc(*a.hosts, matchesAll) {
 		warnings = append(warnings, "allowed_server_hosts matches every host: list the hosts of your pods")

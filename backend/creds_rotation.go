@@ -13,10 +13,16 @@ import (
 // recognize that a secret without a lease rotates. The fields are integers, because those tools fail if ttl is a string.
 func rotationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"rotation_period": {Type: framework.TypeInt64, Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password."},
-		"ttl": {Type: framework.TypeInt64, Description: "Seconds until the application should read again: the time to the next scheduled rotation, at most 3600. " +
-			"For a single account it is 1 for up to two minutes while a rotation is due or running. For a pair it is at least 60. " +
-			"Without a schedule it is 60, because somebody may change the password at any time. No other field changes with time."},
+		"rotation_period": {
+			Type:        framework.TypeInt64,
+			Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password.",
+		},
+		"ttl": {
+			Type: framework.TypeInt64,
+			Description: "Seconds until the application should read again: the time to the next scheduled rotation, at most 3600. " +
+				"For a single account it is 1 for up to two minutes while a rotation is due or running. For a pair it is at least 60. " +
+				"Without a schedule it is 60, because somebody may change the password at any time. No other field changes with time.",
+		},
 	}
 }
 

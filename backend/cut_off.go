@@ -42,13 +42,16 @@ func signerWarnings(cache *store.Cache, name string) []string {
 		}
 	}
 	if len(pairs) > 0 {
-		warnings = append(warnings, "this signer does not allow the standby accounts of "+usererror.SomeOf(pairs)+", which need tokens after the next rotation: add them to allowed_usernames")
+		warnings = append(warnings,
+			"this signer does not allow the standby accounts of "+usererror.SomeOf(pairs)+", which need tokens after the next rotation: "+
+				"add them to allowed_usernames")
 	}
 	if len(cut) > 0 {
 		warnings = append(warnings, "this signer does not allow the integrations "+usererror.SomeOf(cut)+", so they get no tokens and their proxies stop")
 	}
 	if len(withPassword) > 0 {
-		warnings = append(warnings, "creds/ still serves the passwords of "+usererror.SomeOf(withPassword)+": to stop those too, deactivate the users in Oracle")
+		warnings = append(warnings,
+			"creds/ still serves the passwords of "+usererror.SomeOf(withPassword)+": to stop those too, deactivate the users in Oracle")
 	}
 	return warnings
 }

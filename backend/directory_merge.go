@@ -46,7 +46,8 @@ func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Tim
 // because the client has then only written back what it read.
 func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
 	stated := get(f, "password_set_time", time.Time{})
-	switch m.Entry.PasswordSetTime = old.PasswordSet(); {
+	m.Entry.PasswordSetTime = old.PasswordSet()
+	switch {
 	case m.Entry.Kind != oracle.FusionDirectory:
 	case stated.After(now.Add(clockSkew)):
 		return errSetInFuture
@@ -62,7 +63,9 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f 
 // a write that sends a secret or changes the URL, user or CA certificate.
 func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
-		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
+		return usererror.New(usererror.RotationOpen,
+			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
+				"name the valid password with directories/NAME/reconcile first", phase)
 	}
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil
@@ -70,10 +73,15 @@ func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntr
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User
 	same := m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL)
 	kept := store.KeptPasswords(old.Passwords(), m.Entry.Passwords(), moved, same, now)
-	m.Entry.LoggedIn, m.Entry.KnownUser, m.Entry.Previous, m.Entry.Candidates = kept.LoggedIn, kept.KnownUser, kept.Previous, kept.Candidates
+	m.Entry.LoggedIn = kept.LoggedIn
+	m.Entry.KnownUser = kept.KnownUser
+	m.Entry.Previous = kept.Previous
+	m.Entry.Candidates = kept.Candidates
 	m.Entry.Own = kept.Own
 	m.Entry.Rotation.Revision++
-	m.Entry.Rotation.Retry, m.Entry.Rotation.LastError, m.Entry.Rotation.LastErrorDetail = account.Retry{}, account.NoFailure, ""
+	m.Entry.Rotation.Retry = account.Retry{}
+	m.Entry.Rotation.LastError = account.NoFailure
+	m.Entry.Rotation.LastErrorDetail = ""
 	return nil
 }
 
@@ -107,7 +115,10 @@ func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool
 
 func mergeURL(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f fields) error {
 	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address for fusion, the identity domain's for identity_domain")
-	m.Entry.URL, m.Entry.CACert, m.Entry.Timeout, m.Warnings = e.URL, e.CACert, e.Timeout, append(m.Warnings, warnings...)
+	m.Entry.URL = e.URL
+	m.Entry.CACert = e.CACert
+	m.Entry.Timeout = e.Timeout
+	m.Warnings = append(m.Warnings, warnings...)
 	return err
 }
 
@@ -149,7 +160,8 @@ func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f
 	case err != nil:
 		return err
 	case m.Entry.Kind == oracle.IdentityDomain && len(hosts) == 0:
-		return usererror.BadRequest("allowed_server_hosts is required for an identity_domain: list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
+		return usererror.BadRequest("allowed_server_hosts is required for an identity_domain: " +
+			"list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
 	case m.Entry.Kind == oracle.FusionDirectory && len(hosts) > 0:
 		return usererror.BadRequest("a directory of type fusion serves only its own host: omit allowed_server_hosts")
 	}

@@ -37,7 +37,8 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 
 func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
 	if barred := b.cache.NotServed(name); len(barred) > 0 {
-		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts, or their names")
+		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
+			"because it does not allow their users or hosts, or their names")
 	}
 	known, _ := b.cache.Directory(name)
 	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(name, known, time.Now()).State)}}

@@ -47,7 +47,8 @@ func readCACert(f fields, old string) (text string, warnings []string, err error
 		return "", nil, usererror.BadRequest("%v", err)
 	}
 	if read, all := oracle.CountCACert(text); read < all {
-		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, and the engine does not trust the others: replace them", read, all))
+		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, "+
+			"and the engine does not trust the others: replace them", read, all))
 	}
 	return text, warnings, nil
 }

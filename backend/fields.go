@@ -30,7 +30,8 @@ type fields map[string]any
 func readFields(schema map[string]*framework.FieldSchema, sent map[string]any, strict bool) (fields, error) {
 	read := fields{}
 	if strict && isMisreadBody(sent) {
-		return nil, usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
+		return nil, usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
+			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
 	}
 	for name, raw := range sent {
 		definition, known := schema[name]
@@ -210,7 +211,8 @@ func stringList(raw any) (any, error) {
 	switch value := raw.(type) {
 	case string:
 		for part := range strings.SplitSeq(value, ",") {
-			if part = strings.TrimSpace(part); part != "" {
+			part = strings.TrimSpace(part)
+			if part != "" {
 				list = append(list, part)
 			}
 		}
@@ -246,7 +248,8 @@ func stringMap(raw any) (any, error) {
 			if !isText && element != nil {
 				return nil, refused
 			}
-			if pairs[strings.TrimSpace(key)] = nil; isText {
+			pairs[strings.TrimSpace(key)] = nil
+			if isText {
 				pairs[strings.TrimSpace(key)] = strings.TrimSpace(text)
 			}
 		}

@@ -66,7 +66,8 @@ func checkSecret(field, text string) error {
 		return err
 	}
 	if strings.TrimSpace(text) != text {
-		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake: remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
+		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake: "+
+			"remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
 	}
 	return nil
 }

@@ -32,7 +32,9 @@ func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, no
 	}
 	if otherAccount(m, old) || !trusted || m.NewPassword || m.NewStandby {
 		m.Entry.Rotation.Revision++
-		m.Entry.Rotation.Retry, m.Entry.Rotation.LastError, m.Entry.Rotation.LastErrorDetail = account.Retry{}, account.NoFailure, ""
+		m.Entry.Rotation.Retry = account.Retry{}
+		m.Entry.Rotation.LastError = account.NoFailure
+		m.Entry.Rotation.LastErrorDetail = ""
 	}
 	if otherAccount(m, old) {
 		m.Entry.Rotation.VerifiedBy = ""
@@ -114,7 +116,8 @@ func checkStandby(m *rotation.IntegrationChange) error {
 	case standby == nil:
 		return nil
 	case !validUsername(standby.Username):
-		return usererror.BadRequest("standby_username must be the user's name as Fusion shows it: at most %d characters, and no colon, line break or surrounding space", maxUsername)
+		return usererror.BadRequest("standby_username must be the user's name as Fusion shows it: "+
+			"at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	case account.IDOf(standby.Username, m.Entry.ServerURL) == m.Entry.Account():
 		return usererror.BadRequest("standby_username must differ from username, because each rotation exchanges the two accounts")
 	case m.Entry.Directory == "":
@@ -132,7 +135,8 @@ func mergeSelfManaged(m *rotation.IntegrationChange, old store.IntegrationEntry,
 	case m.Entry.Directory != "":
 		return usererror.BadRequest("self_managed and directory exclude each other: either the user sets its own password, or a directory does")
 	case !old.SelfManaged && !get(f, "accept_broad_privilege", false):
-		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, because the privilege for it lets everybody who reads creds reset any Fusion user: use a directory if you can")
+		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, " +
+			"because the privilege for it lets everybody who reads creds reset any Fusion user: use a directory if you can")
 	}
 	if !old.SelfManaged {
 		m.Warnings = append(m.Warnings, selfManagedWarning)

@@ -34,7 +34,8 @@ const (
 )
 
 // selfManagedWarning describes the risk of self_managed, which an operator must accept by sending accept_broad_privilege.
-const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
+const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) " +
+	"lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
 // mergeIntegration validates the request's fields and applies them to a copy of old, or to a new integration if found is false.
 func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
@@ -132,7 +133,10 @@ func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 
 func mergeAddress(f fields, m *rotation.IntegrationChange) error {
 	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address")
-	m.Entry.ServerURL, m.Entry.CACert, m.Entry.Timeout, m.Warnings = e.URL, e.CACert, e.Timeout, append(m.Warnings, warnings...)
+	m.Entry.ServerURL = e.URL
+	m.Entry.CACert = e.CACert
+	m.Entry.Timeout = e.Timeout
+	m.Warnings = append(m.Warnings, warnings...)
 	return err
 }
 
@@ -145,7 +149,8 @@ func mergeUser(f fields, m *rotation.IntegrationChange) error {
 	before := m.Entry.Username
 	set(f, "username", &m.Entry.Username, "")
 	if !validUsername(m.Entry.Username) {
-		return usererror.BadRequest("username must be the user's name as Fusion shows it: at most %d characters, and no colon, line break or surrounding space", maxUsername)
+		return usererror.BadRequest("username must be the user's name as Fusion shows it: "+
+			"at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	}
 	if m.Entry.Username != before {
 		if err := checkVisible("username", m.Entry.Username); err != nil {
@@ -156,7 +161,8 @@ func mergeUser(f fields, m *rotation.IntegrationChange) error {
 	if !sent {
 		return nil
 	}
-	if m.NewPassword = text != m.Entry.Password; m.NewPassword {
+	m.NewPassword = text != m.Entry.Password
+	if m.NewPassword {
 		if err := checkSecret("password", text); err != nil {
 			return err
 		}

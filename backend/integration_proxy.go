@@ -19,7 +19,8 @@ func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fie
 			return usererror.BadRequest("this integration has no proxy password to replace: set proxy_url first")
 		}
 		if old.ProxyURL != "" && !e.NoPassword {
-			m.Warnings = append(m.Warnings, "without proxy_url, connector/ shows the Oracle password: to replace only the proxy's password, keep proxy_url and send rotate_proxy_password=true")
+			m.Warnings = append(m.Warnings, "without proxy_url, connector/ shows the Oracle password: "+
+				"to replace only the proxy's password, keep proxy_url and send rotate_proxy_password=true")
 		}
 		e.ProxyUsername, e.ProxyPassword = "", ""
 		return nil

@@ -94,14 +94,17 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
 		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
-			m.Warnings = append(m.Warnings, "the password has expired by its age: set a new one in Fusion, or correct password_set_time or the policy's password_max_age")
+			m.Warnings = append(m.Warnings, "the password has expired by its age: "+
+				"set a new one in Fusion, or correct password_set_time or the policy's password_max_age")
 		}
 	}
 	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Current().Login == account.LoginRefused {
-		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: if the account was unlocked since, use reconcile with action=release")
+		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: "+
+			"if the account was unlocked since, use reconcile with action=release")
 	}
 	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && snapshot.Standby != nil && snapshot.Standby.StoredRefused() {
-		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: if the account was unlocked since, use reconcile with action=release account=standby")
+		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
+			"if the account was unlocked since, use reconcile with action=release account=standby")
 	}
 	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {

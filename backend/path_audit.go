@@ -28,7 +28,12 @@ func pathAudit(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.auditRead, primaryNode, "read", "audit-record",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
-					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages."},
+					"events": {
+						Type: framework.TypeSlice, Required: true,
+						Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, " +
+							"entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, " +
+							"roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages.",
+					},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},

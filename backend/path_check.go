@@ -16,9 +16,15 @@ func pathCheck(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: nounCheck + "/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
-			"name":            nameField("integration"),
-			"least_privilege": {Type: framework.TypeBool, Description: "Also query the modules that are not selected, and report those that answer (default false)."},
-			"force":           {Type: framework.TypeBool, Description: "Log in even while the lockout guard holds the engine's logins, within operator_login_budget (default false)."},
+			"name": nameField("integration"),
+			"least_privilege": {
+				Type:        framework.TypeBool,
+				Description: "Also query the modules that are not selected, and report those that answer (default false).",
+			},
+			"force": {
+				Type:        framework.TypeBool,
+				Description: "Log in even while the lockout guard holds the engine's logins, within operator_login_budget (default false).",
+			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.check, primaryNode, "check", "integration",

@@ -32,8 +32,10 @@ const (
 func configFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"allowed_hosts": {
-			Type:        framework.TypeCommaStringSlice,
-			Description: `Hosts to which the engine may send passwords. * matches any characters. The engine checks the host when an integration is written and before every request. Exact names are safer than the default "*.oraclecloud.com".`,
+			Type: framework.TypeCommaStringSlice,
+			Description: "Hosts to which the engine may send passwords. * matches any characters. " +
+				"The engine checks the host when an integration is written and before every request. " +
+				`Exact names are safer than the default "*.oraclecloud.com".`,
 		},
 		"max_concurrent_checks": {
 			Type: framework.TypeInt, Description: "How many checks may run at once (1 to 256, default 16).",
@@ -42,13 +44,15 @@ func configFields() map[string]*framework.FieldSchema {
 			Type: framework.TypeInt, Description: "How many checks of one pod may run at once (1 to 256, default 4).",
 		},
 		"disable_automated_sweep": {
-			Type: framework.TypeBool, Description: "Stop the engine's own schedule. Checks and scheduled rotations then run only when sweep or check is written (default false).",
+			Type: framework.TypeBool, Description: "Stop the engine's own schedule. " +
+				"Checks and scheduled rotations then run only when sweep or check is written (default false).",
 		},
 		"audit_retention": {
 			Type: framework.TypeDurationSecond, Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
 		},
 		"password_end_date": {
-			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, is reported and not confirmed by Oracle. Empty for none. The status page and alerts count the days until then.",
+			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
+				"is reported and not confirmed by Oracle. Empty for none. The status page and alerts count the days until then.",
 		},
 	}
 }
@@ -187,5 +191,8 @@ func noAnswerOrWarnings() map[int][]framework.Response {
 
 // nameField returns the schema of the name in a path.
 func nameField(noun string) *framework.FieldSchema {
-	return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are "))}
+	return &framework.FieldSchema{
+		Type: framework.TypeString, Required: true,
+		Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are ")),
+	}
 }

@@ -21,19 +21,39 @@ import (
 
 func pathCreds(b *backend) *framework.Path {
 	content := map[string]*framework.FieldSchema{
-		"server_url":          {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
-		"rest_api_url":        {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
-		"username":            {Type: framework.TypeString, Required: true, Description: "User name."},
-		"password":            {Type: framework.TypeString, Required: true, Description: "The password.", DisplayAttrs: &framework.DisplayAttributes{Sensitive: true}},
-		"timeout":             {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
-		"retry_attempts":      {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401."},
-		"modules":             {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
-		"credential_version":  {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
-		"last_vault_rotation": {Type: framework.TypeString, Required: true, Description: "Time at which this user name and password became current (RFC 3339)."},
-		"standby_username":    {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
-		"password_state":      {Type: framework.TypeString, Description: "Only with watch: usable, verified, rotating, replaced or refused. Send the password only in the first two states."},
-		"failed_logins":       {Type: framework.TypeInt, Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock."},
-		"reported_logins":     {Type: framework.TypeInt, Description: "Only with watch: the highest refused_logins since the last accepted login, up to 3. A reader that starts must count them as its own."},
+		"server_url":   {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
+		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
+		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
+		"password": {
+			Type: framework.TypeString, Required: true, Description: "The password.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
+		"timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
+		"retry_attempts": {
+			Type: framework.TypeInt, Required: true,
+			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
+		},
+		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
+		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
+		"last_vault_rotation": {
+			Type: framework.TypeString, Required: true,
+			Description: "Time at which this user name and password became current (RFC 3339).",
+		},
+		"standby_username": {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
+		"password_state": {
+			Type: framework.TypeString,
+			Description: "Only with watch: usable, verified, rotating, replaced or refused. " +
+				"Send the password only in the first two states.",
+		},
+		"failed_logins": {
+			Type:        framework.TypeInt,
+			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock.",
+		},
+		"reported_logins": {
+			Type: framework.TypeInt,
+			Description: "Only with watch: the highest refused_logins since the last accepted login, up to 3. " +
+				"A reader that starts must count them as its own.",
+		},
 	}
 	maps.Copy(content, rotationSchema())
 	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
@@ -49,15 +69,18 @@ application how to call the REST API.
 	}
 	path.Fields["refused_version"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Query: true,
-		Description: "With watch: the credential_version that Oracle has just refused. The engine checks it within its login budget, and answers verified if it logs in.",
+		Description: "With watch: the credential_version that Oracle has just refused. " +
+			"The engine checks it within its login budget, and answers verified if it logs in.",
 	}
 	path.Fields["refused_logins"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Query: true,
-		Description: "With refused_version or doubted_version: the number of the reader's logins that have failed or may have. The engine omits its second try if that could lock the account.",
+		Description: "With refused_version or doubted_version: the number of the reader's logins that have failed or may have. " +
+			"The engine omits its second try if that could lock the account.",
 	}
 	path.Fields["refused_age"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Query: true,
-		Description: "With refused_version or doubted_version: the seconds since the reader's latest login failed. Any check that has succeeded since then verifies the password.",
+		Description: "With refused_version or doubted_version: the seconds since the reader's latest login failed. " +
+			"Any check that has succeeded since then verifies the password.",
 	}
 	path.Fields["doubted_version"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Query: true,
@@ -65,7 +88,8 @@ application how to call the REST API.
 	}
 	path.Fields["test_result"] = &framework.FieldSchema{
 		Type: framework.TypeString, Query: true, AllowedValues: []any{"refused", "unanswered", "accepted"},
-		Description: "With refused_version or doubted_version, once: the result of the reader's own test of the password. The engine counts refused and unanswered as its own check. After accepted it forgets the reported logins.",
+		Description: "With refused_version or doubted_version, once: the result of the reader's own test of the password. " +
+			"The engine counts refused and unanswered as its own check. After accepted it forgets the reported logins.",
 	}
 	return path
 }
@@ -86,9 +110,12 @@ func pathConnector(b *backend) *framework.Path {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}
 	content := map[string]*framework.FieldSchema{
-		"oracle-financials-server-url":     text("Address of the pod."),
-		"oracle-financials-username":       text("User name."),
-		"oracle-financials-password":       {Type: framework.TypeString, Required: true, Description: "The password.", DisplayAttrs: &framework.DisplayAttributes{Sensitive: true}},
+		"oracle-financials-server-url": text("Address of the pod."),
+		"oracle-financials-username":   text("User name."),
+		"oracle-financials-password": {
+			Type: framework.TypeString, Required: true, Description: "The password.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
 		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
 	}
@@ -140,7 +167,8 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 func reportOf(req request) rotation.Report {
 	refused, doubted := get(req.fields, "refused_version", 0), get(req.fields, "doubted_version", 0)
 	report := rotation.Report{Actor: req.actor, Version: cmp.Or(refused, doubted), Doubt: refused == 0}
-	report.Logins, report.Age = get(req.fields, "refused_logins", 0), time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32))*time.Second
+	report.Logins = get(req.fields, "refused_logins", 0)
+	report.Age = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
 	switch result := get(req.fields, "test_result", ""); result {
 	case "refused", "unanswered":
 		report.Test = account.ChargeState(result)
@@ -164,7 +192,9 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
 	}
 	if watch.State != "" {
-		data["password_state"], data["failed_logins"], data["reported_logins"] = string(watch.State), watch.FailedLogins, watch.ReportedLogins
+		data["password_state"] = string(watch.State)
+		data["failed_logins"] = watch.FailedLogins
+		data["reported_logins"] = watch.ReportedLogins
 		if entry.Standby != nil {
 			data["standby_username"] = entry.Standby.Username
 		}

@@ -19,15 +19,27 @@ func directoryContent() map[string]*framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
 	}
 	return map[string]*framework.FieldSchema{
-		"type":                 text("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
-		"url":                  text("Address of the pod (for fusion) or of the identity domain (for identity_domain). Required."),
-		"username":             text("fusion: a user with the privilege Use REST Service - Identity Integration."),
-		"client_id":            text("identity_domain: ID of an OAuth client that is allowed to read users."),
-		"allowed_usernames":    {Type: framework.TypeCommaStringSlice, Description: "The only users that the engine may read and change through this directory. * matches any characters. The directory's own user never matches. Required."},
-		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "identity_domain: hosts of the pods whose users are in this domain. Required for this type. A fusion directory serves only its own host."},
+		"type":      text("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
+		"url":       text("Address of the pod (for fusion) or of the identity domain (for identity_domain). Required."),
+		"username":  text("fusion: a user with the privilege Use REST Service - Identity Integration."),
+		"client_id": text("identity_domain: ID of an OAuth client that is allowed to read users."),
+		"allowed_usernames": {
+			Type: framework.TypeCommaStringSlice,
+			Description: "The only users that the engine may read and change through this directory. " +
+				"* matches any characters. The directory's own user never matches. Required.",
+		},
+		"allowed_server_hosts": {
+			Type: framework.TypeCommaStringSlice,
+			Description: "identity_domain: hosts of the pods whose users are in this domain. " +
+				"Required for this type. A fusion directory serves only its own host.",
+		},
 		"allowed_integrations": allowedIntegrationsField(),
-		"policy":               text("Name of the policy for the directory's own password. Without one, the ages of the default policy apply, but not its schedule."),
-		"password_set_time":    {Type: framework.TypeTime, Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write)."},
+		"policy": text("Name of the policy for the directory's own password. " +
+			"Without one, the ages of the default policy apply, but not its schedule."),
+		"password_set_time": {
+			Type:        framework.TypeTime,
+			Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write).",
+		},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              text("PEM certificates to trust for this directory in addition to the system's."),
@@ -155,7 +167,10 @@ func (b *backend) readableDirectory(name string, k store.CachedDirectory, now ti
 	}
 	if e.Rotation.LastError != account.NoFailure {
 		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " +
-			account.RefusedToRotate(account.Integration{Directory: name, Rotation: account.RotationStatus{Detail: e.Rotation.LastErrorDetail}}, e.Rotation.LastError)
+			account.RefusedToRotate(account.Integration{
+				Directory: name,
+				Rotation:  account.RotationStatus{Detail: e.Rotation.LastErrorDetail},
+			}, e.Rotation.LastError)
 	}
 	own := b.cache.DirectorySnapshot(name, k)
 	addTimes(data, map[string]time.Time{

@@ -57,7 +57,8 @@ func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedD
 		return store.CachedDirectory{}, usererror.UnknownDirectory(name)
 	}
 	if known.Entry.Kind != oracle.FusionDirectory {
-		return store.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: create a new client secret in the identity domain, and write it to directories/%s", name)
+		return store.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: "+
+			"create a new client secret in the identity domain, and write it to directories/%s", name)
 	}
 	return known, nil
 }
@@ -68,7 +69,8 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 		return nil, err
 	}
 	if known.Entry.Rotation.Phase() == account.PhaseUnresolved {
-		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: name the valid password with directories/%s/reconcile", req.name)
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
+			"name the valid password with directories/%s/reconcile", req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})

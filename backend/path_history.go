@@ -14,7 +14,12 @@ import (
 
 func pathHistory(b *backend) *framework.Path {
 	return readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
-		"events": {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, release, reconcile, pause or roles), from_state, to_state, reason, credential_version and actor. Where they apply: entity_id, entity_name, result, account, roles_added and roles_removed."},
+		"events": {
+			Type: framework.TypeSlice, Required: true,
+			Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, " +
+				"release, reconcile, pause or roles), from_state, to_state, reason, credential_version and actor. " +
+				"Where they apply: entity_id, entity_name, result, account, roles_added and roles_removed.",
+		},
 	}, b.historyRead, fmt.Sprintf(`
 Each event shows what changed, when, why and by whom. The actor is the display name of a
 token, or %s. Checks are listed only if they changed something. seq corresponds to event_seq

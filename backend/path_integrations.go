@@ -21,27 +21,57 @@ func integrationContent() map[string]*framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeInt, Description: description}
 	}
 	return map[string]*framework.FieldSchema{
-		"server_url":          text("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. Required."),
-		"username":            text("User name of the Oracle integration user, spelled as in Fusion. Only one integration per user and pod is allowed. Required."),
-		"timeout":             {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
-		"retry_attempts":      number("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
-		"modules":             {Type: framework.TypeCommaStringSlice, Description: "Finance modules to verify: GL, AP, AR, FA, CM, PA, or their full names (default GL)."},
-		"probes":              {Type: framework.TypeKVPairs, Description: "REST resources with which to verify modules, each as module=path and query below /fscmRestApi/resources/, such as GL=11.13.18.05/ledgersLOV?limit=1. A patch changes only the modules that it names, and null removes one."},
-		"policy":              text(`Name of the policy (default "default").`),
-		"signer":              text("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
-		"proxy_url":           text("Address of this integration's proxy, such as http://127.0.0.1:9721. connector/ then returns this address, and a password that works only for the proxy."),
-		"directory":           text("Name of a directory that has this user and is allowed to read it. Empty for none."),
-		"password_set_time":   {Type: framework.TypeTime, Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). The engine calculates the expiry from it."},
-		"ca_cert":             text("PEM certificates to trust for this pod in addition to the system's."),
-		"paused_until":        {Type: framework.TypeTime, Description: "Pause scheduled checks until this time (RFC 3339). Needs pause_reason. null, an empty value or a past time ends the pause."},
-		"pause_reason":        text("Reason for the pause."),
-		"owner":               text("Person or team that is responsible for the integration, up to 200 characters."),
-		"description":         text("Purpose of the integration, up to 1,000 characters."),
-		"disabled":            {Type: framework.TypeBool, Description: "Answer 403 to creds/, connector/ and token/, which also stops proxies (default false). Checks and rotations continue."},
-		"auto_rotate":         {Type: framework.TypeBool, Description: "Rotate by the policy's schedule (default true). Set it to false while applications use their own copy of the password."},
-		"password_set":        {Type: framework.TypeBool, Description: "Read only: true if a password is stored."},
-		"self_managed":        {Type: framework.TypeBool, Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). Needs accept_broad_privilege."},
-		"standby_username":    text("User name of a second account for rotation without downtime. A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
+		"server_url": text("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. Required."),
+		"username": text("User name of the Oracle integration user, spelled as in Fusion. " +
+			"Only one integration per user and pod is allowed. Required."),
+		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
+		"retry_attempts": number("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
+		"modules": {
+			Type:        framework.TypeCommaStringSlice,
+			Description: "Finance modules to verify: GL, AP, AR, FA, CM, PA, or their full names (default GL).",
+		},
+		"probes": {
+			Type: framework.TypeKVPairs,
+			Description: "REST resources with which to verify modules, each as module=path and query below /fscmRestApi/resources/, " +
+				"such as GL=11.13.18.05/ledgersLOV?limit=1. A patch changes only the modules that it names, and null removes one.",
+		},
+		"policy": text(`Name of the policy (default "default").`),
+		"signer": text("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
+		"proxy_url": text("Address of this integration's proxy, such as http://127.0.0.1:9721. " +
+			"connector/ then returns this address, and a password that works only for the proxy."),
+		"directory": text("Name of a directory that has this user and is allowed to read it. Empty for none."),
+		"password_set_time": {
+			Type: framework.TypeTime,
+			Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
+				"The engine calculates the expiry from it.",
+		},
+		"ca_cert": text("PEM certificates to trust for this pod in addition to the system's."),
+		"paused_until": {
+			Type: framework.TypeTime,
+			Description: "Pause scheduled checks until this time (RFC 3339). " +
+				"Needs pause_reason. null, an empty value or a past time ends the pause.",
+		},
+		"pause_reason": text("Reason for the pause."),
+		"owner":        text("Person or team that is responsible for the integration, up to 200 characters."),
+		"description":  text("Purpose of the integration, up to 1,000 characters."),
+		"disabled": {
+			Type: framework.TypeBool,
+			Description: "Answer 403 to creds/, connector/ and token/, which also stops proxies (default false). " +
+				"Checks and rotations continue.",
+		},
+		"auto_rotate": {
+			Type: framework.TypeBool,
+			Description: "Rotate by the policy's schedule (default true). " +
+				"Set it to false while applications use their own copy of the password.",
+		},
+		"password_set": {Type: framework.TypeBool, Description: "Read only: true if a password is stored."},
+		"self_managed": {
+			Type: framework.TypeBool,
+			Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). " +
+				"Needs accept_broad_privilege.",
+		},
+		"standby_username": text("User name of a second account for rotation without downtime. " +
+			"A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
 		"password_set_source": text("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
 		"credential_version":  number("Read only: starts at 1 and grows by 1 with every new password."),
@@ -60,7 +90,8 @@ func integrationFields() map[string]*framework.FieldSchema {
 	all := integrationContent()
 	all["name"] = nameField("integration")
 	all["password"] = &framework.FieldSchema{
-		Type: framework.TypeString, Description: "The password. Keeps its value if omitted. With a signer it is optional: a patch to null then deletes it for good, but only after a token of the user has opened a module. Write-only.",
+		Type: framework.TypeString, Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
+			"a patch to null then deletes it for good, but only after a token of the user has opened a module. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 	}
 	all["standby_password"] = &framework.FieldSchema{
@@ -68,16 +99,20 @@ func integrationFields() map[string]*framework.FieldSchema {
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Standby password", Sensitive: true},
 	}
 	all["accept_broad_privilege"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Confirm that the privilege for self_managed lets everybody who reads creds reset any Fusion user (default false). Not stored.",
+		Type: framework.TypeBool, Description: "Confirm that the privilege for self_managed " +
+			"lets everybody who reads creds reset any Fusion user (default false). Not stored.",
 	}
 	all["verify_connection"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Default: true, Description: "Log in to verify the password before anything is stored (default true). Not stored.",
 	}
 	all["cas"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. 0 only creates. With cas, the engine also accepts a password that a rotation has replaced. With 0 and auto_rotate=false, as in an import, it never tries a replaced or refused one. Not stored.",
+		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. " +
+			"0 only creates. With cas, the engine also accepts a password that a rotation has replaced. " +
+			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or refused one. Not stored.",
 	}
 	all["rotate_proxy_password"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). Proxies refuse the old one within 30 seconds. Not stored.",
+		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). " +
+			"Proxies refuse the old one within 30 seconds. Not stored.",
 	}
 	all["forget_former_users"] = &framework.FieldSchema{
 		Type: framework.TypeCommaStringSlice,
@@ -85,13 +120,16 @@ func integrationFields() map[string]*framework.FieldSchema {
 			"Send it once their old passwords have ended in another way. Not stored.",
 	}
 	all["dry_run"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Check all that needs no request to Oracle, including the lockout guard, and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
+		Type: framework.TypeBool, Description: "Check all that needs no request to Oracle, including the lockout guard, " +
+			"and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
 	}
 	all["if_refused"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Take password or standby_password only if Oracle refuses the stored one, and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
+		Type: framework.TypeBool, Description: "Take password or standby_password only if Oracle refuses the stored one, " +
+			"and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
 	}
 	all["retry_refused"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). The login counts against operator_login_budget. Not stored.",
+		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). " +
+			"The login counts against operator_login_budget. Not stored.",
 	}
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{

@@ -25,9 +25,15 @@ func pathInvalidate(r retirement) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(r.invalidate, primaryNode, "invalidate", "passwords",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
-					"complete":  {Type: framework.TypeBool, Required: true, Description: "False if an old password may still log in. A warning names each such user."},
-					"users":     resetsField(),
-					"throttled": {Type: framework.TypeBool, Required: true, Description: "True if Oracle answered 429, so the request should be repeated later."},
+					"complete": {
+						Type: framework.TypeBool, Required: true,
+						Description: "False if an old password may still log in. A warning names each such user.",
+					},
+					"users": resetsField(),
+					"throttled": {
+						Type: framework.TypeBool, Required: true,
+						Description: "True if Oracle answered 429, so the request should be repeated later.",
+					},
 				})),
 		},
 		HelpSynopsis: synopsis,

@@ -154,8 +154,12 @@ func pathMove(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.movePod, primaryNode, "move", "pod",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
-					"results": {Type: framework.TypeSlice, Required: true, Description: "For each entry: entry_type, name, result (moved, would_move or failed), error, and untested_usernames for users that move without a login."},
-					"next":    {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
+					"results": {
+						Type: framework.TypeSlice, Required: true,
+						Description: "For each entry: entry_type, name, result (moved, would_move or failed), " +
+							"error, and untested_usernames for users that move without a login.",
+					},
+					"next": {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
 				})),
 		},
 		HelpSynopsis: synopsis,
@@ -201,7 +205,10 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 	if err != nil {
 		return nil, err
 	}
-	data, results, after, start := map[string]any{}, []any{}, get(req.fields, "after", ""), time.Now()
+	data := map[string]any{}
+	results := []any{}
+	after := get(req.fields, "after", "")
+	start := time.Now()
 	for _, ref := range toMove(b.cache, move) {
 		position := string(ref.Kind) + ref.Name
 		if position <= after {
@@ -219,7 +226,8 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 			row["result"], err = "moved", b.writer.Move(ctx, move, ref, req.actor)
 		}
 		if err != nil {
-			row["result"], row["error"] = "failed", strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)
+			row["result"] = "failed"
+			row["error"] = strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)
 		} else if len(untested) > 0 {
 			row["untested_usernames"] = untested
 		}

@@ -61,11 +61,13 @@ func policyRows() []policyField {
 		},
 		{
 			"hold_period", func(p *account.Policy) any { return &p.HoldPeriod }, false,
-			"How long the engine waits after a failed login before it tries once more, at least 60 seconds (default 24h). 0 for no second try. At most an hour if an identity domain shows more than three attempts left.",
+			"How long the engine waits after a failed login before it tries once more, at least 60 seconds (default 24h). " +
+				"0 for no second try. At most an hour if an identity domain shows more than three attempts left.",
 		},
 		{
 			"unlock_delay", func(p *account.Policy) any { return &p.UnlockDelay }, false,
-			"How long the engine waits before it logs in again after a directory shows that the account was unlocked (default 1h, 0 allowed). Oracle's API can refuse the right password for a while.",
+			"How long the engine waits before it logs in again after a directory shows that the account was unlocked (default 1h, " +
+				"0 allowed). Oracle's API can refuse the right password for a while.",
 		},
 		{
 			"rotation_period", func(p *account.Policy) any { return &p.RotationPeriod }, true,
@@ -77,7 +79,8 @@ func policyRows() []policyField {
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,
-			"How long after a time of rotation_schedule the rotation may still start, at least 1h. After that, it waits for the next time (default: none, so a missed rotation runs late).",
+			"How long after a time of rotation_schedule the rotation may still start, at least 1h. " +
+				"After that, it waits for the next time (default: none, so a missed rotation runs late).",
 		},
 		{
 			"rotate_before_expiry", func(p *account.Policy) any { return &p.RotateBeforeExpiry }, false,

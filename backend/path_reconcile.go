@@ -38,15 +38,18 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 		"name": nameField(noun),
 		"action": {
 			Type: framework.TypeString, AllowedValues: allowed,
-			Description: "release (end the hold and log in once), use_current, use_pending or use_previous (name the valid password), or adopt (store a password that was set by hand). Required.",
+			Description: "release (end the hold and log in once), use_current, " +
+				"use_pending or use_previous (name the valid password), or adopt (store a password that was set by hand). Required.",
 		},
 		"password": {
 			Type: framework.TypeString, Description: "For adopt: the password that was set by hand in Oracle. Write-only.",
 			DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 		},
 		"count_reset": {
-			Type:        framework.TypeBool,
-			Description: "Confirm that Oracle counts this user's failed logins from 0 again, because the account was unlocked or somebody signed in with the right password. The engine then drops the failed logins that it counted before operator_login_window (default false).",
+			Type: framework.TypeBool,
+			Description: "Confirm that Oracle counts this user's failed logins from 0 again, " +
+				"because the account was unlocked or somebody signed in with the right password. " +
+				"The engine then drops the failed logins that it counted before operator_login_window (default false).",
 		},
 	}
 }
@@ -122,7 +125,8 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return b.release(ctx, req, snapshot, side)
 	}
 	if snapshot.Integration.NoPassword {
-		return nil, usererror.New(usererror.NoPassword, "this integration has no password to reconcile: to give it one again, write it to integrations/%s", req.name)
+		return nil, usererror.New(usererror.NoPassword,
+			"this integration has no password to reconcile: to give it one again, write it to integrations/%s", req.name)
 	}
 	options, err := statementOf(req.fields)
 	if err != nil {
@@ -197,7 +201,8 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	case err != nil:
 		return err
 	case result.Missing:
-		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: read the status, or set a password by hand in Oracle and use action=adopt")
+		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
+			"read the status, or set a password by hand in Oracle and use action=adopt")
 	case result.Decision.Denial != account.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(result.Decision))
 	}
@@ -205,13 +210,16 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	case oracle.LoginAccepted:
 		return nil
 	case oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): look at the account in Fusion before you try another one, because about five failed logins in a row lock it. If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
+		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): "+
+			"look at the account in Fusion before you try another one, because about five failed logins in a row lock it. "+
+			"If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
 			account.CouldNotAsk(result.Findings, serverURL))
 	case oracle.LoginUnproved:
 	}
-	return usererror.ThrottledIf(result.Findings.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL)))
+	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
+		usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL)))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with

@@ -16,14 +16,20 @@ func pathRelease(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "release$",
 		Fields: map[string]*framework.FieldSchema{
-			"server_url":  {Type: framework.TypeString, Description: "Address of the pod. Required."},
-			"count_reset": {Type: framework.TypeBool, Description: "State that Oracle did not count the failed logins, or counts from 0 again (default false)."},
+			"server_url": {Type: framework.TypeString, Description: "Address of the pod. Required."},
+			"count_reset": {
+				Type:        framework.TypeBool,
+				Description: "State that Oracle did not count the failed logins, or counts from 0 again (default false).",
+			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.releasePod, primaryNode, "release", "pod",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"released": {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are no longer held."},
-					"held":     {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are still held, or were not tested within 40 seconds."},
+					"held": {
+						Type: framework.TypeStringSlice, Required: true,
+						Description: "Integrations that are still held, or were not tested within 40 seconds.",
+					},
 				})),
 		},
 		HelpSynopsis: synopsis,

@@ -25,24 +25,53 @@ func pathReport(b *backend) *framework.Path {
 		Fields: map[string]*framework.FieldSchema{
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of integrations per page, 1 to 1000 (default 500)."},
 			"after": {Type: framework.TypeString, Query: true, Description: "Last name of the previous page."},
-			"since": {Type: framework.TypeString, Query: true, Description: "Revision of an earlier report. The answer then has only the changes since that report."},
+			"since": {
+				Type: framework.TypeString, Query: true,
+				Description: "Revision of an earlier report. The answer then has only the changes since that report.",
+			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.report, activeNode, "read", "report",
 				"Read the state of the whole mount: integrations by page or by change, and counts by state.",
 				answers("The report.", map[string]*framework.FieldSchema{
-					"generated_time":    {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
-					"revision":          {Type: framework.TypeString, Required: true, Description: "Revision of the report. Send it as since to read only later changes."},
-					"full":              {Type: framework.TypeBool, Required: true, Description: "False if the report has only the changes since the given revision. True also if the engine can no longer compare that revision."},
-					"counts":            {Type: framework.TypeMap, Required: true, Description: "Number of integrations by state, for the whole mount."},
-					"integrations":      {Type: framework.TypeSlice, Required: true, Description: "Status of each integration, ordered by name, with name, username, server_url, modules_selected and policy."},
-					"access":            {Type: framework.TypeMap, Required: true, Description: "Number of integrations by access (password, token or both), for the whole mount."},
-					"signers":           {Type: framework.TypeSlice, Required: true, Description: "All signers, each with its name and the fields of signers/:name."},
+					"generated_time": {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
+					"revision": {
+						Type: framework.TypeString, Required: true,
+						Description: "Revision of the report. Send it as since to read only later changes.",
+					},
+					"full": {
+						Type: framework.TypeBool, Required: true,
+						Description: "False if the report has only the changes since the given revision. " +
+							"True also if the engine can no longer compare that revision.",
+					},
+					"counts": {Type: framework.TypeMap, Required: true, Description: "Number of integrations by state, for the whole mount."},
+					"integrations": {
+						Type: framework.TypeSlice, Required: true,
+						Description: "Status of each integration, ordered by name, " +
+							"with name, username, server_url, modules_selected and policy.",
+					},
+					"access": {
+						Type: framework.TypeMap, Required: true,
+						Description: "Number of integrations by access (password, token or both), for the whole mount.",
+					},
+					"signers": {
+						Type: framework.TypeSlice, Required: true,
+						Description: "All signers, each with its name and the fields of signers/:name.",
+					},
 					"password_end_time": {Type: framework.TypeTime, Description: "The deadline for the move to tokens, as set in config. Absent if never."},
-					"directories":       {Type: framework.TypeSlice, Required: true, Description: "All directories, each with its name and the fields of directories/:name."},
-					"deleted":           {Type: framework.TypeStringSlice, Required: true, Description: "Names of integrations deleted since the given revision."},
-					"sweep":             {Type: framework.TypeMap, Required: true, Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due."},
-					"version":           {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
+					"directories": {
+						Type: framework.TypeSlice, Required: true,
+						Description: "All directories, each with its name and the fields of directories/:name.",
+					},
+					"deleted": {
+						Type: framework.TypeStringSlice, Required: true,
+						Description: "Names of integrations deleted since the given revision.",
+					},
+					"sweep": {
+						Type: framework.TypeMap, Required: true,
+						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due.",
+					},
+					"version": {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
 				})),
 		},
 		HelpSynopsis: "State of the whole mount for monitoring: statuses, counts by state, and the sweep.",

@@ -29,15 +29,25 @@ func pathRetire(r retirement) *framework.Path {
 	return &framework.Path{
 		Pattern: "retire/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
-			"name":       nameField("integration"),
-			"force":      {Type: framework.TypeBool, Description: "Remove a password even if it was read in the last 35 days, and repeat an invalidation (default false)."},
-			"invalidate": {Type: framework.TypeBool, Description: "Also let the directory set a password that nobody knows (default false). A program that still sends the old one can lock the account."},
-			"dry_run":    dryRunField(),
+			"name": nameField("integration"),
+			"force": {
+				Type:        framework.TypeBool,
+				Description: "Remove a password even if it was read in the last 35 days, and repeat an invalidation (default false).",
+			},
+			"invalidate": {
+				Type: framework.TypeBool,
+				Description: "Also let the directory set a password that nobody knows (default false). " +
+					"A program that still sends the old one can lock the account.",
+			},
+			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(r.retire, primaryNode, "retire", "password",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
-					"result":      {Type: framework.TypeString, Required: true, Description: "retired, would_retire, already_retired, or recently_read if the password was kept."},
+					"result": {
+						Type: framework.TypeString, Required: true,
+						Description: "retired, would_retire, already_retired, or recently_read if the password was kept.",
+					},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
 					"users":       resetsField(),
 				})),
@@ -63,7 +73,9 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 	now, entry, held := time.Now().UTC(), cached.Entry, !cached.Entry.NoPassword
-	force, invalidate, dryRun := get(req.fields, "force", false), get(req.fields, "invalidate", false), get(req.fields, "dry_run", false)
+	force := get(req.fields, "force", false)
+	invalidate := get(req.fields, "invalidate", false)
+	dryRun := get(req.fields, "dry_run", false)
 	if held {
 		change, err := withoutPasswords(entry, true)
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {

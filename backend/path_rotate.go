@@ -58,11 +58,13 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			snapshot.Integration.CredentialVersion)
 	}
 	if snapshot.Integration.NoPassword {
-		return nil, usererror.New(usererror.NoPassword, "nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate",
+		return nil, usererror.New(usererror.NoPassword,
+			"nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate",
 			snapshot.Token.Name)
 	}
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
-		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: read status/%s, then name the valid password with reconcile/%s",
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
+			"read status/%s, then name the valid password with reconcile/%s",
 			req.name, req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
@@ -82,7 +84,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
-				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
+				return usererror.New(usererror.CASMismatch,
+					"cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
 			}
 			return nil
 		},

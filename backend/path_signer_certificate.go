@@ -55,20 +55,28 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 // importSteps returns the steps with which an operator imports key's certificate in Oracle's console. For a signer's first certificate, the
 // steps include creating the OAuth application.
 func importSteps(name string, s store.SignerEntry, key store.SigningKey) []string {
-	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
+	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. "+
+		"It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. "+
+		"Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
 	check := fmt.Sprintf("vault write -f oracle-financials/signers/%s/check", name)
 	if _, trusted := s.ToAccount().Key(account.KeyCurrent); trusted {
 		return []string{
 			partner,
-			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. In its OAuth configuration, import the same certificate with the same alias. Do this second: the upload may replace the old certificate, and the engine then changes to the new key at once.", s.Signer.ClientID),
+			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. "+
+				"In its OAuth configuration, import the same certificate with the same alias. Do this second: "+
+				"the upload may replace the old certificate, and the engine then changes to the new key at once.", s.Signer.ClientID),
 			check + " (otherwise the engine notices it within an hour).",
 		}
 	}
 	return []string{
 		partner,
-		fmt.Sprintf("Under Integrated applications, add a confidential application, and edit its OAuth configuration. Configure it as a client with the grant type JWT assertion only and the client type Trusted. Import the same certificate with the same alias %s. As network perimeter, choose Vault's outgoing addresses.", key.Alias),
-		"Under Token issuance policy, set the authorized resources to Specific, and add the scope of Oracle Applications Cloud (Fusion). Submit, then activate the application.",
-		fmt.Sprintf("vault patch oracle-financials/signers/%s client_id=… scope=… with the client ID of the application, and the scope as the console shows it.", name),
+		fmt.Sprintf("Under Integrated applications, add a confidential application, and edit its OAuth configuration. "+
+			"Configure it as a client with the grant type JWT assertion only and the client type Trusted. "+
+			"Import the same certificate with the same alias %s. As network perimeter, choose Vault's outgoing addresses.", key.Alias),
+		"Under Token issuance policy, set the authorized resources to Specific, and add the scope of Oracle Applications Cloud (Fusion). " +
+			"Submit, then activate the application.",
+		fmt.Sprintf("vault patch oracle-financials/signers/%s client_id=… scope=… with the client ID of the application, "+
+			"and the scope as the console shows it.", name),
 		"Make sure that the integration users exist in this domain, with the same spelling.",
 		check,
 	}

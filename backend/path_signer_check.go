@@ -71,7 +71,8 @@ func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Respo
 	}
 	answer, err := b.signerRead(ctx, req)
 	if err == nil && discarded != "" {
-		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed; if you have imported this certificate into Oracle, remove it at both places", discarded))
+		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed; "+
+			"if you have imported this certificate into Oracle, remove it at both places", discarded))
 	}
 	return answer, err
 }

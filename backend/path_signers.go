@@ -24,25 +24,42 @@ func signerContent() map[string]*framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeDurationSecond, Description: description}
 	}
 	return map[string]*framework.FieldSchema{
-		"url":                  text("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
-		"client_id":            text("ID of the confidential application in that domain that requests the tokens. You can add it later, because the application needs the signer's certificate first."),
-		"scope":                text("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). The engine removes white space from it, except one space before " + expiryScope + "SECONDS."),
-		"audience":             text("Audience of the assertions (default " + defaultAudience + ")."),
-		"allowed_usernames":    {Type: framework.TypeCommaStringSlice, Description: "The only users for whom the signer may request tokens. * matches any characters, but * alone is refused. Required."},
-		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "Hosts of the pods whose users are in this domain. Once a pod has accepted a token, every other address must be listed exactly, with its port unless that is 443. Required."},
+		"url": text("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
+		"client_id": text("ID of the confidential application in that domain that requests the tokens. " +
+			"You can add it later, because the application needs the signer's certificate first."),
+		"scope": text("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
+			"The engine removes white space from it, except one space before " + expiryScope + "SECONDS."),
+		"audience": text("Audience of the assertions (default " + defaultAudience + ")."),
+		"allowed_usernames": {
+			Type: framework.TypeCommaStringSlice,
+			Description: "The only users for whom the signer may request tokens. " +
+				"* matches any characters, but * alone is refused. Required.",
+		},
+		"allowed_server_hosts": {
+			Type: framework.TypeCommaStringSlice,
+			Description: "Hosts of the pods whose users are in this domain. " +
+				"Once a pod has accepted a token, every other address must be listed exactly, with its port unless that is 443. Required.",
+		},
 		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            duration("Lifetime of a token, 2m to 1h (default 15m)."),
 		"certificate_ttl":      duration("Lifetime of a certificate (default 365d)."),
 		"renew_before":         duration("How long before a certificate expires the engine creates the next key (default 30d)."),
-		"directory":            text("Name of an identity_domain directory of the same domain whose client may manage certificates. The engine then imports the next certificate and removes the old one itself."),
-		"ca_cert":              text("PEM certificates to trust for the domain in addition to the system's."),
-		"timeout":              duration("Time limit for one request, 1 to 60 seconds (default 30)."),
-		"disabled":             {Type: framework.TypeBool, Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue."},
-		"state":                text("Read only: state of the signer: unproven, ok, refused or unreachable."),
-		"state_since":          {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
-		"message":              text("Read only: explains the state and the next step."),
-		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last token, accurate to an hour."},
-		"certificates":         {Type: framework.TypeSlice, Description: "Read only: alias, sha256, not_after and phase (next, current or retired) of each key."},
+		"directory": text("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
+			"The engine then imports the next certificate and removes the old one itself."),
+		"ca_cert": text("PEM certificates to trust for the domain in addition to the system's."),
+		"timeout": duration("Time limit for one request, 1 to 60 seconds (default 30)."),
+		"disabled": {
+			Type:        framework.TypeBool,
+			Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue.",
+		},
+		"state":             text("Read only: state of the signer: unproven, ok, refused or unreachable."),
+		"state_since":       {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
+		"message":           text("Read only: explains the state and the next step."),
+		"last_success_time": {Type: framework.TypeTime, Description: "Read only: time of the last token, accurate to an hour."},
+		"certificates": {
+			Type:        framework.TypeSlice,
+			Description: "Read only: alias, sha256, not_after and phase (next, current or retired) of each key.",
+		},
 	}
 }
 
@@ -68,7 +85,8 @@ func pathSigners(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.signerRead, activeNode, "read", "signer",
 				"Read a signer, its state and the next step, without its key.", answers("The signer.", signerContent())),
 			logical.DeleteOperation: newOperation(b.signerDelete, primaryNode, "delete", "signer",
-				"Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
+				"Delete a signer that no integration uses, and destroy its keys. "+
+					"Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
 				noAnswerOrWarnings()),
 		},
 		HelpSynopsis: "A key with which the engine gets access tokens for integration users, without a password.",

@@ -30,8 +30,11 @@ func pathStatusList(b *backend) *framework.Path {
 	list, _ := path.Operations[logical.ListOperation].(*framework.PathOperation)
 	list.ForwardPerformanceStandby = true
 	list.Responses = answers("The names, with the most important fields of each.", map[string]*framework.FieldSchema{
-		"keys":     {Type: framework.TypeStringSlice, Description: "The names."},
-		"key_info": {Type: framework.TypeMap, Description: "For each name: state, severity, reason, held, username, server_url, password_expiry_time, next_check_time."},
+		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
+		"key_info": {
+			Type:        framework.TypeMap,
+			Description: "For each name: state, severity, reason, held, username, server_url, password_expiry_time, next_check_time.",
+		},
 	})
 	return path
 }

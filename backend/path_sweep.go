@@ -23,15 +23,19 @@ func pathSweep(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "sweep$",
 		Fields: map[string]*framework.FieldSchema{
-			"limit":   {Type: framework.TypeInt, Description: "Maximum number of checks and rotations to run, 0 for all (default 0)."},
-			"wait":    {Type: framework.TypeDurationSecond, Description: "How long to wait for the result, 0 to 10 seconds (default 0). The sweep continues in the background."},
+			"limit": {Type: framework.TypeInt, Description: "Maximum number of checks and rotations to run, 0 for all (default 0)."},
+			"wait": {
+				Type:        framework.TypeDurationSecond,
+				Description: "How long to wait for the result, 0 to 10 seconds (default 0). The sweep continues in the background.",
+			},
 			"dry_run": {Type: framework.TypeBool, Description: "Only show what would run, and why (default false)."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.sweep, primaryNode, "sweep", "",
 				"Run every due check and rotation.", answers("Progress of the sweep.", map[string]*framework.FieldSchema{
 					"due": number("Number of due checks and rotations."), "checked": number("Checks made."), "rotated": number("Rotations made."),
-					"skipped": number("Integrations that were skipped because they are paused or held."), "failed": number("Rotations that failed, and checks that could not run or could not be stored."),
+					"skipped": number("Integrations that were skipped because they are paused or held."), "failed": number(
+						"Rotations that failed, and checks that could not run or could not be stored."),
 					"remaining": number("Checks and rotations that are not finished, including those that limit left out."),
 					"results":   {Type: framework.TypeSlice, Required: true, Description: "For each integration: name, action, state, reason, due_since."},
 				})),
@@ -80,12 +84,14 @@ func planned(plan []sweep.Result, limit int) sweep.Progress {
 	for _, result := range plan {
 		if result.Action == account.ActionSkip {
 			p.Skipped++
-		} else if p.Remaining++; limit == 0 || p.Due < limit {
-			p.Due++
-		} else {
+			p.Results = append(p.Results, result)
 			continue
 		}
-		p.Results = append(p.Results, result)
+		p.Remaining++
+		if limit == 0 || p.Due < limit {
+			p.Due++
+			p.Results = append(p.Results, result)
+		}
 	}
 	return p
 }

@@ -22,17 +22,26 @@ const (
 
 func pathToken(b *backend) *framework.Path {
 	path := readPath(nounToken, "token", "Read an access token of the integration user.", map[string]*framework.FieldSchema{
-		"token":           {Type: framework.TypeString, Required: true, Description: "The access token.", DisplayAttrs: &framework.DisplayAttributes{Sensitive: true}},
-		"token_type":      {Type: framework.TypeString, Required: true, Description: "Bearer."},
-		"expires_time":    {Type: framework.TypeTime, Required: true, Description: "Time at which the token expires."},
-		"ttl":             {Type: framework.TypeInt64, Required: true, Description: "Seconds until the application should read again: two thirds of the token's remaining lifetime."},
+		"token": {
+			Type: framework.TypeString, Required: true, Description: "The access token.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
+		"token_type":   {Type: framework.TypeString, Required: true, Description: "Bearer."},
+		"expires_time": {Type: framework.TypeTime, Required: true, Description: "Time at which the token expires."},
+		"ttl": {
+			Type: framework.TypeInt64, Required: true,
+			Description: "Seconds until the application should read again: two thirds of the token's remaining lifetime.",
+		},
 		"rotation_period": {Type: framework.TypeInt64, Required: true, Description: "Lifetime of a token, in seconds."},
 		"username":        {Type: framework.TypeString, Required: true, Description: "User for whom the token was issued."},
 		"server_url":      {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
 		"rest_api_url":    {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
 		"timeout":         {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
-		"retry_attempts":  {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401."},
-		"modules":         {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
+		"retry_attempts": {
+			Type: framework.TypeInt, Required: true,
+			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
+		},
+		"modules": {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
 	}, b.tokenRead, `
 Applications send it as 'Authorization: Bearer TOKEN'. It has no lease, because a token cannot
 be revoked and expires by itself. Reading again returns the same token while it has enough
@@ -43,7 +52,8 @@ lifetime left.
     vault read oracle-financials/token/gl-prod min_ttl=5m
 `)
 	path.Fields["min_ttl"] = &framework.FieldSchema{
-		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 60s). If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
+		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 60s). " +
+			"If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
 	}
 	return path
 }
@@ -67,7 +77,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 	if entry.Signer == "" {
 		// Keep the words "has no access tokens". Vault's errors have no code, so package client matches them to fall back to creds/.
-		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
+		return nil, usererror.New(usererror.NoSigner,
+			"this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
 			req.name, req.name)
 	}
 	b.store.RecordTokenRead(req.name)
@@ -110,6 +121,7 @@ func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, 
 		return asked, nil
 	}
 	return granted, []string{fmt.Sprintf(
-		"the identity domain issues tokens for %s, although token_ttl is %s: set token_ttl of signers/%s to match, or end its scope with a space and urn:opc:resource:expiry=%d",
+		"the identity domain issues tokens for %s, although token_ttl is %s: "+
+			"set token_ttl of signers/%s to match, or end its scope with a space and urn:opc:resource:expiry=%d",
 		granted.Round(time.Second), asked, signer, seconds(asked))}
 }

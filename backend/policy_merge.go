@@ -32,7 +32,8 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 		p.RotationSchedule = ""
 	}
 	schedule = p.RotationSchedule
-	if set(f, "rotation_schedule", &schedule, ""); schedule == "" {
+	set(f, "rotation_schedule", &schedule, "")
+	if schedule == "" {
 		p.RotationWindow = 0 // a window needs a schedule
 	}
 	for _, field := range policyRows() {

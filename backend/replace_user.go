@@ -25,8 +25,9 @@ func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) erro
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
 	err := checkLoginsKept(old, next, f, confirmation)
 	if err != nil && old.Standby != nil && old.Accounts()[1] == next.Account() {
-		return usererror.New(usererror.ReplacesUser, "nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
-			"omit both user names and their passwords, or send %s to replace them", confirmation)
+		return usererror.New(usererror.ReplacesUser,
+			"nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
+				"omit both user names and their passwords, or send %s to replace them", confirmation)
 	}
 	return err
 }
@@ -38,7 +39,8 @@ func checkLoginsKept(old, next store.Entry, f fields, confirmation string) error
 	if !lost || get(f, "replace_user", false) {
 		return nil
 	}
-	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send %s to replace the user",
+	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: "+
+		"write the other user under another name, or send %s to replace the user",
 		login.Username, oracle.Host(old.Endpoint().URL), confirmation)
 }
 

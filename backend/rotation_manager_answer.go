@@ -48,7 +48,8 @@ func (a managerAnswer) warning(registers bool, err error) string {
 	case a == managerOK:
 		return ""
 	case a == managerAbsent && registers:
-		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there: " + ownSchedule + ", so you need not do anything"
+		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there: " +
+			ownSchedule + ", so you need not do anything"
 	case a == managerAbsent:
 		return "" // without a rotation manager, there is no job to deregister
 	case a == managerSilent && registers:

@@ -117,7 +117,8 @@ func checkSignerLists(s account.Signer) error {
 		return usererror.BadRequest("allowed_usernames must list the integration users, because with * the signer could get tokens for any user of Fusion")
 	}
 	if len(s.AllowedServerHosts) == 0 {
-		return usererror.BadRequest("allowed_server_hosts is required: list the hosts of the pods whose users are in this domain, such as abcd.fa.us2.oraclecloud.com")
+		return usererror.BadRequest("allowed_server_hosts is required: " +
+			"list the hosts of the pods whose users are in this domain, such as abcd.fa.us2.oraclecloud.com")
 	}
 	return nil
 }

@@ -51,7 +51,8 @@ func (c *Checker) begin(name string) (end func()) {
 	return func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if c.running[name]--; c.running[name] == 0 {
+		c.running[name]--
+		if c.running[name] == 0 {
 			delete(c.running, name)
 		}
 	}
@@ -245,7 +246,8 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		Login: func(ctx context.Context) oracle.Findings {
 			return c.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0, Permit: options.Permit, NotIfJustReplaced: options.By == account.ByEngine,
+		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0,
+		Permit:   options.Permit, NotIfJustReplaced: options.By == account.ByEngine,
 		Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}
 }

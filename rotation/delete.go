@@ -20,7 +20,9 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 			return err
 		}
 		if entry, _ := w.cache.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
-			return usererror.New(usererror.RotationOpen, "a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
+			return usererror.New(usererror.RotationOpen,
+				"a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, "+
+					"or delete with force=true, which deletes every password that may be valid", name)
 		}
 		known, found := w.cache.Directory(name)
 		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
@@ -43,7 +45,9 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		entry, found := w.cache.EntryOf(name)
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
-			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
+			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): "+
+				"name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid",
+				phase)
 		}
 		if err := w.tokens.PinPod(ctx, entry.Signer); err != nil {
 			return err

@@ -69,7 +69,8 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)
 	}
-	if result.Action = action; err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+	result.Action = action
+	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		result.Failed, result.Reason = true, "storage"
 		e.vault.Logger().Error("the rotation or check of a directory could not go on", "directory", name, "error", err)
 	}

@@ -248,7 +248,8 @@ func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 		l.Charges = nil
 		return l
 	})
-	if unlock(); err == nil {
+	unlock()
+	if err == nil {
 		c.lookUps.ForgetToken(target)
 		c.LogIn(ctx, name)
 	}

@@ -52,7 +52,10 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	}
 	rules.MinLength, rules.MaxLength = d.MinLength, d.MaxLength
 	rules.MinLower, rules.MinUpper, rules.MinDigits = d.MinLower, d.MinUpper, d.MinDigits
-	rules.MinSpecial, rules.MaxSpecial, rules.MinAlphas, rules.MinAlphanumerics = d.MinSpecial, d.MaxSpecial, d.MinAlphas, d.MinAlphanumerics
+	rules.MinSpecial = d.MinSpecial
+	rules.MaxSpecial = d.MaxSpecial
+	rules.MinAlphas = d.MinAlphas
+	rules.MinAlphanumerics = d.MinAlphanumerics
 	rules.MinUnique, rules.MaxRepeated, rules.StartsWithLetter = d.MinUnique, d.MaxRepeated, d.StartsWithLetter
 	rules.Allowed, rules.Forbidden, rules.Required = d.Allowed, d.Forbidden, d.Required
 	if d.MinNew > 0 {
@@ -65,7 +68,8 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 func (p *passwordSource) Jitter() float64 { return p.jitter() }
 
 func randomJitter() float64 {
-	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter) //nolint:gosec // G404: it spreads retries and keeps no secret
+	//nolint:gosec // G404: it spreads retries and keeps no secret
+	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter)
 }
 
 // draw generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
@@ -90,7 +94,9 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 
 // regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
 // already sent, cred is returned unchanged, because Oracle may have set that password.
-func (r *Rotator) regenerateIfRulesChanged(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
+func (r *Rotator) regenerateIfRulesChanged(
+	ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus,
+) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil
 	}

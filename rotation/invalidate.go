@@ -161,7 +161,9 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	if err != nil {
 		return account.Reset{}, account.NoFailure, err
 	}
-	cred.Current, cred.Standby, cred.Integration = account.Passwords{Username: target.Username}, nil, target.Integration
+	cred.Current = account.Passwords{Username: target.Username}
+	cred.Standby = nil
+	cred.Integration = target.Integration
 	seen, outcome, err := e.rotator.find(ctx, cred)
 	if err != nil || outcome.Error != account.NoFailure {
 		return failedReset(target, outcome), outcome.Error, err

@@ -290,7 +290,8 @@ func (v *Verifier) VerifyToken(
 	}
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
 	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now()))
-	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
+	ledger = a.applicable(ledger)
+	if a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}

@@ -169,12 +169,15 @@ func (w *Writer) movedIntegration(move store.Move, name string, old store.Integr
 	idle := old.Rotation.Phase() == account.PhaseIdle
 	s, _ := w.cache.Snapshot(name)
 	change := IntegrationChange{
-		Entry:               old.Clone(),
-		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair rotates its standby, so the current account can be tested meanwhile
+		Entry: old.Clone(),
+		// A pair rotates its standby, so the current account can be tested meanwhile.
+		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()),
 		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),
 		TokenVerification:   old.Signer != "",
 	}
-	change.Entry.ServerURL, change.Entry.CACert, change.Entry.Rotation = target.URL, target.CACert, old.Rotation.Moved()
+	change.Entry.ServerURL = target.URL
+	change.Entry.CACert = target.CACert
+	change.Entry.Rotation = old.Rotation.Moved()
 	return change, nil
 }
 

@@ -132,5 +132,6 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil || look.Login != oracle.LoginRefused {
 		return err
 	}
-	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, name)
+	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): "+
+		"create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, name)
 }

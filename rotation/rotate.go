@@ -203,7 +203,8 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 			outcome.Error = account.CurrentRefused
 		}
 	case oracle.SetNotDone:
-		if outcome.Error = account.NotDone; setting.Answer.Delivery == oracle.NotSent {
+		outcome.Error = account.NotDone
+		if setting.Answer.Delivery == oracle.NotSent {
 			outcome.Error = account.DirectorySilent
 		}
 	case oracle.SetUnknown:

@@ -301,7 +301,8 @@ func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 	case !runs && now.Before(s.Integration.PausedUntil):
 		result.Action, result.Reason = account.ActionSkip, string(account.ReasonPaused)
 	case !runs:
-		result.Action, result.Reason = account.ActionSkip, string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
+		result.Action = account.ActionSkip
+		result.Reason = string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
 	}
 	return result, true
 }

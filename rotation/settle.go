@@ -119,7 +119,8 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 		if err != nil || !next {
 			return outcome, err
 		}
-		if tried = true; by == account.ByPerson { // an operator's request may send only one login
+		tried = true
+		if by == account.ByPerson { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
@@ -231,7 +232,9 @@ func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account
 	})
 }
 
-func (r *Rotator) tryKept(ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate) (outcome Outcome, next bool, err error) {
+func (r *Rotator) tryKept(
+	ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate,
+) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Side(side)
 	refused, err := r.refusedSince(ctx, cred, passwords, candidate.Password, time.Time{})
 	if err != nil || refused {

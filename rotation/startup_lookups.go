@@ -44,7 +44,8 @@ func (e *Engine) lookUpAll(ctx context.Context) {
 		domains.Go(func() {
 			limiter := rate.NewLimiter(lookupsPerSecond, 1)
 			for delay := firstLookupRetry; ; delay = min(2*delay, maxLookupRetry) {
-				if names = e.lookUpEach(ctx, limiter, names, started); len(names) == 0 || !jobs.Sleep(ctx, delay) {
+				names = e.lookUpEach(ctx, limiter, names, started)
+				if len(names) == 0 || !jobs.Sleep(ctx, delay) {
 					return
 				}
 			}

@@ -52,7 +52,8 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 			}
 			record := account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
 			_, fresh := s.Ledger.Evidence()
-			record.AtDomain, record.DirectorySilent = verified.atDomain, s.Integration.Directory != "" && s.Integration.NoPassword && !fresh
+			record.AtDomain = verified.atDomain
+			record.DirectorySilent = s.Integration.Directory != "" && s.Integration.NoPassword && !fresh
 			return record
 		},
 	})

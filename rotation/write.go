@@ -209,7 +209,8 @@ func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, 
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new password: if status shows a hold, use reconcile with action=release")
 		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
 	case !tried:
-		m.Warnings = append(m.Warnings, "Oracle refused this password before, so the engine does not try it by itself: if it is right and the account was unlocked since, use reconcile with action=release")
+		m.Warnings = append(m.Warnings, "Oracle refused this password before, so the engine does not try it by itself: "+
+			"if it is right and the account was unlocked since, use reconcile with action=release")
 	}
 }
 
@@ -365,8 +366,10 @@ func errReplaced(req Write, d account.Decision, field, name string, old store.In
 			"correct it; if somebody set it again in Oracle, write it to reconcile/%s action=adopt password=@FILE", name)
 	}
 	if old.ID == "" {
-		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; "+
+			"if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
 	}
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
+		"if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
 		account.Denied(d), field, name, old.CredentialVersion)
 }

@@ -101,7 +101,9 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	switch decision.Denial {
 	case account.Allowed:
 	case account.DenyRejected:
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, "+
+			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
+			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	default:
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(decision))
 	}
@@ -120,9 +122,12 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 		return err
 	}
 	if old.ID == "" {
-		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
+		return usererror.New(usererror.PasswordReplaced,
+			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
 	}
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt", account.Denied(decision), req.Name)
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
+		"if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt",
+		account.Denied(decision), req.Name)
 }
 
 // directoryRefusal returns an error if the look-up's result prevents the write.
@@ -132,9 +137,12 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 	case look.Answered():
 		return nil
 	case look.Login == oracle.LoginRefused && entry.Kind == oracle.IdentityDomain:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
+			"compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
 	case look.Login == oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): look at the user in Oracle before you try again, because about five failed logins lock it", userField, secretField, look.Answer.HTTPStatus)
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
+			"look at the user in Oracle before you try again, because about five failed logins lock it",
+			userField, secretField, look.Answer.HTTPStatus)
 	case look.Answer.Outcome.MayLackPrivilege() && entry.Kind == oracle.FusionDirectory:
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the user is not allowed to look users up (%s): %s",
 			account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
@@ -142,7 +150,8 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up (%s): %s; "+
 			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
 	}
-	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.DirectoryCouldNotAsk(look.Answer, entry.URL))
+	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.",
+		account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 
 func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
@@ -152,7 +161,8 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			return err
 		}
 		if stored.ID != seen.ID || stored.Revision != seen.Revision {
-			return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
+			return usererror.New(usererror.Conflict,
+				"nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
 		}
 		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
 			return err
@@ -189,6 +199,7 @@ func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryC
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more")
 		w.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
 	case !tried:
-		m.Warnings = append(m.Warnings, "Oracle refused this secret before, so the engine does not try it by itself: if it is right and the user was unlocked since, send it once more")
+		m.Warnings = append(m.Warnings, "Oracle refused this secret before, so the engine does not try it by itself: "+
+			"if it is right and the user was unlocked since, send it once more")
 	}
 }

@@ -31,7 +31,9 @@ func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.Integrat
 		return nil, nil
 	}
 	if m.RemovesPassword && !tokensProven(w.cache, req.Name, m, verified) {
-		return nil, usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
+		return nil, usererror.New(usererror.PasswordNeeded,
+			"nothing was stored, because the password is kept until a token of %s has opened a module: "+
+				"add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
 	}
 	return verified, nil
 }
@@ -56,16 +58,21 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
-		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",
+		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
+			"check that the user is in that domain, active and with the same spelling, and read signers/%s",
 			m.Entry.Username, account.AnswerText(f.Cause), m.Entry.Signer)
 	case f.Login == oracle.LoginRefused:
-		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
+		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
+			"but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
 			m.Entry.Username, oracle.Host(m.Entry.ServerURL), m.Entry.Signer)
 	case f.Login != oracle.LoginAccepted && f.Probe != "":
-		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s To store it anyway, send verify_connection=false.",
+		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
+			"nothing was stored, because the user's token could not be tested: %s To store it anyway, send verify_connection=false.",
 			account.CouldNotAsk(f, m.Entry.ServerURL)))
 	case f.Login != oracle.LoginAccepted:
-		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
+		return nil, usererror.ThrottledIf(f.Cause.Throttled(),
+			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
+				"To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
 	}
 	if missing := account.MissingPrivileges(f.Modules); missing != "" {
 		return nil, usererror.New(usererror.NoPrivilege, "nothing was stored: the token works, but the user has no privilege for %s", missing)

@@ -80,7 +80,8 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // the denial may also mean that a concurrent rotation replaced the password
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
+			account.Denied(verification.Decision)) // the denial may also mean that a concurrent rotation replaced the password
 	}
 	if req.DryRun {
 		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
@@ -128,25 +129,36 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		hold := account.HoldOf(verification.Ledger, policy, time.Now())
 		hold.Refused += verification.Ledger.ReaderFailures // Oracle counts those of applications too
 		if until, lags := verification.Ledger.LagsUntil(policy, time.Now()); lags {
-			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401). They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
-				"%s in a row now: if the password is right, store it with verify_connection=false, and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
+			return usererror.New(usererror.LoginRefused,
+				"nothing was stored, because Oracle refused this user name and password (HTTP 401). "+
+					"They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
+					"%s in a row now: if the password is right, store it with verify_connection=false, "+
+					"and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
 		}
 		if words := account.DirectoryText(verification.Ledger); words != "" {
-			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
+			return usererror.New(usererror.LoginRefused, "nothing was stored, "+
+				"because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
 		}
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
-			"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again", refusedLogins(hold.Refused))
+		return usererror.New(usererror.LoginRefused,
+			"nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: "+
+				"they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
+				"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again",
+			refusedLogins(hold.Refused))
 	case oracle.LoginUnanswered:
-		return usererror.New(usererror.LoginUnanswered, "nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-			"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
+		return usererror.New(usererror.LoginUnanswered,
+			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
+				"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
 	case oracle.LoginUnproved:
-		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
+		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
+			"%s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) == len(f.Modules) {
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but every selected module answers 403. The user has no privilege for %s. %s",
+		return usererror.New(usererror.NoPrivilege,
+			"nothing was stored: the login works, but every selected module answers 403. The user has no privilege for %s. %s",
 			account.MissingPrivileges(f.Modules), account.LocationAdvice)
 	} else if len(forbidden) > 0 {
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user has no privilege for %s", account.MissingPrivileges(f.Modules))
+		return usererror.New(usererror.NoPrivilege,
+			"nothing was stored: the login works, but the user has no privilege for %s", account.MissingPrivileges(f.Modules))
 	}
 	return nil
 }
@@ -171,10 +183,12 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 func moduleWarnings(f oracle.Findings) []string {
 	var warnings []string
 	if names := modulesWith(f, oracle.Missing); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("this pod has no REST resource for %s: deselect the module, or set probes to a resource that the pod has", strings.Join(names, ", ")))
+		warnings = append(warnings, fmt.Sprintf("this pod has no REST resource for %s: "+
+			"deselect the module, or set probes to a resource that the pod has", strings.Join(names, ", ")))
 	}
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("%s returned no row: if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
+		warnings = append(warnings, fmt.Sprintf("%s returned no row: "+
+			"if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
 	}
 	if text := account.ModuleErrors(f.Modules); text != "" {
 		warnings = append(warnings, text)

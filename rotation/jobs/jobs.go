@@ -71,7 +71,8 @@ func (g *Group) Loop(ctx context.Context, setup func(), loop func(running, work 
 // Stop refuses new jobs, calls teardown, waits briefly for the running jobs, and then cancels them.
 func (g *Group) Stop(teardown func()) {
 	g.mu.Lock()
-	if g.stopping = true; g.stopLoop != nil {
+	g.stopping = true
+	if g.stopLoop != nil {
 		g.stopLoop()
 	}
 	g.mu.Unlock()

@@ -65,7 +65,8 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	event.Entity = EntityOf(ctx, event.Actor)
 	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
 	if entry, ok := value.(Entry); ok {
-		if event.ServerURL = entry.Endpoint().URL; len(entry.Logins()) > 0 {
+		event.ServerURL = entry.Endpoint().URL
+		if len(entry.Logins()) > 0 {
 			event.Account = cmp.Or(event.Account, entry.Logins()[0].Username)
 		}
 	}
@@ -217,7 +218,8 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
 		return page, err
 	}
-	page.CompleteSince, q.From = clock.Later(page.CompleteSince, s.auditCutoff()), clock.Later(q.From, s.auditCutoff())
+	page.CompleteSince = clock.Later(page.CompleteSince, s.auditCutoff())
+	q.From = clock.Later(q.From, s.auditCutoff())
 	ids, err := s.auditIDs(ctx, q)
 	if err != nil {
 		return page, err
@@ -227,7 +229,8 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	}
 	entries, errs := make([]auditEntry, len(ids)), make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
-		if _, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i]); errors.Is(errs[i], ErrDamaged) {
+		_, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i])
+		if errors.Is(errs[i], ErrDamaged) {
 			return nil
 		}
 		return errs[i]

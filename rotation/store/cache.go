@@ -135,7 +135,8 @@ func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot := c.baseSnapshot(name, &k)
-	snapshot.Violations, snapshot.StorageFailing = violations(c, name, k.Entry), c.writeFailing || c.unstored[name]
+	snapshot.Violations = violations(c, name, k.Entry)
+	snapshot.StorageFailing = c.writeFailing || c.unstored[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
 		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).Age(directory.PasswordSet())
 	}
@@ -336,7 +337,8 @@ func (p *podLogins) add(name string, k CachedIntegration) {
 	if !k.Entry.NoPassword {
 		p.last[pod] = clock.Later(p.last[pod], clock.Later(k.Record.LastSuccess, k.standby().LastSuccess))
 	}
-	if delete(p.ended, name); k.Record.Reported.Reason == account.ReasonPasswordsEnded {
+	delete(p.ended, name)
+	if k.Record.Reported.Reason == account.ReasonPasswordsEnded {
 		p.ended[name] = pod
 	}
 }

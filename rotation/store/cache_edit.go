@@ -38,10 +38,12 @@ func setSettings(settings Settings) cacheEdit {
 // setPolicy caches a policy, or removes it if policy is nil.
 func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
 	return func(c *Cache) []Reference {
-		if delete(c.policies, name); policy != nil {
+		delete(c.policies, name)
+		if policy != nil {
 			c.policies[name] = *policy
 		}
-		if delete(c.damagedPolicies, name); damaged {
+		delete(c.damagedPolicies, name)
+		if damaged {
 			c.damagedPolicies[name] = true
 		}
 		return c.revise(c.findLocked(refersTo(PolicyRef(name))))
@@ -51,7 +53,8 @@ func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
 // setSigner caches a signer, or removes it if entry is nil.
 func setSigner(name string, entry *SignerEntry) cacheEdit {
 	return func(c *Cache) []Reference {
-		if delete(c.signers, name); entry != nil {
+		delete(c.signers, name)
+		if entry != nil {
 			c.signers[name] = entry.withoutSecrets()
 		}
 		return c.revise(slices.Concat(c.signers[name].References(), []Reference{SignerRef(name)}, c.findLocked(refersTo(SignerRef(name)))))
@@ -67,7 +70,8 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 			before = old.Entry.Account()
 			c.directoriesByAccount[before]--
 		}
-		if delete(c.directories, name); next != nil {
+		delete(c.directories, name)
+		if next != nil {
 			after = next.Entry.Account()
 			c.directories[name] = CachedDirectory{next.Entry.withoutSecret(), next.Health}
 			c.directoriesByAccount[after]++

@@ -131,7 +131,10 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 		c.pods.add(name, k)
 	}
 	c.loads++
-	c.epoch, c.revision, c.deleted, c.changes = rand.Text()[:8], 0, map[string]int64{}, nil
+	c.epoch = rand.Text()[:8]
+	c.revision = 0
+	c.deleted = map[string]int64{}
+	c.changes = nil
 	return true
 }
 
@@ -234,7 +237,8 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	damaged := false
 	get := func(what string, target versioned) (bool, error) {
 		found, err := c.disk.get(ctx, key, target)
-		if damaged = errors.Is(err, ErrDamaged); damaged {
+		damaged = errors.Is(err, ErrDamaged)
+		if damaged {
 			c.logError(what+" cannot be read and is left out; deleting it by name is possible", noun, name, "error", err)
 			return false, nil
 		}

@@ -68,8 +68,12 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (accoun
 func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
 	snapshot := s.cache.SnapshotWith(owner.Name, entry)
-	cred.Method, cred.Policy, cred.Integration, cred.ServerURL = entry.Method(), snapshot.Policy, snapshot.Integration, entry.ServerURL
-	if cred.Ledger = snapshot.Ledger; snapshot.Standby != nil {
+	cred.Method = entry.Method()
+	cred.Policy = snapshot.Policy
+	cred.Integration = snapshot.Integration
+	cred.ServerURL = entry.ServerURL
+	cred.Ledger = snapshot.Ledger
+	if snapshot.Standby != nil {
 		cred.Ledger = snapshot.Standby.Ledger
 	}
 	cred.Endpoint = s.cache.PodEndpoint(entry)
@@ -123,7 +127,9 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 
 // recordStep stores the check record and history event of a rotation step. The parameter "was" is the ledger from before the
 // rotation. It is used to compute the old state, so that temporary states during the rotation do not appear in the history.
-func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
+func (s *Store) recordStep(
+	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step,
+) error {
 	records := old
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
 	if entry.Standby != nil && entry.Username != stored.Username {

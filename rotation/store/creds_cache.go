@@ -134,7 +134,8 @@ func (s *credsCache) end(name string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.changes++
-	if s.writing[name]--; s.writing[name] == 0 {
+	s.writing[name]--
+	if s.writing[name] == 0 {
 		delete(s.writing, name)
 	}
 	if succeeded {

@@ -44,7 +44,10 @@ type DirectoryEntry struct {
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
 	passwords := e.Passwords().withoutSecrets()
-	e.Secret, e.Previous, e.Candidates, e.Rotation = "", passwords.Previous, passwords.Candidates, e.Rotation.withoutSecrets()
+	e.Secret = ""
+	e.Previous = passwords.Previous
+	e.Candidates = passwords.Candidates
+	e.Rotation = e.Rotation.withoutSecrets()
 	return e
 }
 
@@ -65,8 +68,14 @@ func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	if passwords.Password != e.Secret {
 		e.PasswordSetTime = cred.Current.Set
 	}
-	e.Secret, e.LoginRevision, e.LoggedIn, e.KnownUser = passwords.Password, passwords.LoginRevision, passwords.LoggedIn, passwords.KnownUser
-	e.Previous, e.Candidates, e.Rotation, e.Own = passwords.Previous, passwords.Candidates, e.Rotation.with(cred), passwords.Own
+	e.Secret = passwords.Password
+	e.LoginRevision = passwords.LoginRevision
+	e.LoggedIn = passwords.LoggedIn
+	e.KnownUser = passwords.KnownUser
+	e.Previous = passwords.Previous
+	e.Candidates = passwords.Candidates
+	e.Rotation = e.Rotation.with(cred)
+	e.Own = passwords.Own
 	e.Revision++
 	return e
 }
@@ -76,7 +85,8 @@ func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Password
 
 // Clone returns a copy that can be modified without affecting the cache.
 func (e DirectoryEntry) Clone() DirectoryEntry {
-	e.AllowedUsernames, e.AllowedServerHosts = slices.Clone(e.AllowedUsernames), slices.Clone(e.AllowedServerHosts)
+	e.AllowedUsernames = slices.Clone(e.AllowedUsernames)
+	e.AllowedServerHosts = slices.Clone(e.AllowedServerHosts)
 	e.AllowedIntegrations, e.Candidates = slices.Clone(e.AllowedIntegrations), slices.Clone(e.Candidates)
 	return e
 }
@@ -215,7 +225,8 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
 	d, policy := k.Entry.ToAccount(name), c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
-	d.Password, d.PasswordsMayHaveEnded = policy.Age(k.Entry.PasswordSet()), !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
+	d.Password = policy.Age(k.Entry.PasswordSet())
+	d.PasswordsMayHaveEnded = !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 

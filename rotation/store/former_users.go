@@ -101,7 +101,8 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 		targets[i].LoginsEnded = ended
 		asUser := entry
 		asUser.Username, asUser.Standby = target.Username, nil
-		targets[i].Integration, targets[i].Ledger = c.SnapshotWith(name, asUser).Integration, c.LedgerOf(entry.accountOf(target.FormerUser))
+		targets[i].Integration = c.SnapshotWith(name, asUser).Integration
+		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
 	return targets
 }

@@ -136,7 +136,8 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 	if err != nil {
 		return stored, err
 	}
-	if passwords = entry.passwordsOf(seen.Integration); passwords == nil {
+	passwords = entry.passwordsOf(seen.Integration)
+	if passwords == nil {
 		return stored, nil
 	}
 	*passwords = passwords.loggedIn(at)

@@ -36,7 +36,8 @@ func (m Move) Target(entry Entry) (target Endpoint, changed bool) {
 	if directory, _ := entry.(DirectoryEntry); target.URL != m.From || !isIntegration && directory.Kind != oracle.FusionDirectory {
 		return target, false
 	}
-	if target.URL = m.To; m.CACert != nil {
+	target.URL = m.To
+	if m.CACert != nil {
 		target.CACert = *m.CACert
 	}
 	return target, target != entry.Endpoint()
@@ -150,7 +151,8 @@ func (s *Store) AuditMove(
 	}
 	return func(ctx context.Context, moveErr error) error {
 		for i := range events {
-			if events[i].Result = account.ResultMoved; moveErr != nil {
+			events[i].Result = account.ResultMoved
+			if moveErr != nil {
 				events[i].Result = account.ResultFailed
 				events[i].Values["error"] = cmp.Or(string(usererror.CodeOf(moveErr)), "internal")
 			}

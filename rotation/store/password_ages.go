@@ -103,7 +103,8 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 	}
 	now := clock.Now().UTC()
 	for _, p := range next.passwords() {
-		if p.Age = (account.AuditAge{}); p.Password == "" {
+		p.Age = account.AuditAge{}
+		if p.Password == "" {
 			if i := slices.IndexFunc(old.passwords(), func(o *PasswordsEntry) bool { return o.anyPod() == p.anyPod() }); i >= 0 {
 				p.Age = ages[i] // a retired password keeps ageing in Oracle
 			} else {
@@ -227,7 +228,10 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []accou
 			Username: passwords[i].Username, MaxAgeSeconds: int64(rules.MaxAge / time.Second), DirectoryLimit: rules.FromDirectory,
 		}
 		if !age.HeldSince.IsZero() {
-			facts.SetTime, facts.SetSource, facts.HeldSince, facts.Withdrawn = age.SetTime(), age.Source, age.HeldSince, age.Withdrawn
+			facts.SetTime = age.SetTime()
+			facts.SetSource = age.Source
+			facts.HeldSince = age.HeldSince
+			facts.Withdrawn = age.Withdrawn
 			facts.Unverified, facts.Retired = !entry.NoPassword && !passwords[i].LoggedIn, entry.NoPassword
 		}
 		users, user = append(users, facts), cmp.Or(user.Standby, user)

@@ -84,12 +84,17 @@ func (e PasswordsEntry) keptUntil() (last, full time.Time) {
 // with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and LoggedIn flag.
 func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	if e.Password != passwords.Stored.Reveal() {
-		e.PasswordSetTime, e.PasswordSetSource, e.LoggedIn, e.Own = passwords.Set, SetAssumed, false, passwords.Own
+		e.PasswordSetTime = passwords.Set
+		e.PasswordSetSource = SetAssumed
+		e.LoggedIn = false
+		e.Own = passwords.Own
 		if passwords.SetByUs {
 			e.PasswordSetSource = setByEngine
 		}
 	}
-	e.Username, e.LoginRevision, e.Password = passwords.Username, passwords.LoginRevision, passwords.Stored.Reveal()
+	e.Username = passwords.Username
+	e.LoginRevision = passwords.LoginRevision
+	e.Password = passwords.Stored.Reveal()
 	e.LoggedIn, e.KnownUser = e.LoggedIn || passwords.LoggedIn, e.KnownUser || passwords.KnownUser
 	e.Previous, e.PreviousSet, e.Candidates = passwords.Previous.Reveal(), passwords.PreviousSet, nil
 	for _, c := range passwords.Candidates {
@@ -168,7 +173,8 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	return account.RotationStatus{
 		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
 		Retry: e.Retry, KeptWait: e.KeptWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
-		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Kept: passwords.Kept(), KeptUntil: last, FullUntil: full, Previous: passwords.Previous != "",
+		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: passwords.Previous != "",
+		Kept: passwords.Kept(), KeptUntil: last, FullUntil: full,
 	}
 }
 
@@ -195,7 +201,10 @@ func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) 
 		next.LoggedIn, next.KnownUser = false, false
 	}
 	if !same {
-		next.Previous, next.PreviousSet, next.Candidates, next.Own = "", time.Time{}, nil, false
+		next.Previous = ""
+		next.PreviousSet = time.Time{}
+		next.Candidates = nil
+		next.Own = false
 		return next
 	}
 	if next.Password == old.Password {

@@ -21,7 +21,8 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	for i, login := range next.Logins() {
 		field, err := "signer", checkSignerUse(c, name, old, next, login.Username)
 		if err == nil && hasDirectory {
-			field, err = "directory", directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
+			field = "directory"
+			err = directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
 		}
 		if i > 0 {
 			field = login.UserField
@@ -69,7 +70,8 @@ func SignerServes(signer account.Signer, name string, entry IntegrationEntry, us
 func checkSoleUser(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
-			return usererror.New(usererror.UserTaken, "integration %q already has this user, and a signer serves a user in one integration only: use another user, or delete one of the two", other)
+			return usererror.New(usererror.UserTaken, "integration %q already has this user, "+
+				"and a signer serves a user in one integration only: use another user, or delete one of the two", other)
 		}
 	}
 	return nil
@@ -104,7 +106,8 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 	}
 	for _, user := range before {
 		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
-		if others = append(others, index[user]...); len(index[user]) == 0 {
+		others = append(others, index[user]...)
+		if len(index[user]) == 0 {
 			delete(index, user)
 		}
 	}

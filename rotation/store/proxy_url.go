@@ -19,7 +19,8 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 	canonical, syntaxErr := oracle.ParseServerURL("https://" + authority)
 	address, err := url.Parse(text)
 	if cmp.Or(err, syntaxErr) != nil || len(text) > maxLength || address.Scheme != "http" && address.Scheme != "https" {
-		return nil, usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: scheme, host and port, such as http://127.0.0.1:9721")
+		return nil, usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: " +
+			"scheme, host and port, such as http://127.0.0.1:9721")
 	}
 	proxy, pod := url.URL{Host: oracle.Host(canonical)}, url.URL{Host: oracle.Host(serverURL)}
 	same := proxy.Hostname() == pod.Hostname()
@@ -27,7 +28,8 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 		same = IsLoopback(proxy.Hostname()) && proxy.Port() == pod.Port()
 	}
 	if same {
-		return nil, usererror.BadRequest("proxy_url must not be the pod, which would count the proxy's password as a failed login: send the proxy's own address")
+		return nil, usererror.BadRequest("proxy_url must not be the pod, which would count the proxy's password as a failed login: " +
+			"send the proxy's own address")
 	}
 	return address, nil
 }

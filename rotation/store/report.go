@@ -93,7 +93,9 @@ func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (st
 	defer c.mu.RUnlock()
 	changed := c.since(t.revision)
 	if t.epoch != c.epoch {
-		t.counted, t.states, t.access = make(map[string]counted, len(c.integrations)), map[account.State]int{}, map[account.Access]int{}
+		t.counted = make(map[string]counted, len(c.integrations))
+		t.states = map[account.State]int{}
+		t.access = map[account.Access]int{}
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 	for _, name := range changed {

@@ -77,7 +77,8 @@ func CheckUnused(c *Cache, ref Reference) error {
 		return nil
 	}
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 {
-		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.Noun(), ref.Name, usererror.SomeOf(users))
+		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first",
+			ref.Noun(), ref.Name, usererror.SomeOf(users))
 	}
 	return nil
 }

@@ -62,7 +62,8 @@ func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 	var kept []SigningKey
 	for _, k := range e.Keys {
 		if at := slices.IndexFunc(s.Keys, func(d account.SigningKey) bool { return d.Alias == k.Alias }); at >= 0 {
-			if k.SigningKey = s.Keys[at]; k.Destroyed {
+			k.SigningKey = s.Keys[at]
+			if k.Destroyed {
 				k.Private = ""
 			}
 			kept = append(kept, k)
@@ -84,7 +85,8 @@ func (e SignerEntry) withoutSecrets() SignerEntry {
 // Clone returns a copy that can be modified without affecting the cache.
 func (e SignerEntry) Clone() SignerEntry {
 	e.Keys = slices.Clone(e.Keys)
-	e.Signer.AllowedUsernames, e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedUsernames), slices.Clone(e.Signer.AllowedServerHosts)
+	e.Signer.AllowedUsernames = slices.Clone(e.Signer.AllowedUsernames)
+	e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedServerHosts)
 	e.Signer.AllowedIntegrations = slices.Clone(e.Signer.AllowedIntegrations)
 	return e
 }

@@ -226,7 +226,9 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 // standbyToAccount is ToAccount for the standby account of a pair.
 func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration := e.ToAccount(name)
-	integration.LoginRevision, integration.Username, integration.PasswordSet = e.Standby.LoginRevision, e.Standby.Username, e.Standby.PasswordSetTime
+	integration.LoginRevision = e.Standby.LoginRevision
+	integration.Username = e.Standby.Username
+	integration.PasswordSet = e.Standby.PasswordSetTime
 	integration.BecameCurrent, integration.Disabled = e.Standby.PasswordSetTime, false
 	integration.Rotation.Standby, integration.Rotation.Kept = true, e.Standby.Kept()
 	integration.Rotation.KeptUntil, _ = e.Standby.keptUntil()
@@ -303,7 +305,8 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
 	}
 	if found := target.stored().StorageVersion; found > storageVersion {
-		return false, fmt.Errorf("read %s from storage: it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
+		return false, fmt.Errorf("read %s from storage: "+
+			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
 			kind(key), found, storageVersion)
 	}
 	return true, nil

@@ -206,7 +206,8 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
 	name := after.Integration.Name
 	err := tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) {
-		if k.Entry, k.Record = entry, after.Record; after.Standby != nil {
+		k.Entry, k.Record = entry, after.Record
+		if after.Standby != nil {
 			k.checkResults = k.withStandby(after.Standby.Record)
 		}
 	}))

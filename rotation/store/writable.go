@@ -36,7 +36,8 @@ func (c *Cache) setWriteResult(key string, failed bool) {
 	if !isRecord || c.unstored[name] == failed {
 		return
 	}
-	if delete(c.unstored, name); failed {
+	delete(c.unstored, name)
+	if failed {
 		c.unstored[name] = true
 	}
 	c.markChangedLocked([]string{name})

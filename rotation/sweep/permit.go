@@ -160,12 +160,14 @@ func (s *Sweeper) leave(p *permit) {
 		s.permits.ready--
 		s.permits.storing++
 	} else {
-		if delete(s.slow, p.host); now.Sub(p.took) >= slowJob {
+		delete(s.slow, p.host)
+		if now.Sub(p.took) >= slowJob {
 			s.slow[p.host] = true
 		}
 		s.permits.pass(s.work.Limits().Total, now)
 	}
-	if s.running[p.host]--; s.running[p.host] == 0 {
+	s.running[p.host]--
+	if s.running[p.host] == 0 {
 		delete(s.running, p.host)
 	}
 	s.wake()

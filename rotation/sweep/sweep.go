@@ -183,7 +183,8 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time)
 		skipped = 0
 		line := s.queues[host]
 		e := line[0]
-		if s.queues[host] = line[1:]; len(line) > 1 {
+		s.queues[host] = line[1:]
+		if len(line) > 1 {
 			s.order = append(s.order, host)
 		} else {
 			delete(s.queues, host)

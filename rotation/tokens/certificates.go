@@ -35,7 +35,8 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	failure := ""
 	if !done {
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
-		m.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
+		m.vault.Logger().Warn("a certificate could not be imported into the identity domain",
+			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()

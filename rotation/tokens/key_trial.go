@@ -45,7 +45,8 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		var none NoTokenError
 		switch {
 		case err == nil:
-			t.issued, t.results[key.Alias] = true, account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
+			t.issued = true
+			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
 			t.cache.setResult(user, userResult{issued: time.Now()})
 			return token, nil
 		case !errors.As(err, &none):

@@ -123,9 +123,11 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		removed := false
 		if signer.Signer.Directory != "" {
 			answer := m.removeCertificate(ctx, signer, k)
-			if removed = answer.Outcome == oracle.OK; !removed {
+			removed = answer.Outcome == oracle.OK
+			if !removed {
 				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
-				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
+				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, "+
+					"and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
 		}
 		if removed || signer.Signer.MayForget(k.SigningKey, now) {

@@ -123,7 +123,9 @@ func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 }
 
 // changeSigner applies change to a stored signer, and stores the result unless change returns an error.
-func (m *Manager) changeSigner(ctx context.Context, name string, change func(store.SignerEntry) (store.SignerEntry, error)) (entry store.SignerEntry, err error) {
+func (m *Manager) changeSigner(
+	ctx context.Context, name string, change func(store.SignerEntry) (store.SignerEntry, error),
+) (entry store.SignerEntry, err error) {
 	err = m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		if entry, err = m.store.Signer(ctx, name); err != nil {
 			return err

@@ -39,7 +39,8 @@ func IsNoToken(err error) bool {
 func (e NoTokenError) Error() string {
 	detail := account.AnswerText(e.Answer)
 	if e.Refusal == oracle.NotRefused {
-		return "the identity domain could not be queried for a token (" + detail + "): try again in " + max(requestInterval, e.Answer.RetryAfter).Round(time.Second).String()
+		return "the identity domain could not be queried for a token (" + detail +
+			"): try again in " + max(requestInterval, e.Answer.RetryAfter).Round(time.Second).String()
 	}
 	return fmt.Sprintf("the identity domain issued no token (%s)", detail)
 }
@@ -158,7 +159,10 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
 	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
-			k.token, k.received, k.failed, k.err = token, time.Now(), time.Time{}, nil
+			k.token = token
+			k.received = time.Now()
+			k.failed = time.Time{}
+			k.err = nil
 		} else if IsNoToken(err) {
 			k.failed, k.err = time.Now(), err
 		}
