@@ -57,7 +57,7 @@
 //	                                  Snapshot.Due adds rotations
 //	how a check is recorded           checked.go
 //	what a success rests on           docs/design/evidence.md lists the functions
-//	restores and copies               ownership.go; rotation/start.go looks accounts up after a start
+//	restores and copies               ownership.go; rotation/startup_lookups.go looks accounts up after a start
 //	the ttl of a password             ttl.go
 //	which passwords are kept          passwords.go and credential.go
 //	token access                      token.go (records), token_verdict.go, token_guard.go (when to check), reason_token.go
@@ -65,7 +65,7 @@
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes
-//	gaps in the audit record          gap.go; rotation/store/gaps.go records them
+//	gaps in the audit record          gap.go; rotation/store/audit_gaps.go records them
 //	moving a pod                      rotation/move.go and rotation/store/moves.go
 //	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle
 //	requests to Oracle                package oracle
