@@ -49,7 +49,8 @@ func TestEndsEarly(t *testing.T) {
 	}{
 		"503": {
 			switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7"},
-			[]string{"answering", "rate-headers"}, "Retry-After: 7", true,
+			[]string{"answering", "rate-headers"},
+			"Retry-After: 7", true,
 		},
 		"a page":           {switches{Maintenance: oraclesim.MaintenancePage}, []string{"answering"}, "no password or token was sent", true},
 		"firewall as text": {switches{Firewall: oraclesim.FirewallText}, []string{"answering"}, "WAF for SaaS", true},
@@ -58,7 +59,8 @@ func TestEndsEarly(t *testing.T) {
 		"too many":         {switches{RateLimitEvery: 9, RetryAfter: "30"}, []string{"rate-headers"}, "Retry-After: 30, with a 429", false},
 		"barred by a 401": {
 			switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true},
-			[]string{"catalogue"}, "not from this address", false,
+			[]string{"catalogue"},
+			"not from this address", false,
 		},
 		"SCIM by 401": {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
 	}

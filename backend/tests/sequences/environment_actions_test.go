@@ -26,7 +26,7 @@ func (w *world) momentPasses(rt *rapid.T) {
 // restart stops the process as Vault does, or kills it, and starts a new one after a while.
 func (w *world) restart(rt *rapid.T) {
 	if rapid.Bool().Draw(rt, "killed") {
-		w.process.kill()
+		w.kill()
 	} else {
 		w.stop()
 	}
@@ -53,7 +53,7 @@ func (w *world) setEngineClock(rt *rapid.T) {
 	w.applyDelayedChanges()
 	w.suspended.kill()
 	w.suspended = nil
-	w.process.kill()
+	w.kill()
 	w.shiftTimes(-by)
 	w.clockSetBack -= by
 	w.forgetDeadlines()

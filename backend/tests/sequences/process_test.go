@@ -76,7 +76,7 @@ func (w *world) revive() {
 	}
 	switch {
 	case w.injector.isDead():
-		w.process.kill()
+		w.kill()
 		w.log("  a new process")
 		w.boot()
 	case w.injector.isSuspended():

@@ -48,7 +48,7 @@ func newWorld(rt *rapid.T, s *mounttest.SharedPod) *world {
 	w.process = &process{}
 	rt.Cleanup(func() {
 		w.suspended.kill()
-		w.process.kill()
+		w.kill()
 	})
 	return w
 }
