@@ -52,3 +52,31 @@ func listPath(noun, synopsis string, do operation) *framework.Path {
 		HelpDescription: fmt.Sprintf("\n    vault list oracle-financials/%s\n", noun),
 	}
 }
+
+func textField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeString, Description: description}
+}
+
+func int64Field(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeInt64, Description: description}
+}
+
+func timeField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeTime, Description: description}
+}
+
+func mapField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeMap, Description: description}
+}
+
+func intField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeInt, Description: description}
+}
+
+func boolField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeBool, Description: description}
+}
+
+func durationField(description string) *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeDurationSecond, Description: description}
+}

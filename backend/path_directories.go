@@ -15,14 +15,11 @@ import (
 
 // directoryContent returns the schema of a directory read. A write accepts the same fields.
 func directoryContent() map[string]*framework.FieldSchema {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
-	}
 	return map[string]*framework.FieldSchema{
-		"type":      text("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
-		"url":       text("Address of the pod (for fusion) or of the identity domain (for identity_domain). Required."),
-		"username":  text("fusion: a user with the privilege Use REST Service - Identity Integration."),
-		"client_id": text("identity_domain: ID of an OAuth client that is allowed to read users."),
+		"type":      textField("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
+		"url":       textField("Address of the pod (for fusion) or of the identity domain (for identity_domain). Required."),
+		"username":  textField("fusion: a user with the privilege Use REST Service - Identity Integration."),
+		"client_id": textField("identity_domain: ID of an OAuth client that is allowed to read users."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users that the engine may read and change through this directory. " +
@@ -34,7 +31,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 				"Required for this type. A fusion directory serves only its own host.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
-		"policy": text("Name of the policy for the directory's own password. " +
+		"policy": textField("Name of the policy for the directory's own password. " +
 			"Without one, the ages of the default policy apply, but not its schedule."),
 		"password_set_time": {
 			Type:        framework.TypeTime,
@@ -42,16 +39,16 @@ func directoryContent() map[string]*framework.FieldSchema {
 		},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
-		"ca_cert":              text("PEM certificates to trust for this directory in addition to the system's."),
+		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
-		"state":                text("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),
-		"message":              text("Read only: explains the state and the next step."),
+		"state":                textField("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),
+		"message":              textField("Read only: explains the state and the next step."),
 		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last answer, accurate to five minutes."},
 		"held_since":           {Type: framework.TypeTime, Description: "Read only: start of the hold on its logins."},
-		"rotation_phase":       text("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
+		"rotation_phase":       textField("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
 		"last_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the last rotation of its own password."},
-		"last_rotation_error":  text("Read only: why the last rotation of its own password failed. Absent if it succeeded."),
+		"last_rotation_error":  textField("Read only: why the last rotation of its own password failed. Absent if it succeeded."),
 	}
 }
 

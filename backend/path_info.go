@@ -8,16 +8,13 @@ import (
 )
 
 func pathInfo(b *backend) *framework.Path {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
-	}
 	return &framework.Path{
 		Pattern: "info$",
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.info, anyNode, "read", "info",
 				"Read the version of the plugin.", answers("The version.", map[string]*framework.FieldSchema{
-					"name": text("The plugin's name."), "version": text("Its version."), "commit": text("Commit from which it was built."),
-					"build_time": text("Time of that commit."), "sdk_version": text("Version of the Vault SDK that it uses."),
+					"name": textField("The plugin's name."), "version": textField("Its version."), "commit": textField("Commit from which it was built."),
+					"build_time": textField("Time of that commit."), "sdk_version": textField("Version of the Vault SDK that it uses."),
 				})),
 		},
 		HelpSynopsis:    "Version of the running plugin.",

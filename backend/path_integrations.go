@@ -14,18 +14,12 @@ import (
 
 // integrationContent returns the schema of an integration read. A write accepts the same fields.
 func integrationContent() map[string]*framework.FieldSchema {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
-	}
-	number := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeInt, Description: description}
-	}
 	return map[string]*framework.FieldSchema{
-		"server_url": text("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. Required."),
-		"username": text("User name of the Oracle integration user, spelled as in Fusion. " +
+		"server_url": textField("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. Required."),
+		"username": textField("User name of the Oracle integration user, spelled as in Fusion. " +
 			"Only one integration per user and pod is allowed. Required."),
 		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
-		"retry_attempts": number("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
+		"retry_attempts": intField("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
 		"modules": {
 			Type:        framework.TypeCommaStringSlice,
 			Description: "Finance modules to verify: GL, AP, AR, FA, CM, PA, or their full names (default GL).",
@@ -35,25 +29,25 @@ func integrationContent() map[string]*framework.FieldSchema {
 			Description: "REST resources with which to verify modules, each as module=path and query below /fscmRestApi/resources/, " +
 				"such as GL=11.13.18.05/ledgersLOV?limit=1. A patch changes only the modules that it names, and null removes one.",
 		},
-		"policy": text(`Name of the policy (default "default").`),
-		"signer": text("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
-		"proxy_url": text("Address of this integration's proxy, such as http://127.0.0.1:9721. " +
+		"policy": textField(`Name of the policy (default "default").`),
+		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
+		"proxy_url": textField("Address of this integration's proxy, such as http://127.0.0.1:9721. " +
 			"connector/ then returns this address, and a password that works only for the proxy."),
-		"directory": text("Name of a directory that has this user and is allowed to read it. Empty for none."),
+		"directory": textField("Name of a directory that has this user and is allowed to read it. Empty for none."),
 		"password_set_time": {
 			Type: framework.TypeTime,
 			Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
 				"The engine calculates the expiry from it.",
 		},
-		"ca_cert": text("PEM certificates to trust for this pod in addition to the system's."),
+		"ca_cert": textField("PEM certificates to trust for this pod in addition to the system's."),
 		"paused_until": {
 			Type: framework.TypeTime,
 			Description: "Pause scheduled checks until this time (RFC 3339). " +
 				"Needs pause_reason. null, an empty value or a past time ends the pause.",
 		},
-		"pause_reason": text("Reason for the pause."),
-		"owner":        text("Person or team that is responsible for the integration, up to 200 characters."),
-		"description":  text("Purpose of the integration, up to 1,000 characters."),
+		"pause_reason": textField("Reason for the pause."),
+		"owner":        textField("Person or team that is responsible for the integration, up to 200 characters."),
+		"description":  textField("Purpose of the integration, up to 1,000 characters."),
 		"disabled": {
 			Type: framework.TypeBool,
 			Description: "Answer 403 to creds/, connector/ and token/, which also stops proxies (default false). " +
@@ -70,11 +64,11 @@ func integrationContent() map[string]*framework.FieldSchema {
 			Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). " +
 				"Needs accept_broad_privilege.",
 		},
-		"standby_username": text("User name of a second account for rotation without downtime. " +
+		"standby_username": textField("User name of a second account for rotation without downtime. " +
 			"A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
-		"password_set_source": text("Read only: source of password_set_time: operator, engine or assumed."),
+		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
-		"credential_version":  number("Read only: starts at 1 and grows by 1 with every new password."),
+		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password."),
 	}
 }
 

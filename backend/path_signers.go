@@ -17,19 +17,13 @@ import (
 
 // signerContent returns the schema of a signer read. A write accepts the same fields.
 func signerContent() map[string]*framework.FieldSchema {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
-	}
-	duration := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeDurationSecond, Description: description}
-	}
 	return map[string]*framework.FieldSchema{
-		"url": text("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
-		"client_id": text("ID of the confidential application in that domain that requests the tokens. " +
+		"url": textField("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
+		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
 			"You can add it later, because the application needs the signer's certificate first."),
-		"scope": text("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
+		"scope": textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
 			"The engine removes white space from it, except one space before " + expiryScope + "SECONDS."),
-		"audience": text("Audience of the assertions (default " + defaultAudience + ")."),
+		"audience": textField("Audience of the assertions (default " + defaultAudience + ")."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users for whom the signer may request tokens. " +
@@ -41,20 +35,20 @@ func signerContent() map[string]*framework.FieldSchema {
 				"Once a pod has accepted a token, every other address must be listed exactly, with its port unless that is 443. Required.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
-		"token_ttl":            duration("Lifetime of a token, 2m to 1h (default 15m)."),
-		"certificate_ttl":      duration("Lifetime of a certificate (default 365d)."),
-		"renew_before":         duration("How long before a certificate expires the engine creates the next key (default 30d)."),
-		"directory": text("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
+		"token_ttl":            durationField("Lifetime of a token, 2m to 1h (default 15m)."),
+		"certificate_ttl":      durationField("Lifetime of a certificate (default 365d)."),
+		"renew_before":         durationField("How long before a certificate expires the engine creates the next key (default 30d)."),
+		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
 			"The engine then imports the next certificate and removes the old one itself."),
-		"ca_cert": text("PEM certificates to trust for the domain in addition to the system's."),
-		"timeout": duration("Time limit for one request, 1 to 60 seconds (default 30)."),
+		"ca_cert": textField("PEM certificates to trust for the domain in addition to the system's."),
+		"timeout": durationField("Time limit for one request, 1 to 60 seconds (default 30)."),
 		"disabled": {
 			Type:        framework.TypeBool,
 			Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue.",
 		},
-		"state":             text("Read only: state of the signer: unproven, ok, refused or unreachable."),
+		"state":             textField("Read only: state of the signer: unproven, ok, refused or unreachable."),
 		"state_since":       {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
-		"message":           text("Read only: explains the state and the next step."),
+		"message":           textField("Read only: explains the state and the next step."),
 		"last_success_time": {Type: framework.TypeTime, Description: "Read only: time of the last token, accurate to an hour."},
 		"certificates": {
 			Type:        framework.TypeSlice,

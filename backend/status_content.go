@@ -13,93 +13,69 @@ import (
 
 // statusContent returns the schema of a status response. The response omits times that are unknown.
 func statusContent() map[string]*framework.FieldSchema {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
-	}
-	number := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeInt64, Description: description}
-	}
-	instant := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeTime, Description: description}
-	}
-	object := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeMap, Description: description}
-	}
 	return map[string]*framework.FieldSchema{
-		"state": text("State of the integration: unresolved, locked, disabled, must_change, " +
+		"state": textField("State of the integration: unresolved, locked, disabled, must_change, " +
 			"expired, rejected, unverified, unreachable, limited, expiring, ok, unchecked or paused."),
-		"severity":             text("Severity of the state: critical, warning, unknown or ok."),
-		"state_since":          instant("Start of the current state."),
-		"event_seq":            number("Number of the integration's last event."),
-		"reason":               text("Reason for the state, as a code."),
-		"message":              text("Explains the reason and the next step."),
-		"confidence":           text("Source of the state: confirmed (reported by Oracle), inferred (from age and history) or none."),
-		"credential_version":   number("Version of the stored password."),
-		"password_set_time":    instant("Time at which the password was set in Oracle."),
-		"password_set_source":  text("Source of password_set_time: operator, engine, directory or assumed."),
-		"password_expiry_time": instant("Time at which the password expires, calculated from its age. Absent if never."),
-		"days_until_expiry":    number("Whole days until password_expiry_time, rounded down."),
-		"last_check_time":      instant("Time of the last check."),
-		"last_success_time":    instant("Time of the last successful login."),
-		"next_check_time":      instant("Time of the next check. Absent while the engine waits for a person."),
-		"consecutive_failures": number("Checks in a row that did not reach Oracle."),
-		"modules":              object("For each selected module: result, http_status and probe."),
+		"severity":             textField("Severity of the state: critical, warning, unknown or ok."),
+		"state_since":          timeField("Start of the current state."),
+		"event_seq":            int64Field("Number of the integration's last event."),
+		"reason":               textField("Reason for the state, as a code."),
+		"message":              textField("Explains the reason and the next step."),
+		"confidence":           textField("Source of the state: confirmed (reported by Oracle), inferred (from age and history) or none."),
+		"credential_version":   int64Field("Version of the stored password."),
+		"password_set_time":    timeField("Time at which the password was set in Oracle."),
+		"password_set_source":  textField("Source of password_set_time: operator, engine, directory or assumed."),
+		"password_expiry_time": timeField("Time at which the password expires, calculated from its age. Absent if never."),
+		"days_until_expiry":    int64Field("Whole days until password_expiry_time, rounded down."),
+		"last_check_time":      timeField("Time of the last check."),
+		"last_success_time":    timeField("Time of the last successful login."),
+		"next_check_time":      timeField("Time of the next check. Absent while the engine waits for a person."),
+		"consecutive_failures": int64Field("Checks in a row that did not reach Oracle."),
+		"modules":              mapField("For each selected module: result, http_status and probe."),
 		"excess_modules": {
 			Type:        framework.TypeStringSlice,
 			Description: "Modules that answer although they are not selected. Only after a check with least_privilege=true.",
 		},
-		"checklist":  object("Checklist for the handover of the user. Each item is pass, fail or unknown."),
-		"held":       {Type: framework.TypeBool, Description: "True while the lockout guard holds the engine's logins."},
-		"held_since": instant("Start of the hold."),
-		"held_until": instant("End of the hold. Absent while the engine waits for a person."),
-		"password_refused": {
-			Type:        framework.TypeBool,
-			Description: "True if Oracle refused the last login with the stored password, whatever the state. Absent otherwise.",
-		},
-		"refused_logins": number("Failed logins in a row since the last successful one."),
-		"directory_view": object("Last report of the directory: " +
+		"checklist":        mapField("Checklist for the handover of the user. Each item is pass, fail or unknown."),
+		"held":             boolField("True while the lockout guard holds the engine's logins."),
+		"held_since":       timeField("Start of the hold."),
+		"held_until":       timeField("End of the hold. Absent while the engine waits for a person."),
+		"password_refused": boolField("True if Oracle refused the last login with the stored password, whatever the state. Absent otherwise."),
+		"refused_logins":   int64Field("Failed logins in a row since the last successful one."),
+		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
-		"attempts_left":         number("Failed logins that remain before the account locks. Only if a directory counts them."),
-		"foreign_failed_logins": number("Failed logins of other clients, at the last check. Only if a directory counts them."),
-		"rules": object("Password rules in use: " +
+		"attempts_left":         int64Field("Failed logins that remain before the account locks. Only if a directory counts them."),
+		"foreign_failed_logins": int64Field("Failed logins of other clients, at the last check. Only if a directory counts them."),
+		"rules": mapField("Password rules in use: " +
 			"password_max_age, expiry_warning, lock_threshold, and the source of password_max_age (policy or directory). " +
 			"max_age_enforced is false if the identity domain sets no expiry, and otherwise absent."),
-		"rotation_phase":      text("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
-		"last_rotation_error": text("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
-		"last_rotation_time":  instant("Time at which a rotation last made a new password current."),
-		"next_rotation_time":  instant("Time of the next automatic rotation. Absent if there is none."),
-		"standby":             object("For a pair, the other account: its username and the same fields."),
+		"rotation_phase":      textField("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
+		"last_rotation_error": textField("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
+		"last_rotation_time":  timeField("Time at which a rotation last made a new password current."),
+		"next_rotation_time":  timeField("Time of the next automatic rotation. Absent if there is none."),
+		"standby":             mapField("For a pair, the other account: its username and the same fields."),
 		"warnings":            {Type: framework.TypeStringSlice, Description: "Permanent warnings about the settings of this integration."},
-		"usage": object("Reads of this credential in the last 24 hours, counted by this process, and the last readers of " +
+		"usage": mapField("Reads of this credential in the last 24 hours, counted by this process, and the last readers of " +
 			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
-		"server_url":  text("Address of the pod."),
-		"owner":       text("Person or team that is responsible for the integration."),
-		"description": text("Purpose of the integration."),
-		"directory":   text("Name of the integration's directory."),
-		"disabled":    {Type: framework.TypeBool, Description: "True while the integration is disabled, and otherwise absent."},
-		"auto_rotate": {
-			Type:        framework.TypeBool,
-			Description: "False while the policy's schedule does not rotate the password, and otherwise absent.",
-		},
-		"roles_change": object("Last change of the user's roles in the past 35 days, as a fusion directory shows it: " +
+		"server_url":  textField("Address of the pod."),
+		"owner":       textField("Person or team that is responsible for the integration."),
+		"description": textField("Purpose of the integration."),
+		"directory":   textField("Name of the integration's directory."),
+		"disabled":    boolField("True while the integration is disabled, and otherwise absent."),
+		"auto_rotate": boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
+		"roles_change": mapField("Last change of the user's roles in the past 35 days, as a fusion directory shows it: " +
 			"time, account, added and removed."),
-		"password_invalidated": {
-			Type:        framework.TypeBool,
-			Description: "True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known.",
-		},
-		"former_usernames": formerUsernamesField(),
+		"password_invalidated": boolField("True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."),
+		"former_usernames":     formerUsernamesField(),
 		"audit_users": {
 			Type: framework.TypeSlice,
 			Description: "What the audit knows about the user, and then the standby: " +
 				"username, password_max_age, password_set_time, password_set_source and password_held_since. " +
 				"Where they apply: directory_limit, withdrawn_set_time, password_unverified and password_retired.",
 		},
-		"no_result": {
-			Type:        framework.TypeBool,
-			Description: "Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why.",
-		},
-		"access": text("How applications log in: password, token or both."),
-		"token": object("Access by tokens, if there is a signer: " +
+		"no_result": boolField("Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why."),
+		"access":    textField("How applications log in: password, token or both."),
+		"token": mapField("Access by tokens, if there is a signer: " +
 			"state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
 	}
 }
