@@ -9,16 +9,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// sweepPause is the time from a lost answer to the next step of a single account's scheduled rotation. That step is due after five seconds,
-// as it is for pairs and directories. But the changed state is not stored yet when the job ends, so the sweep delays the next job.
-const sweepPause = "1m0s"
-
 // Fusion does not show when a password was set, so the engine repeats the request once before it spends a login.
 func TestUnansweredChangeInFusion(t *testing.T) {
 	const (
-		once  = "login old accepted, set new1 unknown, " + sweepPause + ", ping, "
-		twice = once + "set new1 unknown, " + sweepPause + ", ping, ping, "
-		pair  = "login old accepted, set new1 unknown, 5s, ping, "
+		once  = "login old accepted, set new1 unknown, 5s, ping, "
+		twice = once + "set new1 unknown, 5s, ping, ping, "
 	)
 	lostTwice := failChanges(requestLost, requestLost)
 	appliedButHangs := at("before set", 1, func(f *fixture) {
@@ -37,12 +32,12 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		},
 		{
 			name: "hangs", mode: fusion, given: given(failChanges(hangs)),
-			trace: "login old accepted, 30s, set new1 unknown, " + sweepPause + ", ping, set new1 accepted, 5s, ping, login new1 accepted",
+			trace: "login old accepted, 30s, set new1 unknown, 5s, ping, set new1 accepted, 5s, ping, login new1 accepted",
 			state: "idle: new1 was old or new1",
 		},
 		{
 			name: "applied, and hangs", mode: fusion, given: given(failChanges(hangs), appliedButHangs),
-			trace: "login old accepted, 30s, set new1 unknown, " + sweepPause + ", ping, set new1 policy, ping, login new1 accepted",
+			trace: "login old accepted, 30s, set new1 unknown, 5s, ping, set new1 policy, ping, login new1 accepted",
 			state: "idle: new1 was old or new1",
 		},
 		{
@@ -131,18 +126,18 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		},
 		{
 			name: "pair, request lost", mode: fusionPair, given: given(failChanges(requestLost)),
-			trace: pair + "set new1 accepted, ping, login new1 accepted",
+			trace: once + "set new1 accepted, ping, login new1 accepted",
 			state: "idle: new1 was old or new1; standby other",
 		},
 		{
 			name: "pair, reply lost", mode: fusionPair, given: given(failChanges(replyLost)),
-			trace: pair + "set new1 policy, ping, login new1 accepted",
+			trace: once + "set new1 policy, ping, login new1 accepted",
 			state: "idle: new1 was old or new1; standby other",
 		},
 		{
 			name: "pair, neither password works", mode: fusionPair,
 			given: given(lostTwice, at("after set", 1, setForeignPassword)),
-			trace: pair + "set new1 unknown, 5s, ping, ping, login new1 refused, login old refused",
+			trace: once + "set new1 unknown, 5s, ping, ping, login new1 refused, login old refused",
 			state: "unresolved new1 (outcome_unknown): other; standby old",
 		},
 	})
@@ -151,7 +146,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 // An identity domain shows when a password was set. If that date is unchanged, the engine needs no login.
 func TestUnansweredChangeInDomain(t *testing.T) {
 	const (
-		lost    = "set new1 unknown, " + sweepPause + ", ping, "
+		lost    = "set new1 unknown, 5s, ping, "
 		undated = "login old accepted, " + lost
 	)
 	lock := func(f *fixture) { mounttest.Must(f.t, f.pod.Lock(f.user)) }
@@ -247,7 +242,7 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 
 // A user who changes its own password cannot repeat the request, because it is unknown which password would authenticate it.
 func TestUnansweredChangeOfOwnPassword(t *testing.T) {
-	const lost = "login old accepted, set new1 unknown, " + sweepPause + ", ping, "
+	const lost = "login old accepted, set new1 unknown, 5s, ping, "
 	runScenarios(t, []scenario{
 		{
 			name: "request lost", mode: selfManaged, given: given(failChanges(requestLost)),
