@@ -145,7 +145,7 @@ linters:
           files:
             - "${base-path}/account/*.go"
             - "${base-path}/oracle/*.go"
-            - "${base-path}/rotation/{sweep,jobs}/*.go"
+            - "${base-path}/rotation/sweep/*.go"
             - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
             - "${base-path}/internal/oraclesim/**"
             - "${base-path}/agent/{config,estate,metrics,notify,output,page,receiver,web}/*.go"
@@ -200,7 +200,7 @@ linters:
         linters: [forbidigo]
         text: only rotation/store
       # Tests sleep in fake time, and inspect storage.
-      - path: &tests (_test\.go|^(backend/mounttest|e2e/e2etest|internal/commandtest)/.*)$
+      - path: &tests (_test\.go|^(agent/page/pagetest|backend/mounttest|e2e/e2etest|internal/commandtest)/.*)$
         linters: [forbidigo]
         text: time\.Sleep|only rotation/store
       # Tests have long tables, requests that end with the test, and files, commands and random numbers of their own.
@@ -211,7 +211,7 @@ linters:
         linters: [errcheck]
         text: Close
       # These tests use the test's context, because the request's may have ended.
-      - path: ^e2e/guides/
+      - path: ^(backend/tests/settling|e2e/guides)/
         linters: [contextcheck]
       # These start programs and open files whose paths come from the developer who runs them.
       - path: ^(internal/vaultdev|scripts|tools/bench)/

@@ -7,7 +7,7 @@ COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
 BUILD_TIME ?= $(shell git log -1 --format=%cI 2>/dev/null)
 FUZZTIME ?= 20s
 SOAK ?= 10000
-SOAK_MISHAPS ?= 60
+SOAK_FAULT_PAIRS ?= 60
 SOAK_KILLS ?= 200
 SOAK_LEADERS ?= 50
 SOAK_ROTATIONS ?= 100
@@ -170,9 +170,9 @@ compat: ## Run the tests that need a Vault on each version that tools/vault and 
 .PHONY: soak
 soak: export GOFLAGS := $(GOFLAGS) -tags=sim,e2e
 soak: ## Run the simulations and the crash tests at full length, and the tag e2e with the race detector (takes hours)
-	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestTheGuardInAnyOrder$$' ./backend/tests/sequences
-	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
-	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
+	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestGuardInAnyOrder$$' ./backend/tests/sequences
+	RAPID_CHECKS=$(SOAK_FAULT_PAIRS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoFaults)$$' ./backend/tests/crashes
+	RAPID_CHECKS=$(SOAK_FAULT_PAIRS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
 	SOAK=$(SOAK) scripts/tool.sh promtool -- go test -count=1 -timeout 1h ./deploy/prometheus
 	SOAK=$(SOAK) scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -timeout 1h ./...
 	YEARS=5 go test -count=1 -timeout 3h -v ./backend/tests/installation

@@ -33,7 +33,7 @@ var errCronNever = errors.New("matches no date, so correct the cron expression")
 // ParseCron reads a five-field cron expression in UTC.
 //
 // Time zone prefixes are refused before the parser sees them: robfig/cron v3.0.1 panics on "TZ=0"
-// (TestParseCronRefusesWhatPanicsTheParser).
+// (TestParseCronRejectsTimeZoneWithoutPanic).
 func ParseCron(text string) (cron.Schedule, error) {
 	if len(text) > maxCron || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
 		return nil, errCron
