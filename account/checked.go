@@ -77,8 +77,15 @@ func CheckDue(s Snapshot, now time.Time) Record {
 // verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
-	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
-	r.Slot, r.SlotBase, r.SlotKey, r.Interrupted = now, now, s.Policy.ScheduleKey(), false
+	r.Login = LoginAccepted
+	r.LastSuccess = now
+	r.Failures = 0
+	r.Cause = ""
+	r.CauseDetail = ""
+	r.Slot = now
+	r.SlotBase = now
+	r.SlotKey = s.Policy.ScheduleKey()
+	r.Interrupted = false
 	return r
 }
 
@@ -114,7 +121,10 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	selected, excess := split(s.Integration, f.Modules)
 	switch f.Login {
 	case oracle.LoginAccepted:
-		r.Login, r.LastSuccess, r.Modules, r.Interrupted = LoginAccepted, now, selected, false
+		r.Login = LoginAccepted
+		r.LastSuccess = now
+		r.Modules = selected
+		r.Interrupted = false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
 	case oracle.LoginRefused:

@@ -167,7 +167,11 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 		c.LastRotation = now
 		c.swap()
 	}
-	c.Progress, c.Retry, c.VerifiedBy, c.LastError, c.LastErrorDetail = Progress{}, Retry{}, c.SetBy, NoFailure, ""
+	c.Progress = Progress{}
+	c.Retry = Retry{}
+	c.VerifiedBy = c.SetBy
+	c.LastError = NoFailure
+	c.LastErrorDetail = ""
 	return c
 }
 

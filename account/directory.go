@@ -44,8 +44,10 @@ func (d Directory) Account() ID { return IDOf(d.User, d.URL) }
 var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
 	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: ask the directory's administrator to add it")
-	ErrHostNotServed  = errors.New("the directory does not serve this host: a fusion directory serves only its own host, and an identity_domain the hosts in allowed_server_hosts")
-	ErrUserUnaskable  = errors.New(`directories cannot look this user name up, because it contains a quotation mark, a backslash, a control character or surrounding white space`)
+	ErrHostNotServed  = errors.New("the directory does not serve this host: a fusion directory serves only its own host, " +
+		"and an identity_domain the hosts in allowed_server_hosts")
+	ErrUserUnaskable = errors.New(`directories cannot look this user name up, because it contains a quotation mark, ` +
+		`a backslash, a control character or surrounding white space`)
 )
 
 // Permits checks that the directory may read and change a user on a pod. A directory can reset any password, so authors of
@@ -182,7 +184,8 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	case status.State == DirectoryOK:
 		status.Message = strings.TrimSpace(status.Message + " " + d.Password.DirectoryWarning(d.Name, now))
 	case refused && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded:
-		status.Message += " If Oracle has ended password logins, no password helps: remove this directory from its integrations, or replace it by one of type identity_domain."
+		status.Message += " If Oracle has ended password logins, no password helps: " +
+			"remove this directory from its integrations, or replace it by one of type identity_domain."
 	}
 	return status
 }

@@ -140,7 +140,11 @@ func (s Snapshot) RotationBasis() RotationBasis {
 	}
 	return RotationBasis{
 		StandbyExpiry: standbyExpiry,
-		Name:          i.Name, Last: i.BecameCurrent, Rotated: !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent), Set: set, Expiry: s.Expiry(),
+		Name:          i.Name,
+		Last:          i.BecameCurrent,
+		Rotated:       !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent),
+		Set:           set,
+		Expiry:        s.Expiry(),
 	}
 }
 

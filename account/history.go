@@ -138,7 +138,8 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 	}
 	version = after.Integration.CredentialVersion
 	n := len(events)
-	if add(reported, kindOf(before, after, change), change.At, change.Actor); len(events) > n {
+	add(reported, kindOf(before, after, change), change.At, change.Actor)
+	if len(events) > n {
 		events[n].Result, events[n].Account, events[n].Entity = change.Result, change.Account, change.Entity
 	}
 	return events

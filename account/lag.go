@@ -57,7 +57,8 @@ func (l Ledger) triedAfterLock(p Policy) bool {
 // Lagging updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
 // still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod.
 func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) Ledger {
-	switch before = before.at(p, now); {
+	before = before.at(p, now)
+	switch {
 	case released && p.UnlockDelay > 0: // UnlockDelay restarts each time an operator releases the hold
 		l.Lifted = now
 	case before.waitsAfterUnlock(p, now):

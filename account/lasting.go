@@ -103,7 +103,8 @@ func (a PasswordAge) DirectoryWarning(directory string, now time.Time) string {
 	if a.WarnFrom.IsZero() || now.Before(a.WarnFrom) {
 		return ""
 	}
-	return fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it: write directories/%[1]s/rotate, or give the directory a policy that rotates it.",
+	return fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it: "+
+		"write directories/%[1]s/rotate, or give the directory a policy that rotates it.",
 		directory, clock.Stamp(a.Expiry))
 }
 

@@ -18,10 +18,13 @@ func message(s Snapshot, r Record, v Verdict, now time.Time) string {
 // deadlineText returns a hint that Oracle may have ended password logins. The hint applies if a login is refused after
 // password_end_date and the integration has no signer.
 func deadlineText(s Snapshot, v Verdict, now time.Time) string {
-	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() || now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
+	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() ||
+		now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
 		return ""
 	}
-	return fmt.Sprintf(" password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, and the integration needs a signer.", s.PasswordsEnd.Format(time.DateOnly))
+	return fmt.Sprintf(" password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, "+
+		"and the integration needs a signer.",
+		s.PasswordsEnd.Format(time.DateOnly))
 }
 
 // podReleaseText names the command that resumes logins for all users of a pod, if this user's logins wait for an operator.
@@ -50,14 +53,19 @@ func inARowText(s Snapshot, now time.Time) string {
 
 // inARow returns the message for logins blocked after maxInARow failures. It tells the operator to end the block by writing to path.
 func inARow(path string) string {
-	return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again, then write %s action=release count_reset=true", maxInARow, path)
+	return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; "+
+		"unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again, "+
+		"then write %s action=release count_reset=true",
+		maxInARow, path)
 }
 
 // waitsText returns the advice to release the hold if the engine will not log in again by itself, or "" otherwise.
 func waitsText(s Snapshot, now time.Time) string {
 	switch Allow(s.Ledger, s.Policy, ByEngine, now).Denial {
 	case DenyWaits, DenyUnanswered:
-		return fmt.Sprintf(" The engine does not log in again by itself. When the pod is up, write reconcile/%s action=release, which logs in once.", s.Integration.Name)
+		return fmt.Sprintf(" The engine does not log in again by itself. "+
+			"When the pod is up, write reconcile/%s action=release, which logs in once.",
+			s.Integration.Name)
 	case Allowed, DenyInFlight, DenyHeld, DenyPeopleBudget, DenyRejected, DenyLocked, DenyLastAttempt, DenyUnable, DenyUnlocked, DenyRotating,
 		DenyInARow, DenyReplaced:
 	}
@@ -76,11 +84,15 @@ func neverChecked(s Snapshot, now time.Time) string {
 	case decision.Denial == Allowed || !decision.Until.IsZero():
 		return fmt.Sprintf("%s. The next scheduled check does it, or write check/%s to do it now.", not, name)
 	case decision.Denial == DenyUnable:
-		return fmt.Sprintf("%s, and the engine does not log in, because the directory %s does not know the user %s. Correct username, spelled as in Fusion.", not, s.Integration.Directory, s.Integration.Username)
+		return fmt.Sprintf("%s, and the engine does not log in, because the directory %s does not know the user %s. "+
+			"Correct username, spelled as in Fusion.",
+			not, s.Integration.Directory, s.Integration.Username)
 	case decision.Denial == DenyLastAttempt:
 		return fmt.Sprintf("%s, and no login is allowed: %s.", not, Denied(decision))
 	}
-	return fmt.Sprintf("%s, and the engine does not log in again by itself after the last failed logins. Write reconcile/%s action=release, which logs in once.", not, name)
+	return fmt.Sprintf("%s, and the engine does not log in again by itself after the last failed logins. "+
+		"Write reconcile/%s action=release, which logs in once.",
+		not, name)
 }
 
 // notAsked explains why a pod gave no usable answer and what to do about it. Status messages and write errors share this text.
@@ -161,16 +173,20 @@ const firewallAdvice = "have Vault's outgoing address allowed in the access cont
 func whyNotAsked(reason Reason) (cause, next string) {
 	switch reason {
 	case ReasonNoOracleAPI:
-		cause, next = "answers 404 to every request", "check that server_url is the address of the Fusion application, or set probes to resources that the pod has"
+		cause = "answers 404 to every request"
+		next = "check that server_url is the address of the Fusion application, or set probes to resources that the pod has"
 	case ReasonNoConnection:
-		cause, next = "cannot be reached", "check server_url, the network and the egress proxy between Vault and the pod"
+		cause = "cannot be reached"
+		next = "check server_url, the network and the egress proxy between Vault and the pod"
 	case ReasonTLSFailure:
 		cause, next = "has a TLS error", "check server_url, or add the pod's certificate authority to ca_cert"
 	case ReasonTimeout:
-		cause, next = "did not answer in time", "check whether the pod is in maintenance; if only this resource is slow, "+
+		cause = "did not answer in time"
+		next = "check whether the pod is in maintenance; if only this resource is slow, " +
 			"set probes to a cheaper one, or raise timeout (a whole check ends after 36 seconds)"
 	case ReasonThrottled:
-		cause, next = "answers 429 (too many requests)", "lengthen check_period, or lower max_concurrent_checks_per_host"
+		cause = "answers 429 (too many requests)"
+		next = "lengthen check_period, or lower max_concurrent_checks_per_host"
 	case ReasonUnavailable:
 		cause, next = "is unavailable", "check whether the pod is in maintenance"
 	case ReasonHostNotAllowed:
@@ -178,10 +194,12 @@ func whyNotAsked(reason Reason) (cause, next string) {
 	case ReasonFirewall:
 		cause, next = "is behind a firewall that blocks Vault", firewallAdvice
 	case ReasonBlocked:
-		cause, next = "answers 403 without Fusion's own error", "grant the user the privilege, or set probes to a resource that it may read; "+
+		cause = "answers 403 without Fusion's own error"
+		next = "grant the user the privilege, or set probes to a resource that it may read; " +
 			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 	case ReasonUnexpected:
-		cause, next = "gave an answer that is not from Oracle's REST API", "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
+		cause = "gave an answer that is not from Oracle's REST API"
+		next = "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
 	default: // the pod answered
 	}
 	return cause, next
@@ -241,21 +259,32 @@ func Denied(d Decision) string {
 	case DenyInFlight:
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
 	case DenyHeld:
-		return fmt.Sprintf("Oracle refused the last login, so the engine does not log in again until %s, or until another password is written", clock.Stamp(d.Until))
+		return fmt.Sprintf("Oracle refused the last login, so the engine does not log in again until %s, "+
+			"or until another password is written",
+			clock.Stamp(d.Until))
 	case DenyWaits:
 		return "Oracle refused the last logins, so the engine waits for another password, or for reconcile with action=release"
 	case DenyUnanswered:
 		return "the last logins got no answer and may count as failed, so the engine waits for reconcile with action=release"
 	case DenyRejected:
-		return fmt.Sprintf("Oracle refused this password before, and the engine does not try it again until %s: write the right one; if this one is right and the account was unlocked since, store it with verify_connection=false, then write reconcile with action=release", clock.Stamp(d.Until))
+		return fmt.Sprintf("Oracle refused this password before, and the engine does not try it again until %s: "+
+			"write the right one; if this one is right and the account was unlocked since, "+
+			"store it with verify_connection=false, then write reconcile with action=release",
+			clock.Stamp(d.Until))
 	case DenyLocked:
-		return "the directory shows that the account is locked: unlock it in Fusion's Security Console or in the identity domain, and the engine logs in again after it has seen that; if the directory is wrong, remove it from the integration"
+		return "the directory shows that the account is locked: unlock it in Fusion's Security Console or in the identity " +
+			"domain, and the engine logs in again after it has seen that; " +
+			"if the directory is wrong, remove it from the integration"
 	case DenyLastAttempt:
-		return "the directory shows that one more failed login locks the account: find the other client whose logins fail, then unlock the account or sign in once with the right password; if the directory is wrong, remove it from the integration"
+		return "the directory shows that one more failed login locks the account: " +
+			"find the other client whose logins fail, then unlock the account or sign in once with the right password; " +
+			"if the directory is wrong, remove it from the integration"
 	case DenyUnable:
 		return "the directory shows a reason why the login would fail: read the status"
 	case DenyUnlocked:
-		return fmt.Sprintf("the account was unlocked or activated recently and Oracle's API may still refuse it, so the engine waits until %s (unlock_delay)", clock.Stamp(d.Until))
+		return fmt.Sprintf("the account was unlocked or activated recently and Oracle's API may still refuse it, "+
+			"so the engine waits until %s (unlock_delay)",
+			clock.Stamp(d.Until))
 	case DenyRotating:
 		if d.Until.IsZero() {
 			return "a rotation is not finished, and it is unclear which password is valid: read the status"
@@ -283,7 +312,9 @@ func unlockedText(s Snapshot, r Record, now time.Time) string {
 	known := fmt.Sprintf("The hold on %s was released on %s.", user, clock.Stamp(ledger.Lifted))
 	switch says := fmt.Sprintf("The directory %s reported on %s that", s.Integration.Directory, clock.Stamp(observed)); {
 	case seen && status.Locked == oracle.Yes && !ledger.Lifted.IsZero():
-		known = fmt.Sprintf("%s %s has been locked since %s. By the domain's rules the lock ended on %s, but some domains show a lock until the next login.", says, user, clock.Stamp(status.LockedSince), clock.Stamp(ledger.Lifted))
+		known = fmt.Sprintf("%s %s has been locked since %s. "+
+			"By the domain's rules the lock ended on %s, but some domains show a lock until the next login.",
+			says, user, clock.Stamp(status.LockedSince), clock.Stamp(ledger.Lifted))
 	case seen:
 		known = fmt.Sprintf("%s %s is neither locked nor inactive.", says, user)
 	}
@@ -295,7 +326,9 @@ func unlockedText(s Snapshot, r Record, now time.Time) string {
 	if at := ledger.Lifted.Add(s.Policy.UnlockDelay); now.Before(at) {
 		try = "at " + clock.Stamp(at)
 	}
-	return fmt.Sprintf("%s%s %s, so the engine logs in %s. To try now, write reconcile/%s action=release, which counts against operator_login_budget. If you know that the stored password is wrong, write the right one to %s.",
+	return fmt.Sprintf("%s%s %s, so the engine logs in %s. "+
+		"To try now, write reconcile/%s action=release, which counts against operator_login_budget. "+
+		"If you know that the stored password is wrong, write the right one to %s.",
 		known, refused, lagText, try, reconcileArgs(s), passwordPath(s))
 }
 

@@ -16,26 +16,42 @@ func observedText(s Snapshot, r Record, reason Reason, now time.Time) string {
 	says := fmt.Sprintf("The directory %s reported on %s that", s.Integration.Directory, clock.Stamp(observed))
 	switch reason {
 	case ReasonLocked:
-		return fmt.Sprintf("%s %s is locked%s. %s, then unlock the user. The engine notices the unlock, and logs in %s later.%s", says, user, lockText(s, status), lockCauseText(status), formatDuration(s.Policy.UnlockDelay), lockEndText(s, now))
+		return fmt.Sprintf("%s %s is locked%s. %s, then unlock the user. The engine notices the unlock, and logs in %s later.%s",
+			says, user, lockText(s, status), lockCauseText(status), formatDuration(s.Policy.UnlockDelay), lockEndText(s, now))
 	case ReasonInactive:
-		return fmt.Sprintf("%s %s is not active: suspended or, on some pods, locked. Activate or unlock the user in Fusion's Security Console. The engine notices that, and logs in %s later.", says, user, formatDuration(s.Policy.UnlockDelay))
+		return fmt.Sprintf("%s %s is not active: suspended or, on some pods, locked. "+
+			"Activate or unlock the user in Fusion's Security Console. The engine notices that, and logs in %s later.",
+			says, user, formatDuration(s.Policy.UnlockDelay))
 	case ReasonMustChange:
-		return fmt.Sprintf("%s %s must change the password before the next login. Sign in as that user and set a new one, then write it to %s.", says, user, passwordPath(s))
+		return fmt.Sprintf("%s %s must change the password before the next login. "+
+			"Sign in as that user and set a new one, then write it to %s.",
+			says, user, passwordPath(s))
 	case ReasonExpired:
 		return fmt.Sprintf("%s the password of %s has expired. %sSet a new one in Fusion, then write it to %s.", says, user, rotateAdvice(s), passwordPath(s))
 	case ReasonUnlockedWaiting:
 		return unlockedText(s, r, now)
 	case ReasonNoSuchUser:
-		return fmt.Sprintf("Oracle refused the login on %s, and the directory %s does not know the user %s. Correct username, spelled as in Fusion.", refusedOn(s, r), s.Integration.Directory, user)
+		return fmt.Sprintf("Oracle refused the login on %s, and the directory %s does not know the user %s. "+
+			"Correct username, spelled as in Fusion.",
+			refusedOn(s, r), s.Integration.Directory, user)
 	case ReasonSetElsewhere:
-		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. %sWrite the new one to %s. If the stored one is right again, write reconcile/%s action=release.", refusedOn(s, r), user, clock.Stamp(status.PasswordSet), setBy(s), rotateAdvice(s), passwordPath(s), reconcileArgs(s))
+		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. "+
+			"%sWrite the new one to %s. If the stored one is right again, write reconcile/%s action=release.",
+			refusedOn(s, r), user, clock.Stamp(status.PasswordSet), setBy(s), rotateAdvice(s), passwordPath(s), reconcileArgs(s))
 	case ReasonWrongPassword:
-		return fmt.Sprintf("Oracle refused the login on %s. The directory shows no other problem with %s, so the password is probably wrong. It is also possible that a sign-on policy asks for a second factor (MFA), or that the environment refuses all logins for a while. %sWrite the right password to %s. If the stored one is right again, write reconcile/%s action=release.%s%s", refusedOn(s, r), user, rotateAdvice(s), passwordPath(s), reconcileArgs(s), holdText(s, now), leftText(s))
+		return fmt.Sprintf("Oracle refused the login on %s. "+
+			"The directory shows no other problem with %s, so the password is probably wrong. "+
+			"It is also possible that a sign-on policy asks for a second factor (MFA), "+
+			"or that the environment refuses all logins for a while. %sWrite the right password to %s. "+
+			"If the stored one is right again, write reconcile/%s action=release.%s%s",
+			refusedOn(s, r), user, rotateAdvice(s), passwordPath(s), reconcileArgs(s), holdText(s, now), leftText(s))
 	case ReasonForeignFailures:
 		if s.Ledger.stopped(now) {
 			return fmt.Sprintf("The last login worked, but no login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 		}
-		return fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send. Find the client that uses another password before it locks the account.%s", refusedLogins(foreignFailures(r)), user, leftText(s))
+		return fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send. "+
+			"Find the client that uses another password before it locks the account.%s",
+			refusedLogins(foreignFailures(r)), user, leftText(s))
 	default:
 		return ""
 	}
@@ -115,7 +131,9 @@ func directoryNote(s Snapshot, r Record, v Verdict, now time.Time) string {
 	}
 	status, fresh := s.Ledger.Evidence()
 	switch {
-	case s.Ledger.stopped(now) && !s.Integration.NoPassword && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // the messages of these two reasons already mention the block
+	case s.Ledger.stopped(now) && !s.Integration.NoPassword && v.Reason != ReasonNeverChecked &&
+		v.Reason != ReasonForeignFailures:
+		// The messages of these two reasons already mention the block.
 		return fmt.Sprintf(" No login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 	case s.Integration.NotServed != nil:
 		return fmt.Sprintf(" The engine does not query the directory %s: %v.", directory, s.Integration.NotServed)
@@ -149,7 +167,8 @@ func DirectoryText(l Ledger) string {
 	case status.Expired == oracle.Yes:
 		return " the directory shows that the password has expired;"
 	case blamesPassword(status):
-		return " the directory shows no other problem, so the password is probably wrong, unless a sign-on policy asks for a second factor or the environment refuses all logins for a while;"
+		return " the directory shows no other problem, so the password is probably wrong, " +
+			"unless a sign-on policy asks for a second factor or the environment refuses all logins for a while;"
 	}
 	return ""
 }
@@ -253,7 +272,13 @@ func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.
 		return "Not queried yet. The next check of an integration with this directory does it."
 	case DirectoryHeld:
 		if d.Rotating {
-			return fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), so the engine does not use this directory. If it does not finish by itself, look at the user in Fusion, then name the valid password with directories/%s/reconcile: action=use_pending (the new one), use_current (the one before), use_previous (the one before that), or adopt with one that was set by hand.", d.User, d.Phase, d.Name)
+			return fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), "+
+				"so the engine does not use this directory. "+
+				"If it does not finish by itself, look at the user in Fusion, "+
+				"then name the valid password with directories/%s/reconcile: "+
+				"action=use_pending (the new one), use_current (the one before), use_previous (the one before that), "+
+				"or adopt with one that was set by hand.",
+				d.User, d.Phase, d.Name)
 		}
 		failed := fmt.Sprintf("Logins of %s failed or got no answer", d.User)
 		if h.StateOf(d) == DirectoryRejected {
@@ -263,7 +288,9 @@ func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.
 		if !until.IsZero() {
 			wait = "the engine does not log in again before " + clock.Stamp(until)
 		}
-		return fmt.Sprintf("%s, so %s. Write the right secret to directories/%s. If the stored one is right, write directories/%s/reconcile action=release.%s", failed, wait, d.Name, d.Name, status.more)
+		return fmt.Sprintf("%s, so %s. Write the right secret to directories/%s. "+
+			"If the stored one is right, write directories/%s/reconcile action=release.%s",
+			failed, wait, d.Name, d.Name, status.more)
 	case DirectoryRejected:
 		return fmt.Sprintf("Oracle refused the login of %s%s: write the right secret to directories/%s.", d.User, detail, d.Name)
 	case DirectoryForbidden:

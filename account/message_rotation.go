@@ -19,7 +19,11 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 	}
 	switch reason {
 	case ReasonUnresolved:
-		return fmt.Sprintf("It is unclear which password is valid after a rotation of %s that began on %s: %s. The engine keeps every one that may be. Look at the account in Fusion, then name the valid one: reconcile/%s%s action=use_pending (the new one), use_current (the one before), %sor set one by hand and send it with action=adopt. Each of these logs in once.",
+		return fmt.Sprintf("It is unclear which password is valid after a rotation of %s that began on %s: %s. "+
+			"The engine keeps every one that may be. "+
+			"Look at the account in Fusion, then name the valid one: "+
+			"reconcile/%s%s action=use_pending (the new one), use_current (the one before), "+
+			"%sor set one by hand and send it with action=adopt. Each of these logs in once.",
 			target.Username, clock.Stamp(r.Begun), settleText(s, now), name, user, previousText(target.Rotation))
 	case ReasonUnverified:
 		serves, ignored := "applications still read the one before, which worked", ""
@@ -27,12 +31,16 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 			serves = "applications already read the new one"
 		} else if !r.Pair {
 			serves = "applications still read the one before, which Oracle may refuse by now"
-			ignored = fmt.Sprintf(" If applications still get in after some minutes, Oracle changed nothing: write reconcile/%s action=use_current instead.", name)
+			ignored = fmt.Sprintf(" If applications still get in after some minutes, Oracle changed nothing: "+
+				"write reconcile/%s action=use_current instead.",
+				name)
 		}
-		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s%s, or write reconcile/%s%s action=release to try now.%s",
+		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. "+
+			"%s%s, or write reconcile/%s%s action=release to try now.%s",
 			target.Username, serves, standbyRepair(s), tryText(s, now), name, user, ignored)
 	case ReasonUnsettled:
-		return fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
+		return fmt.Sprintf("The request to set a new password for %s got no answer, "+
+			"and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
 			target.Username, tryText(s, now))
 	case ReasonUnconfirmed:
 		return fmt.Sprintf("A rotation of %s began on %s, and it is not known yet whether Oracle has set the new password. "+
@@ -47,7 +55,8 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 				target.Username, MissingPrivileges(lacking))
 		}
 		if advice := rotateAdvice(*s.Standby); s.Standby.StoredRefused() && advice != "" {
-			return fmt.Sprintf("The login works, but Oracle refuses the standby account of the pair, which stops the next rotation. %sread standby in status/%s.",
+			return fmt.Sprintf("The login works, but Oracle refuses the standby account of the pair, "+
+				"which stops the next rotation. %sread standby in status/%s.",
 				advice, name)
 		}
 		return fmt.Sprintf("The login works, but the standby account of the pair has a problem that stops the next rotation: read standby in status/%s.", name)
@@ -153,13 +162,16 @@ func errorText(why Failure, i Integration) string {
 	case NoWay:
 		return "nothing can set this password: add a directory to the integration, or let the user set its own with self_managed"
 	case NeverLoggedIn:
-		return "no stored password of this user has worked on this server yet: run a check first, because a rotation could otherwise take over somebody else's account"
+		return "no stored password of this user has worked on this server yet: " +
+			"run a check first, because a rotation could otherwise take over somebody else's account"
 	case LoginsCharged:
 		return "a login of this account failed or got no answer: read the status, and solve that first (with a directory, a rotation by a person solves it too)"
 	case LoginHeldBack:
 		return "the lockout guard allows no login now: read the status"
 	case TooManyCandidates:
-		return fmt.Sprintf("%d requests to set a password got no answer within a day, and Oracle may still carry them out: wait until the oldest is a day old", maxCandidates)
+		return fmt.Sprintf("%d requests to set a password got no answer within a day, and Oracle may still carry them out: "+
+			"wait until the oldest is a day old",
+			maxCandidates)
 	case GeneratorFailed:
 		return "no password could be generated: check password_policy and password_length in the policy"
 	case DirectorySilent:
@@ -177,9 +189,13 @@ func errorText(why Failure, i Integration) string {
 			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair it first, as directories/%s describes", directory)
 		}
 		if i.DirectoryKind == oracle.IdentityDomain {
-			return fmt.Sprintf("the identity domain refused the directory's client: check that it exists, is active and has the app role User Administrator, and read directories/%s", directory)
+			return fmt.Sprintf("the identity domain refused the directory's client: "+
+				"check that it exists, is active and has the app role User Administrator, and read directories/%s",
+				directory)
 		}
-		return "the login that sets the password is not allowed to: check the login and the role (Use REST Service - Identity Integration) of the directory, or of the user if it sets its own"
+		return "the login that sets the password is not allowed to: " +
+			"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
+			"or of the user if it sets its own"
 	case DirectoryForbids:
 		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
 	case NoSuchUser:

@@ -27,13 +27,17 @@ func SignerMessage(name string, s Signer, now time.Time) string {
 	case !trusted && next.Tried.IsZero():
 		return fmt.Sprintf("The identity domain has not been queried yet: write signers/%s/check.", name)
 	case !trusted:
-		return fmt.Sprintf("The identity domain refused it on %s: %s. The engine tries again every hour. To try now, write signers/%s/check.", clock.Stamp(next.Tried), refusalText(name, s), name)
+		return fmt.Sprintf("The identity domain refused it on %s: %s. The engine tries again every hour. "+
+			"To try now, write signers/%s/check.",
+			clock.Stamp(next.Tried), refusalText(name, s), name)
 	}
 	return stateText(name, s) + nextText(name, s, next, waits, now) + retiredText(s)
 }
 
 func signerDisabledMessage(name string) string {
-	return fmt.Sprintf("The signer %s is disabled, so applications get no tokens. To undo that, an administrator has to patch signers/%[1]s disabled=false.", name)
+	return fmt.Sprintf("The signer %s is disabled, so applications get no tokens. "+
+		"To undo that, an administrator has to patch signers/%[1]s disabled=false.",
+		name)
 }
 
 func stateText(name string, s Signer) string {
@@ -46,7 +50,8 @@ func stateText(name string, s Signer) string {
 		return fmt.Sprintf("It was changed, and the identity domain has not been queried since: write signers/%s/check.", name)
 	case SignerOK:
 	}
-	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.", clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore))
+	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.",
+		clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore))
 }
 
 func unreachableText(h SignerHealth) string {
@@ -59,7 +64,9 @@ func unreachableText(h SignerHealth) string {
 
 // NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
 func NoTrialUser(name string) string {
-	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, which verifies the key, or add a full name to allowed_usernames", name)
+	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, "+
+		"which verifies the key, or add a full name to allowed_usernames",
+		name)
 }
 
 // Warning describes a failed token request. The phase tells the reader which key signed the request.
@@ -99,13 +106,19 @@ func refusalText(name string, s Signer) string {
 	certificate := fmt.Sprintf("the certificate %s (signers/%s/certificate shows it)", key.Alias, name)
 	switch s.Health.Refusal {
 	case oracle.ClientRefused:
-		return "it refuses the application" + said + "; check that client_id is right, that the application is active, and that " + certificate + " is imported under its alias both in the application and in the trusted partner certificates"
+		return "it refuses the application" + said +
+			"; check that client_id is right, that the application is active, and that " + certificate +
+			" is imported under its alias both in the application and in the trusted partner certificates"
 	case oracle.AssertionRefused:
-		return "it does not trust the assertion" + said + "; check that " + certificate + " is among the trusted partner certificates under its alias, that " + trialUserText(s) + " exists in this domain and is active, and that audience and Vault's clock are right"
+		return "it does not trust the assertion" + said + "; check that " + certificate +
+			" is among the trusted partner certificates under its alias, that " + trialUserText(s) +
+			" exists in this domain and is active, and that audience and Vault's clock are right"
 	case oracle.ScopeRefused:
 		return "it does not know the scope" + said + "; copy it again from Oracle Applications Cloud (Fusion) in this domain"
 	case oracle.OtherRefusal:
-		return "it gives no reason" + said + "; check that " + certificate + " is imported under its alias in both places, that the application and " + trialUserText(s) + " are active, and that client_id, scope and Vault's clock are right"
+		return "it gives no reason" + said + "; check that " + certificate +
+			" is imported under its alias in both places, that the application and " + trialUserText(s) +
+			" are active, and that client_id, scope and Vault's clock are right"
 	case oracle.NotRefused:
 	}
 	return "it gave no reason" + said
@@ -123,16 +136,21 @@ func nextText(name string, s Signer, next SigningKey, waits bool, now time.Time)
 	case !waits:
 		return ""
 	case s.Directory != "" && s.domainFull() && !next.Imported:
-		return fmt.Sprintf(" The next certificate, %s, is imported once an old one is removed, because a signer keeps at most %d in the domain.", next.Alias, maxCertificates)
+		return fmt.Sprintf(" The next certificate, %s, is imported once an old one is removed, "+
+			"because a signer keeps at most %d in the domain.",
+			next.Alias, maxCertificates)
 	case s.Directory != "" && next.DirectoryError != "":
-		return fmt.Sprintf(" The next certificate, %s, could not be imported by the directory %s %s, or import it by hand as signers/%s/certificate describes.", next.Alias, s.Directory, next.DirectoryError, name)
+		return fmt.Sprintf(" The next certificate, %s, could not be imported by the directory %s %s, "+
+			"or import it by hand as signers/%s/certificate describes.",
+			next.Alias, s.Directory, next.DirectoryError, name)
 	case next.Imported && s.Directory != "":
 		return fmt.Sprintf(" The next certificate, %s, was imported by the directory %s.", next.Alias, s.Directory) + trialText(name, s, next)
 	case s.Directory != "":
 		return fmt.Sprintf(" The next certificate, %s, is being imported by the directory %s.", next.Alias, s.Directory)
 	}
 	left := max(0, DaysUntil(s.CertificateEnds(), now))
-	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.", next.Alias, left, name) + trialText(name, s, next)
+	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.",
+		next.Alias, left, name) + trialText(name, s, next)
 }
 
 // trialText returns a sentence that explains why the signer's new key is not in use yet, or "".
@@ -153,7 +171,9 @@ func retiredText(s Signer) string {
 		switch {
 		case k.Phase != KeyRetired:
 		case s.Directory != "" && k.DirectoryError != "":
-			text += fmt.Sprintf(" The old certificate %s could not be removed by the directory %s %s, or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.DirectoryError)
+			text += fmt.Sprintf(" The old certificate %s could not be removed by the directory %s %s, "+
+				"or remove it in Oracle's console, in both places.",
+				k.Alias, s.Directory, k.DirectoryError)
 		case s.Directory == "":
 			text += fmt.Sprintf(" After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.", clock.Stamp(k.Over), k.Alias)
 		}

@@ -40,7 +40,12 @@ func (l Ledger) PasswordRules() *oracle.PasswordRules {
 // ObservedBy returns the ledger without anything learned from a directory other than the one with the given ID.
 func (l Ledger) ObservedBy(directory string) Ledger {
 	if l.Observation != nil && l.Observation.Directory != directory {
-		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.DirectorySeesLogins, l.DirectoryCountedRefusal = nil, false, false, time.Time{}, false, false
+		l.Observation = nil
+		l.SeenLocked = false
+		l.SeenInactive = false
+		l.Lifted = time.Time{}
+		l.DirectorySeesLogins = false
+		l.DirectoryCountedRefusal = false
 		l.LoggedInSet = time.Time{}
 	}
 	return l

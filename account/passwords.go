@@ -48,9 +48,15 @@ const (
 // argument is the time just before a successful login with the new password, or zero if there was no such login.
 func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
 	loggedIn := !verified.IsZero()
-	before, set, wasProved, own := p.Stored, p.Set, p.LoggedIn, p.Own
+	before := p.Stored
+	set := p.Set
+	wasProved := p.LoggedIn
+	own := p.Own
 	p.Stored, p.LoggedIn, p.KnownUser = password, loggedIn, p.KnownUser || loggedIn
-	p.Set, p.SetByUs, p.Own, p.LoginRevision = now, true, true, revision
+	p.Set = now
+	p.SetByUs = true
+	p.Own = true
+	p.LoginRevision = revision
 	p = p.served(password)
 	if loggedIn {
 		p = p.Verified(verified)

@@ -188,10 +188,12 @@ func (p Policy) validateBeforeExpiry() error {
 		return orZero(err, "for never")
 	}
 	if p.PasswordMaxAge == 0 {
-		return errors.New("rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: send one, or 0 for rotate_before_expiry")
+		return errors.New("rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: " +
+			"send one, or 0 for rotate_before_expiry")
 	}
 	if p.PasswordMaxAge-p.RotateBeforeExpiry < MinPeriod {
-		return fmt.Errorf("rotate_before_expiry must be shorter than password_max_age by %d seconds or more, because otherwise every password is rotated as soon as it is set",
+		return fmt.Errorf("rotate_before_expiry must be shorter than password_max_age by %d seconds or more, "+
+			"because otherwise every password is rotated as soon as it is set",
 			int64(MinPeriod/time.Second))
 	}
 	return nil

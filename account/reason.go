@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,11 +15,14 @@ type State string
 
 // The states, most severe first.
 const (
-	StateUnresolved  State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to name it
-	StateLocked      State = "locked"      // the directory shows that the account is locked
-	StateDisabled    State = "disabled"    // the directory shows that the account is not active, or an operator disabled the integration
-	StateMustChange  State = "must_change" // the directory shows that the password must be changed before the next login
-	StateExpired     State = "expired"     // the password has expired: the directory shows it, or Oracle refuses the login and the password is past its maximum age
+	StateUnresolved State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to name it
+	StateLocked     State = "locked"      // the directory shows that the account is locked
+	StateDisabled   State = "disabled"    // the directory shows that the account is not active, or an operator disabled the integration
+	StateMustChange State = "must_change" // the directory shows that the password must be changed before the next login
+
+	// the password has expired: the directory shows it, or Oracle refuses the login and the password is past its maximum age
+	StateExpired State = "expired"
+
 	StateRejected    State = "rejected"    // Oracle refuses the login
 	StateUnverified  State = "unverified"  // Oracle reported that it set the new password, but no login has verified it yet
 	StateUnreachable State = "unreachable" // Oracle gave no usable answer, so the password could not be verified
@@ -94,30 +98,44 @@ const (
 	ReasonInactive            Reason = "inactive"               // the directory shows that the account is suspended or, on some Fusion pods, locked
 	ReasonMustChange          Reason = "password_must_change"   // the directory shows that the password must be changed
 	ReasonExpired             Reason = "password_expired"       // the directory shows that the password has expired
-	ReasonUnlockedWaiting     Reason = "unlocked_waiting"       // the account was unlocked, activated or released, but Oracle's API may refuse it until unlock_delay is over
-	ReasonNoSuchUser          Reason = "no_such_user"           // Oracle answers 401, and the directory does not know the user
-	ReasonSetElsewhere        Reason = "password_set_elsewhere" // Oracle answers 401, and somebody set another password after the stored one had worked
-	ReasonWrongPassword       Reason = "wrong_password"         // Oracle answers 401, and the directory shows no other problem
-	ReasonForeignFailures     Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
-	ReasonUnresolved          Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
-	ReasonUnverified          Reason = "rotation_unverified"    // Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced or refused one
-	ReasonUnsettled           Reason = "rotation_unsettled"     // a password change got no answer, and no login could tell yet which password is valid
-	ReasonUnconfirmed         Reason = "rotation_unconfirmed"   // a password change was sent some seconds ago, and its outcome is not known yet
-	ReasonRotationStopped     Reason = "rotation_stopped"       // the login works, but the engine stopped rotating after many failures
-	ReasonStandby             Reason = "standby_trouble"        // the login works, but not that of the standby account
-	ReasonConfiguration       Reason = "configuration_trouble"  // the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's own password expires
-	ReasonLoginsHeld          Reason = "logins_held"            // the login works, but the engine neither checks nor rotates after failed logins with other passwords
 
-	ReasonPasswordsEnded      Reason = "password_logins_ended" // Oracle refuses the password, but accepts a token of the same user; critical if the password was read in the last 35 days
-	ReasonPasswordTrouble     Reason = "password_trouble"      // the password does not work, but in the last 35 days applications read only tokens
-	ReasonTokenTrouble        Reason = "token_trouble"         // the login works by password, but not by token, and nobody read a token in the last 35 days
-	ReasonTokenRefused        Reason = "token_refused"         // the pod refuses a new token
-	ReasonTokenDenied         Reason = "token_denied"          // the identity domain issues no token for this user
-	ReasonNotSigned           Reason = "not_signed"            // the signer no longer allows this user or host
-	ReasonSignerDisabled      Reason = "signer_disabled"       // an administrator disabled the signer
-	ReasonSigner              Reason = "signer_trouble"        // the signer gets no tokens for any user
-	ReasonCertificateExpiring Reason = "certificate_expiring"  // the signer's certificate expires soon, and the identity domain does not trust the next one yet
-	ReasonCertificateExpired  Reason = "certificate_expired"   // the signer's certificate has expired
+	// the account was unlocked, activated or released, but Oracle's API may refuse it until unlock_delay is over
+	ReasonUnlockedWaiting Reason = "unlocked_waiting"
+
+	ReasonNoSuchUser      Reason = "no_such_user"           // Oracle answers 401, and the directory does not know the user
+	ReasonSetElsewhere    Reason = "password_set_elsewhere" // Oracle answers 401, and somebody set another password after the stored one had worked
+	ReasonWrongPassword   Reason = "wrong_password"         // Oracle answers 401, and the directory shows no other problem
+	ReasonForeignFailures Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
+	ReasonUnresolved      Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
+
+	// Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced
+	// or refused one
+	ReasonUnverified Reason = "rotation_unverified"
+
+	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change got no answer, and no login could tell yet which password is valid
+	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
+	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but the engine stopped rotating after many failures
+	ReasonStandby         Reason = "standby_trouble"      // the login works, but not that of the standby account
+
+	// the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's
+	// own password expires
+	ReasonConfiguration Reason = "configuration_trouble"
+
+	// the login works, but the engine neither checks nor rotates after failed logins with other passwords
+	ReasonLoginsHeld Reason = "logins_held"
+
+	// Oracle refuses the password, but accepts a token of the same user; critical if the password was read in the last 35 days
+	ReasonPasswordsEnded Reason = "password_logins_ended"
+
+	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but in the last 35 days applications read only tokens
+	ReasonTokenTrouble        Reason = "token_trouble"        // the login works by password, but not by token, and nobody read a token in the last 35 days
+	ReasonTokenRefused        Reason = "token_refused"        // the pod refuses a new token
+	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user
+	ReasonNotSigned           Reason = "not_signed"           // the signer no longer allows this user or host
+	ReasonSignerDisabled      Reason = "signer_disabled"      // an administrator disabled the signer
+	ReasonSigner              Reason = "signer_trouble"       // the signer gets no tokens for any user
+	ReasonCertificateExpiring Reason = "certificate_expiring" // the signer's certificate expires soon, and the identity domain does not trust the next one yet
+	ReasonCertificateExpired  Reason = "certificate_expired"  // the signer's certificate has expired
 )
 
 // A reasonRow defines the state, severity and message of a reason.
@@ -141,15 +159,24 @@ type messageInput struct {
 var reasonRows []reasonRow
 
 // reasonRows is set in init to avoid an initialization cycle: some of its message functions indirectly read reasonRows.
-func init() { reasonRows = append(passwordReasons(), tokenReasons()...) }
+func init() {
+	reasonRows = slices.Concat(loginReasons(), podReasons(), accountReasons(), tokenReasons())
+}
 
-func passwordReasons() []reasonRow {
+// loginReasons returns the reasons that follow from the last login and the password's age.
+func loginReasons() []reasonRow {
 	return []reasonRow{
 		{ReasonLoggedIn, StateOK, SeverityOK, plain("The login works, and every selected module answers.")},
-		{ReasonNoRows, StateOK, SeverityOK, plain("The login works, but no selected module returns a row. If applications miss data, give the user data access (data security) in Fusion.")},
+		{
+			ReasonNoRows, StateOK, SeverityOK,
+			plain("The login works, but no selected module returns a row. " +
+				"If applications miss data, give the user data access (data security) in Fusion."),
+		},
 		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, func(t messageInput) string {
 			if t.byToken {
-				return fmt.Sprintf("Access by tokens has not been verified yet. The next scheduled check does it, or write check/%s to do it now.", t.Integration.Name)
+				return fmt.Sprintf("Access by tokens has not been verified yet. "+
+					"The next scheduled check does it, or write check/%s to do it now.",
+					t.Integration.Name)
 			}
 			return neverChecked(t.Snapshot, t.now)
 		}},
@@ -157,15 +184,35 @@ func passwordReasons() []reasonRow {
 			return fmt.Sprintf("The login works, but by its age the password expires on %s. %s", clock.Stamp(t.verdict.Expiry), renewText(t.Snapshot, t.now))
 		}},
 		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The login still works, although by its age the password expired on %s, and Oracle may replace it any day. %sSet a new one for %s in Fusion now, then write it to %s, or correct password_set_time or the policy's password_max_age.", clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
+			return fmt.Sprintf("The login still works, although by its age the password expired on %s, "+
+				"and Oracle may replace it any day. "+
+				"%sSet a new one for %s in Fusion now, then write it to %s, "+
+				"or correct password_set_time or the policy's password_max_age.",
+				clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
 		}},
 		{ReasonPastMaxAge, StateExpiring, SeverityWarning, messageInput.pastMaxAgeText},
 		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. %sSet a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot), reconcileArgs(t.Snapshot), holdText(t.Snapshot, t.now))
+			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. "+
+				"%sSet a new one for %s in Fusion, then write it to %s. "+
+				"If the stored one is right again, write reconcile/%s action=release.%s",
+				refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username,
+				passwordPath(t.Snapshot), reconcileArgs(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
 		{ReasonRefused, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. If you only had to unlock the account, write reconcile/%s action=release (%s). %sIf you know it, write the right password to %s.%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnText(t.Snapshot), reconcileArgs(t.Snapshot), lagText, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdText(t.Snapshot, t.now))
+			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. "+
+				"The password may be wrong, the account %s may be locked, expired or disabled, "+
+				"or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. "+
+				"If you only had to unlock the account, write reconcile/%s action=release (%s). "+
+				"%sIf you know it, write the right password to %s.%s",
+				refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnText(t.Snapshot), reconcileArgs(t.Snapshot),
+				lagText, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
+	}
+}
+
+// podReasons returns the reasons for a module or a pod that gives no usable answer.
+func podReasons() []reasonRow {
+	return []reasonRow{
 		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, MissingPrivileges(t.record.Modules))
 		}},
@@ -174,15 +221,23 @@ func passwordReasons() []reasonRow {
 				t.Integration.Username, MissingPrivileges(t.record.Modules), LocationAdvice)
 		}},
 		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but this pod has no REST resource for %s: deselect the module, or set probes to a resource that the pod has.", modulesIn(t.record, oracle.Missing))
+			return fmt.Sprintf("The login works, but this pod has no REST resource for %s: "+
+				"deselect the module, or set probes to a resource that the pod has.",
+				modulesIn(t.record, oracle.Missing))
 		}},
 		{ReasonModuleError, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but %s.", ModuleErrors(t.record.Modules))
 		}},
 		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: correct allowed_hosts in config, or server_url.")},
+		{
+			ReasonHostNotAllowed, StateUnreachable, SeverityWarning,
+			plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: " +
+				"correct allowed_hosts in config, or server_url."),
+		},
 		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.", reconcileArgs(t.Snapshot))
+			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, "+
+				"so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.",
+				reconcileArgs(t.Snapshot))
 		}},
 		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.notAsked},
@@ -192,12 +247,21 @@ func passwordReasons() []reasonRow {
 		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonFirewall, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonBlocked, StateUnreachable, SeverityCritical, messageInput.notAsked},
+	}
+}
+
+// accountReasons returns the reasons that follow from the state in Vault, a directory's report or a rotation.
+func accountReasons() []reasonRow {
+	return []reasonRow{
 		{ReasonStorageFailing, StateUnchecked, SeverityWarning, plain(storageText)},
 		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) string {
-			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
+			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.",
+				clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 		}},
 		{ReasonDisabled, StateDisabled, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The integration is disabled in Vault, so applications get no credential. To undo that, patch integrations/%s disabled=false.", t.Integration.Name)
+			return fmt.Sprintf("The integration is disabled in Vault, so applications get no credential. "+
+				"To undo that, patch integrations/%s disabled=false.",
+				t.Integration.Name)
 		}},
 		{ReasonLocked, StateLocked, SeverityCritical, messageInput.observedMessage},
 		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.observedMessage},
@@ -216,7 +280,10 @@ func passwordReasons() []reasonRow {
 		{ReasonStandby, StateOK, SeverityWarning, messageInput.rotationMessage},
 		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
 		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, so the engine neither checks nor rotates. Write reconcile/%s action=release, which logs in with the stored password.", len(t.Ledger.Charges), reconcileArgs(t.Snapshot))
+			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, "+
+				"so the engine neither checks nor rotates. "+
+				"Write reconcile/%s action=release, which logs in with the stored password.",
+				len(t.Ledger.Charges), reconcileArgs(t.Snapshot))
 		}},
 	}
 }

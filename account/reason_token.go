@@ -21,10 +21,16 @@ func tokenReasons() []reasonRow {
 				removalCommand(t.Snapshot), v.Reason.row().text(messageInput{t.Snapshot, t.record, v, t.now, false}))
 		}},
 		{ReasonTokenRefused, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. Check that the signer %s has the domain and the scope of this pod, and that the user is active in Fusion with the same spelling.%s", t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryText(t.Snapshot, t.now))
+			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. "+
+				"Check that the signer %s has the domain and the scope of this pod, "+
+				"and that the user is active in Fusion with the same spelling.%s",
+				t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryText(t.Snapshot, t.now))
 		}},
 		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users. Check that the user is in that domain with the same spelling, active and not locked. The engine tries again an hour after each refusal.", t.Integration.Username, t.record.CauseDetail)
+			return fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users. "+
+				"Check that the user is in that domain with the same spelling, active and not locked. "+
+				"The engine tries again an hour after each refusal.",
+				t.Integration.Username, t.record.CauseDetail)
 		}},
 		{ReasonNotSigned, StateRejected, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed)
@@ -32,10 +38,14 @@ func tokenReasons() []reasonRow {
 		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t messageInput) string { return signerDisabledMessage(t.Token.Name) }},
 		{ReasonSigner, StateUnreachable, SeverityCritical, messageInput.signerText},
 		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
+			return fmt.Sprintf("The certificate of the signer %s expires on %s, "+
+				"and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.",
+				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
 		}},
 		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens: import the next one as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
+			return fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens: "+
+				"import the next one as signers/%s/certificate describes.",
+				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
 		}},
 	}
 }
@@ -54,7 +64,9 @@ func (t messageInput) blockedUserText() string {
 
 // signerText returns a message that points to the signer's status, because the problem affects every integration with that signer.
 func (t messageInput) signerText() string {
-	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)
+	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. "+
+		"All integrations with this signer have the same problem.",
+		t.Token.Name, t.Token.Name)
 }
 
 // endedText returns the message for a user whose token works but whose password is refused. Before password_end_date, the message says that
@@ -70,7 +82,8 @@ func (t messageInput) endedText() string {
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
 		advice += fmt.Sprintf(" A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due))
 	}
-	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s", t.Integration.Username, refusedOn(t.Snapshot, t.record), advice)
+	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s",
+		t.Integration.Username, refusedOn(t.Snapshot, t.record), advice)
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
@@ -84,7 +97,9 @@ func tokenAdvice(s Snapshot, v Verdict) string {
 	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
 		return ""
 	}
-	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, then remove the password with %s.", s.Integration.Name, removalCommand(s))
+	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, "+
+		"then remove the password with %s.",
+		s.Integration.Name, removalCommand(s))
 }
 
 // removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command

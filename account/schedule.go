@@ -117,7 +117,8 @@ func plainWeekdays(part string) string {
 	to := from
 	if ranged {
 		var named bool
-		if to, named = weekday(last); named && to == 0 && from > 0 { // sat-sun, where sunday is the end of a week
+		to, named = weekday(last)
+		if named && to == 0 && from > 0 { // sat-sun, where sunday is the end of a week
 			to = sunday
 		}
 		known = known && named
@@ -140,7 +141,8 @@ func plainWeekdays(part string) string {
 
 // weekday reads a day by its number, 0 to 7, or by its name.
 func weekday(text string) (day int, known bool) {
-	if day = slices.Index([]string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}, strings.ToLower(text)); day >= 0 {
+	day = slices.Index([]string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}, strings.ToLower(text))
+	if day >= 0 {
 		return day, true
 	}
 	day, err := strconv.Atoi(text)
@@ -205,7 +207,8 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 	if next.IsZero() {
 		return next
 	}
-	if next = clock.Later(next, notEarlier).UTC(); next.Year() > lastYear {
+	next = clock.Later(next, notEarlier).UTC()
+	if next.Year() > lastYear {
 		return time.Time{}
 	}
 	return next

@@ -64,7 +64,8 @@ func (s Signer) PermitsAddress(serverURL string) error {
 	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
 		return nil
 	}
-	return fmt.Errorf("the signer's tokens open %s, so another address must be listed exactly: ask the signer's administrator to add %s to allowed_server_hosts",
+	return fmt.Errorf("the signer's tokens open %s, so another address must be listed exactly: "+
+		"ask the signer's administrator to add %s to allowed_server_hosts",
 		oracle.Host(s.Pod), oracle.Host(serverURL))
 }
 

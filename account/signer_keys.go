@@ -114,7 +114,8 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		if what == TryKey && s.Health.NextTrial.Before(now.Add(keyRetry+clock.MaxStep)) {
 			when = clock.Later(when, s.Health.NextTrial)
 		}
-		if when = clock.Later(when, time.Unix(0, 0)); step == SignerIdle || when.Before(at) {
+		when = clock.Later(when, time.Unix(0, 0))
+		if step == SignerIdle || when.Before(at) {
 			step, at = what, when
 		}
 	}
@@ -130,7 +131,8 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		}
 	case s.Stale(next, now): // the next key's certificate was not imported in time
 		first(MakeKey, time.Time{})
-	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // import again after a failed key test, in case the certificate was removed from the domain
+	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()):
+		// Import again after a failed key test, in case the certificate was removed from the domain.
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
 	if trusted && s.Health.State == "" && s.Configured() { // a change of settings has cleared Health, so test the key again
@@ -140,7 +142,8 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	case !s.Configured():
 	case waits:
 		first(TryKey, afterTry(next.Tried, now))
-	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // keep testing the key, since there may be no integration whose checks would notice a recovery
+	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable):
+		// Keep testing the key, since there may be no integration whose checks would notice a recovery.
 		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
 	}
 	for _, k := range s.Keys {
@@ -235,7 +238,10 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		if k.Alias == alias && k.Phase == KeyNext {
-			s.Keys[i].Phase, s.Keys[i].Over, s.Keys[i].Destroyed, s.Keys[i].ImportTried = KeyRetired, now, true, time.Time{}
+			s.Keys[i].Phase = KeyRetired
+			s.Keys[i].Over = now
+			s.Keys[i].Destroyed = true
+			s.Keys[i].ImportTried = time.Time{}
 		}
 	}
 	return s

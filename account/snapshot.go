@@ -48,7 +48,11 @@ func (s Snapshot) Current() Record {
 	}
 	// An accepted login clears the ledger, so a refusal found in the ledger must be newer than the record's last success.
 	if at, refused := s.Ledger.refusalOf(s.Integration.Subject()); refused && r.Login != LoginRefused {
-		r.Login, r.LastCheck, r.Modules, r.Failures, r.Cause = LoginRefused, at, nil, 0, ""
+		r.Login = LoginRefused
+		r.LastCheck = at
+		r.Modules = nil
+		r.Failures = 0
+		r.Cause = ""
 	}
 	return r
 }
@@ -68,7 +72,10 @@ func (s Snapshot) own() Record {
 	if r.Of != s.Integration.Subject() {
 		r = Record{Of: s.Integration.Subject()}
 		if s.Record.Of.IntegrationID == s.Integration.ID {
-			r.Slot, r.SlotBase, r.SlotKey, r.Reported = s.Record.Slot, s.Record.SlotBase, s.Record.SlotKey, s.Record.Reported
+			r.Slot = s.Record.Slot
+			r.SlotBase = s.Record.SlotBase
+			r.SlotKey = s.Record.SlotKey
+			r.Reported = s.Record.Reported
 		}
 		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
 			r.Slot, r.SlotBase, r.SlotKey = at, at, s.Policy.ScheduleKey() // the login is verified, but the modules still need a check

@@ -55,7 +55,10 @@ func (s Snapshot) TokenRecord() Record {
 	}
 	r := s.Token.Record
 	if s.signerRecovered() {
-		r.Failures, r.Cause, r.CauseDetail, r.AtDomain = 0, "", "", false
+		r.Failures = 0
+		r.Cause = ""
+		r.CauseDetail = ""
+		r.AtDomain = false
 	}
 	return r
 }
@@ -70,7 +73,11 @@ func (s Snapshot) signerRecovered() bool {
 // reported state are copied from the given record.
 func (s Snapshot) tokenRecordOver(own Record) Record {
 	r := s.TokenRecord()
-	r.Of, r.Slot, r.SlotBase, r.SlotKey, r.Reported = own.Of, own.Slot, own.SlotBase, own.SlotKey, own.Reported
+	r.Of = own.Of
+	r.Slot = own.Slot
+	r.SlotBase = own.SlotBase
+	r.SlotKey = own.SlotKey
+	r.Reported = own.Reported
 	return r
 }
 
@@ -81,13 +88,21 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 	selected, excess := split(s.Integration, f.Modules)
 	switch {
 	case refusal != oracle.NotRefused:
-		r.Login, r.Modules, r.Failures, r.Cause, r.CauseDetail = LoginNever, nil, 0, ReasonTokenDenied, AnswerText(f.Cause)
+		r.Login = LoginNever
+		r.Modules = nil
+		r.Failures = 0
+		r.Cause = ReasonTokenDenied
+		r.CauseDetail = AnswerText(f.Cause)
 	case f.Login == oracle.LoginAccepted:
 		r.Login, r.LastSuccess, r.Modules = LoginAccepted, now, selected
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
 	case f.Login == oracle.LoginRefused:
-		r.Login, r.Modules, r.Failures, r.Cause, r.CauseDetail = LoginRefused, nil, 0, "", ""
+		r.Login = LoginRefused
+		r.Modules = nil
+		r.Failures = 0
+		r.Cause = ""
+		r.CauseDetail = ""
 	default:
 		r.Failures++
 		r.Cause, r.CauseDetail = causeOf(f, selected), CauseText(f)
@@ -99,7 +114,8 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 // ReasonTokenDenied, since the domain issues tokens for the user again.
 func TokenHeld(s Snapshot) Record {
 	r := s.TokenRecord()
-	if r.RetryAt = (time.Time{}); r.Cause == ReasonTokenDenied {
+	r.RetryAt = time.Time{}
+	if r.Cause == ReasonTokenDenied {
 		r.Cause, r.CauseDetail = "", ""
 		if s.Ledger.refusedTokens() > 0 {
 			r.Login = LoginRefused
