@@ -52,10 +52,10 @@
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
 //	a reason or its message           a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
 //	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
-//	when a login is allowed           guard.go; lag.go for the time after a lock
+//	when a login is allowed           guard.go; unlock_lag.go for the time after a lock
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
-//	how a check is recorded           checked.go
+//	how a check is recorded           check_result.go
 //	what a success rests on           docs/design/evidence.md lists the functions
 //	restores and copies               ownership.go; rotation/startup_lookups.go looks accounts up after a start
 //	the ttl of a password             ttl.go
@@ -65,7 +65,7 @@
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
 //	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes
-//	gaps in the audit record          gap.go; rotation/store/audit_gaps.go records them
+//	gaps in the audit record          audit_gap.go; rotation/store/audit_gaps.go records them
 //	moving a pod                      rotation/move.go and rotation/store/moves.go
 //	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle
 //	requests to Oracle                package oracle

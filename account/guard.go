@@ -16,7 +16,7 @@ import "time"
 //  5. Charges may be dropped if a directory reports a lower count of failed logins; see observation.go.
 //  6. Operators may add OperatorLoginBudget refused or unanswered logins per OperatorLoginWindow. No login is allowed while
 //     the directory shows that one more refusal would lock the account.
-//  7. A refused password is remembered for a while. A password replaced by a rotation is remembered indefinitely; see replaced.go.
+//  7. A refused password is remembered for a while. A password replaced by a rotation is remembered indefinitely; see replaced_passwords.go.
 //  8. A lock ends after the domain's lockoutDuration, even if the directory still shows it. One login is allowed
 //     UnlockDelay later.
 //  9. Oracle may refuse the right password within UnlockDelay of an unlock or of the release of a hold. The engine logs in once
