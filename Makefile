@@ -37,6 +37,8 @@ vault: ## Find a Vault to test with, or get one, once: from conda-forge with mic
 # Modules beside the main one. Their tests need no race detector.
 MODULES = tools/chart tools/openapi tools/release tools/bench tools/browser
 TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-browser
+# The packages with smoke tests, which the other tiers skip.
+SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir='.?*' '^func TestSmoke' .)))
 
 # These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
 $(TIERS) demo dev consumers vet chart-check: export CGO_ENABLED = 0
@@ -62,8 +64,7 @@ test-unit:
 	go test -vet=off ./...
 
 test-smoke:
-	scripts/tool.sh vault -- go test -vet=off -tags e2e -count=1 -run '^TestSmoke' ./e2e/engine ./e2e/agent
-	go test -vet=off -tags sim -run '^TestSmoke' ./backend/tests/installation
+	scripts/tool.sh vault -- go test -vet=off -tags sim,e2e -count=1 -run '^TestSmoke' $(SMOKE)
 
 # These run in fake time, so they can give way to tests that have deadlines.
 test-sim: ## Run the tests with the tag sim: seeded searches, crash points, years of fake time
@@ -93,7 +94,7 @@ CONCURRENT = ./backend/... ./rotation/... ./oracle ./client ./cmd/... ./internal
 .PHONY: race
 race: ## Run the concurrent packages and the main job on a real Vault with the race detector
 	scripts/tool.sh cc -- go test -vet=off -race -tags sim -short -timeout 30m $(CONCURRENT)
-	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' ./e2e/engine ./e2e/agent
+	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./e2e/%,$(SMOKE))
 
 # docs/agent.md shows three of them.
 .PHONY: screenshots
