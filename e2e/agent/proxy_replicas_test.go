@@ -4,6 +4,7 @@ package agent_test
 
 import (
 	"net/http"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -50,10 +51,15 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 			replicas := []func(){start(), start(), start(), start()}
 			for n := range 10 {
 				var rotation sync.WaitGroup
-				rotation.Go(func() { b.Write("rotate/gl", nil).Has(e2etest.Fields{"credential_version": n + 2}) })
+				rotation.Go(func() { b.Write("rotate/gl", nil) })
 				replicas[n%4]()
 				replicas[n%4] = start()
 				rotation.Wait()
+				// On a busy machine, the rotation can outlast its request.
+				e2etest.Await(t, e2etest.DueLimit, "the rotation to end", func() bool {
+					status := b.Read("status/gl")
+					return status.Text("rotation_phase") == "idle" && status.Text("credential_version") == strconv.Itoa(n+2)
+				})
 				e2etest.Pause(t, 600*time.Millisecond)
 			}
 			for _, stop := range replicas {

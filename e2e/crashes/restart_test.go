@@ -31,10 +31,14 @@ func TestPowerCutKeepsCredentialsAndHold(t *testing.T) {
 	kept := e2etest.TakeSnapshot(t, m)
 	spent := e2etest.Logins(pod, e2etest.User)
 
+	began := time.Now()
 	powerCut(t, server, m, hung)
 	kept.Compare(m)
-	// The login that was running at the kill may still arrive.
-	m.Write("check/hung", nil).Want(http.StatusOK).HasMessage("may be running until")
+	// The login that was running at the kill may still arrive, unless the restart took longer than the login's timeout.
+	answer := m.Write("check/hung", nil).Want(http.StatusOK)
+	if time.Since(began) < 30*time.Second {
+		answer.HasMessage("may be running until")
+	}
 	m.Read("policies/minute").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 60, "expiry_warning": 20 * 86400})
 	m.Read("creds/ap").Want(http.StatusOK).Has(e2etest.Fields{"password": fine, "credential_version": 1})
 	for range 3 {

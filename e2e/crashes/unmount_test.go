@@ -25,6 +25,7 @@ func TestUnmountStopsRunningSweep(t *testing.T) {
 	}
 	// Responses are slow and checks run one at a time, so that the unmount falls into the middle of the sweep.
 	e2etest.Inject(t, silenced.pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: time.Second})
+	silenced.pod.Pod().ResetLogs() // a whole sweep may have run during the setup
 	e2etest.Await(t, e2etest.DueLimit, "the sweep to begin", func() bool { return silenced.checked() > 0 })
 	if err := silenced.Client.Sys().UnmountWithContext(t.Context(), silenced.Path); err != nil {
 		t.Fatal(err)
