@@ -21,6 +21,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 	endlessHold := func(f *fixture) { f.setPolicy(fields{"hold_period": 0}) }
 	unverifyStored := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "logged_in") }) }
 	aMonthLater := func(f *fixture) { f.Advance(30 * account.Day) }
+	aMinuteLater := func(f *fixture) { f.Advance(time.Minute) }
 	prepare := func(f *fixture) { f.prepare(account.ByEngine) }
 	for name, tt := range map[string]struct {
 		mode          mounttest.RotationMode
@@ -36,6 +37,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 		"older":             {self, two, "k1", []step{release}, "--+", "idle | k1 previous=old kept=k2 kept=k1"},
 		"none works":        {self, one, "other", []step{release}, "--", "idle | old kept=k1"},
 		"refused before":    {self, one, "other", []step{usePending, release}, "--", "idle | old kept=k1"},
+		"refused 1m before": {self, one, "other", []step{usePending, aMinuteLater, release}, "--", "idle | old kept=k1"},
 		"newest refused":    {self, two, "k1", []step{usePending, release}, "--+", "idle | k1 previous=old kept=k2 kept=k1"},
 		"reply lost":        {self, two, "k2", []step{failingLogin(2, lostReply), check}, "-+", "idle | old kept=k1 kept=k2"},
 		"unavailable":       {self, one, "k1", []step{failingLogin(2, mounttest.Unavailable), check}, "-", "idle | old kept=k1"},
@@ -73,6 +75,22 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 	})
 }
 
+// A pair's current account is still checked while the standby rotates, but its candidates wait until that rotation has ended.
+func TestCandidateIsNotTriedDuringRotationOfStandby(t *testing.T) {
+	t.Parallel()
+	for _, state := range []string{sent, unverified, unresolved} {
+		runTest(t, state, pair, func(f *fixture) {
+			f.reach(state)
+			f.user = mounttest.User
+			f.keep("k1")
+			f.setInOracle("k1")
+			before := f.state()
+			f.Check()
+			f.expect("-", before)
+		})
+	}
+}
+
 func TestCandidateIsNotTriedOnceStoredPasswordWorks(t *testing.T) {
 	t.Parallel()
 	runTest(t, "release comes first", self, func(f *fixture) {
@@ -98,6 +116,24 @@ func TestLoginDropsExpiredCandidates(t *testing.T) {
 		f.expect("", "idle | old kept=k1 kept=k2")
 		f.Check()
 		f.expect("+", "idle | old kept=k2")
+	})
+}
+
+// A password that Oracle confirmed setting does not expire by age alone. Its day starts when Oracle accepts the stored password.
+func TestConfirmedCandidateIsKeptForDayAfterLogin(t *testing.T) {
+	t.Parallel()
+	runTest(t, "change ignored", fusion, func(f *fixture) {
+		const kept = "idle | old kept=new1 | not_proved"
+		f.ignoreChanges()
+		f.rotateOnSchedule()
+		f.run(time.Hour + time.Second)
+		f.expect("+--", kept)
+		f.Advance(30 * account.Day)
+		f.Ok(write, "check/gl", fields{"force": true})
+		f.expect("+", kept)
+		f.Advance(account.Day + time.Minute)
+		f.Check()
+		f.expect("+", "idle | old | not_proved")
 	})
 }
 

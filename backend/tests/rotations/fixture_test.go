@@ -291,10 +291,11 @@ func (f *fixture) reach(state string) {
 }
 
 type storedPasswords struct {
-	Password   string
-	LoggedIn   bool `json:"logged_in"`
-	Previous   string
-	Candidates []struct{ Password string }
+	Password      string
+	LoggedIn      bool  `json:"logged_in"`
+	LoginRevision int64 `json:"basis"`
+	Previous      string
+	Candidates    []struct{ Password string }
 }
 
 type storedEntry struct {

@@ -65,6 +65,20 @@ func TestSuccessfulRotationIsRecorded(t *testing.T) {
 	}
 }
 
+// Results and failed logins are recorded for a login revision. Those of the replaced password must not apply to the new one.
+func TestRotationChangesLoginRevision(t *testing.T) {
+	t.Parallel()
+	for _, mode := range []mounttest.RotationMode{fusion, self, pair, directoryUser} {
+		runTest(t, "requested", mode, func(f *fixture) {
+			before := f.stored().LoginRevision
+			f.Ok(write, f.path("rotate"), nil)
+			if after := f.stored().LoginRevision; after <= before {
+				f.T.Errorf("the login revision is %d, and was %d", after, before)
+			}
+		})
+	}
+}
+
 func TestFailedRotationIsRecorded(t *testing.T) {
 	t.Parallel()
 	runTest(t, "HTTP 401", domain, func(f *fixture) {

@@ -92,6 +92,11 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 		f.Check()
 		f.setInOracle("old")
 	}
+	shareUser := func(f *fixture) {
+		mounttest.Must(f.T, f.pod.SetIdentityAdmin(f.user, true))
+		f.Ok(write, "directories/other", f.FusionFields(fields{"username": f.user, "password": f.password("old")}))
+		f.pod.ResetLogs()
+	}
 	forgetUser := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "known_user") }) }
 	for name, tt := range map[string]struct {
 		by                      account.Initiator
@@ -101,6 +106,7 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 		"paused":               {account.ByEngine, pause, "", "idle | old | paused", "old"},
 		"paused, requested":    {account.ByPerson, pause, "+", "idle | new1 previous=old", "new1"},
 		"refused login":        {account.ByEngine, refuseLogin, "-", "idle | old | logins_refused", "old"},
+		"shared user":          {account.ByEngine, shareUser, "", "idle | old | shared_account", "old"},
 		"user never logged in": {account.ByEngine, forgetUser, "", "idle | old | never_logged_in", "old"},
 	} {
 		runTest(t, name, fusion, func(f *fixture) {
@@ -183,7 +189,7 @@ func TestRotationWaitsForRunningLogin(t *testing.T) {
 		"cas outdated":     {fusion, func(f *fixture) { f.edit(func(e fields) { e["credential_version"] = 2 }) }, "+", "idle | old"},
 		// A rotation has four minutes. A self-managed one begins with a login, which needs more than the last seconds of them.
 		"wait times out":      {fusion, func(f *fixture) { f.Advance(5 * time.Minute) }, "", "idle | old"},
-		"no time for a login": {self, func(f *fixture) { f.Advance(4*time.Minute - 5*time.Second) }, "", "idle | old | login_held_back"},
+		"no time for a login": {self, func(f *fixture) { f.Advance(4*time.Minute - 19*time.Second) }, "", "idle | old | login_held_back"},
 	} {
 		runTest(t, name, tt.mode, func(f *fixture) {
 			proceed := f.blockLogins()
