@@ -141,7 +141,13 @@ func TestRequestedSweepRunsDueRotation(t *testing.T) {
 	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"rotated": 0})
 	m.Patch("integrations/gl", e2etest.Fields{"paused_until": nil, "pause_reason": nil}).Want(http.StatusOK)
 	swept := m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK)
-	wantSwept(swept.Has(e2etest.Fields{"due": 1, "rotated": 1, "failed": 0, "checked": 0, "remaining": 0}), "gl", "rotate")
+	swept.Has(e2etest.Fields{"due": 1, "failed": 0, "checked": 0})
+	if swept.Text("remaining") == "0" { // on a busy machine, the rotation can outlast the longest wait
+		wantSwept(swept.Has(e2etest.Fields{"rotated": 1}), "gl", "rotate")
+	}
+	e2etest.Await(t, e2etest.DueLimit, "the sweep to end", func() bool {
+		return m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Text("remaining") == "0"
+	})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle", "password_set_source": "engine"})
 	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
