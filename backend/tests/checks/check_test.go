@@ -194,3 +194,19 @@ func TestUnverifiedWriteCreatesNoLedger(t *testing.T) {
 		}
 	})
 }
+
+// A check that waits for another login until its own deadline has no result, but does not fail.
+func TestCheckBehindSlowLoginHasNoResult(t *testing.T) {
+	t.Parallel()
+	run(t, none, func(t *testing.T, f *fixture) {
+		f.Spy.AfterCall(func(mounttest.Call) { time.Sleep(10 * time.Minute) })
+		var slow sync.WaitGroup
+		defer slow.Wait()
+		slow.Go(func() { _, _ = f.Do(logical.UpdateOperation, "check/gl", nil) })
+		f.Advance(time.Second)
+		if status := f.Check(); status["no_result"] == nil {
+			t.Errorf("the second check answered %v", status)
+		}
+		f.AssertLogins(1)
+	})
+}

@@ -179,3 +179,41 @@ func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 		}
 	})
 }
+
+// Only an operator's write is stopped by an earlier refusal of the same secret. For a lookup, the lockout guard alone decides.
+func TestLookupMayRetryRefusedSecret(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(t *testing.T, f *fixture) {
+		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { *l = l.Rejected(l.LoggedIn, time.Now()) })
+		f.Check()
+		if n := f.passwordsSent(mounttest.AdminUser); n != 1 {
+			t.Errorf("the secret was sent %d times, want 1", n)
+		}
+	})
+}
+
+func TestFailedPingUpdatesDirectoryHealth(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(_ *testing.T, f *fixture) {
+		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { l.Ping = true })
+		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
+		f.Check()
+		f.assertDirectory("unreachable")
+	})
+}
+
+// A lookup that a hold prevents is no error, and must not replace the refusal as the directory's last answer.
+func TestHeldDirectoryKeepsItsLastAnswer(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(t *testing.T, f *fixture) {
+		f.changeAdminPassword()
+		f.Check()
+		f.storage.SetHook(mounttest.On(mounttest.Put, "health/", func(op *mounttest.Op) error {
+			t.Error("the directory's health was stored during the hold")
+			return op.Do()
+		}))
+		f.Advance(time.Hour)
+		f.Check()
+		f.assertErrorsLogged(0)
+	})
+}

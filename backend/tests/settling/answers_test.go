@@ -343,3 +343,22 @@ func keep(age time.Duration, names ...string) step {
 		f.Backend.InvalidateKey(f.t.Context(), f.key)
 	}
 }
+
+// While Oracle is slow to confirm a change, the status changes. The sweep leaves it to the running rotation to store that.
+func TestSweepStoresNoStateDuringRotation(t *testing.T) {
+	t.Parallel()
+	run(t, fusion, func(t *testing.T, f *fixture) {
+		failChanges(oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 25 * time.Second})(f)
+		before := len(f.Events())
+		at("after set", 1, func(f *fixture) {
+			if events := f.Events()[before:]; len(events) > 0 {
+				t.Errorf("the history gained %v", events)
+			}
+		})(f)
+		f.write("rotate/gl", nil)
+		time.Sleep(time.Minute)
+		if state := f.state(); state != "idle: new1 was old" {
+			t.Errorf("the rotation left %s", state)
+		}
+	})
+}

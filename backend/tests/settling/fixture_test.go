@@ -62,6 +62,7 @@ type fixture struct {
 	pod     *oraclesim.Pod
 	servers map[string]*memnet.Server
 	storage *logical.InmemStorage
+	events  *logical.MockEventSender
 
 	user string // whose password the next rotation changes
 	key  string // the storage key of that password
@@ -83,6 +84,7 @@ func run(t *testing.T, m mode, test func(t *testing.T, f *fixture)) {
 		simulated, err := pod.New(time.Now, oraclesim.Switches{PasswordHistory: 1, LockDuration: 24 * time.Hour})
 		mounttest.Must(t, err)
 		f := &fixture{t: t, mode: m, pod: simulated, storage: &logical.InmemStorage{}, names: map[string]string{}, writes: map[string]int{}}
+		f.events = logical.NewMockEventSender()
 		f.servers = map[string]*memnet.Server{
 			podHost:    memnet.Serve(simulated.Handler(false, t.Context().Done())),
 			domainHost: memnet.Serve(simulated.Handler(true, t.Context().Done())),

@@ -35,6 +35,7 @@ func (f *fixture) start() *process {
 	client := oracle.NewClientWithDialer(f.dial)
 	config := logical.TestBackendConfig()
 	config.StorageView = mounttest.NewStorage(f.storage, p.useStorage)
+	config.EventsSender = f.events
 	config.Logger = hclog.NewNullLogger()
 	options := backend.Options{Oracle: spy{client, p}, OnError: mounttest.RecordCode, Jitter: func() float64 { return 1 }}
 	b, err := backend.New(options)(f.t.Context(), config)

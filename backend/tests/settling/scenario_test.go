@@ -73,6 +73,9 @@ func (s scenario) play(t *testing.T, f *fixture) {
 	if failed := strings.HasPrefix(s.state, "idle ("); failed != (retry.Failures == 1 && time.Until(retry.NotBefore) == time.Minute) {
 		t.Errorf("the retry is %+v; want one in a minute, and only after a failure", retry)
 	}
+	if progress := f.entry().Rotation.Progress; progress != nil && !progress.Wait.NotBefore.After(time.Now()) {
+		t.Errorf("the unfinished rotation continues without a wait: %+v", progress.Wait)
+	}
 }
 
 func given(steps ...step) []step { return steps }

@@ -13,6 +13,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -113,6 +114,12 @@ func TestSuccessorWaitsForDeadlineOfChange(t *testing.T) {
 				f.sweep()
 				if answer := f.write(f.path("rotate"), nil); answer.Data["rotation_phase"] != "sent" || len(answer.Warnings) == 0 {
 					t.Errorf("rotate answered the phase %v with the warnings %q", answer.Data["rotation_phase"], answer.Warnings)
+				}
+				if m != directory && !m.isPair() {
+					warnings := strings.Join(f.write("check/gl", nil).Warnings, " ")
+					if !strings.Contains(warnings, clock.Stamp(settlesAt)) {
+						t.Errorf("a check does not name the time %v: %q", settlesAt, warnings)
+					}
 				}
 				for _, statement := range account.Statements() {
 					data := fields{"action": string(statement)}

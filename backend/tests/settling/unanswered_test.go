@@ -1,9 +1,15 @@
 package settling_test
 
 import (
+	"fmt"
 	"net/http/httptest"
+	"slices"
+	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
@@ -296,6 +302,62 @@ func TestDirectoryIsNotUsedWhileItsChangeIsUnanswered(t *testing.T) {
 		f.write("check/gl", nil)
 		if admin, user := f.pod.Logins(mounttest.AdminUser), f.pod.Logins(mounttest.User); len(admin) > 0 || len(user) == 0 {
 			t.Errorf("the check logged in %d times as the directory's user, and %d times as its own", len(admin), len(user))
+		}
+	})
+}
+
+func TestUnsuccessfulSettlingIsReported(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		given []step
+		want  string // the results of the history's rotation events
+	}{
+		"not applied":            {given(failChanges(requestLost, requestLost)), "failed"},
+		"neither password works": {given(failChanges(requestLost, requestLost), at("after set", 1, setForeignPassword)), "unresolved"},
+		"new password refused":   {given(failChanges(requestLost), ignoreChanges), "unverified"},
+	} {
+		run(t, fusion, func(t *testing.T, f *fixture) {
+			for _, step := range tt.given {
+				step(f)
+			}
+			f.scheduleRotation()
+			time.Sleep(30 * time.Second)
+			var results []string
+			for _, event := range f.Events() {
+				if event["kind"] == "rotation" {
+					results = append(results, fmt.Sprint(event["result"]))
+				}
+			}
+			if got := strings.Join(results, ", "); got != tt.want {
+				t.Errorf("%s: the history shows %q, want %q", name, got, tt.want)
+			}
+			synctest.Wait()
+			if !slices.ContainsFunc(f.events.Events, func(e logical.MockEvent) bool { return e.Type == "oracle-financials/rotate-fail" }) {
+				t.Errorf("%s: Vault got no event about the failure: %v", name, f.events.Events)
+			}
+		})
+	}
+}
+
+// While the account is locked, the engine asks the directory at growing intervals, and tells an operator why it does not log in.
+func TestSettlingBacksOffDuringLock(t *testing.T) {
+	t.Parallel()
+	run(t, domain, func(t *testing.T, f *fixture) {
+		failChanges(replyLost)(f)
+		at("after set", 1, func(f *fixture) { mounttest.Must(t, f.pod.Lock(f.user)) })(f)
+		f.scheduleRotation()
+		time.Sleep(5 * time.Second)
+		for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute} {
+			synctest.Wait()
+			if wait := time.Until(f.entry().Rotation.Progress.Wait.NotBefore); wait != want {
+				t.Errorf("the next attempt is in %v, want %v", wait, want)
+			}
+			time.Sleep(want)
+		}
+		synctest.Wait()
+		warnings := strings.Join(f.write("rotate/gl", nil).Warnings, " ")
+		if !strings.Contains(warnings, "no login was sent: the directory shows that the account is locked") {
+			t.Errorf("rotate warned %q", warnings)
 		}
 	})
 }
