@@ -103,3 +103,30 @@ func TestOutageDoesNotStopRotationRetries(t *testing.T) {
 		}
 	}
 }
+
+// The wait between attempts to find the valid password doubles, but ends no later than the next scheduled check.
+func TestWaitForValidPasswordBacksOff(t *testing.T) {
+	t.Parallel()
+	c := account.Credential{Policy: account.DefaultPolicy()}
+	c.Policy.CheckPeriod = 6 * time.Minute
+	now := accounttest.Start
+	untilCheck := c.Policy.NextSlot("", now).Sub(now)
+	for _, want := range []time.Duration{time.Minute, 2 * time.Minute, 4 * time.Minute, untilCheck} {
+		c = c.Unverified(false, now).Waits(1, now).CandidatesPostponed(1, now)
+		if got := c.Progress.Wait.NotBefore.Sub(now); got != want {
+			t.Errorf("the rotation waits %v, want %v", got, want)
+		}
+		if got := c.KeptWait.NotBefore.Sub(now); got != want {
+			t.Errorf("the candidates wait %v, want %v", got, want)
+		}
+	}
+}
+
+func TestPromotionClearsLastError(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start
+	c := account.Credential{}.Failed(account.NotDone, "HTTP 404", 1, now).Promoted(secret.New("new"), now, now)
+	if c.LastError != account.NoFailure || c.LastErrorDetail != "" {
+		t.Errorf("the last error is %q, with the detail %q", c.LastError, c.LastErrorDetail)
+	}
+}

@@ -41,6 +41,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 		"newest refused":    {self, two, "k1", []step{usePending, release}, "--+", "idle | k1 previous=old kept=k2 kept=k1"},
 		"reply lost":        {self, two, "k2", []step{failingLogin(2, lostReply), check}, "-+", "idle | old kept=k1 kept=k2"},
 		"unavailable":       {self, one, "k1", []step{failingLogin(2, mounttest.Unavailable), check}, "-", "idle | old kept=k1"},
+		"older not tried":   {self, two, "k1", []step{failingLogin(2, mounttest.Unavailable), check}, "-", "idle | old kept=k1 kept=k2"},
 		"expired":           {self, one, "k1", []step{aMonthLater, check}, "-+", "idle | k1 previous=old"},
 		"endless hold":      {fusion, one, "k1", []step{endlessHold, check}, "-+", "idle | k1 previous=old kept=k1"},
 		"budget of 1":       {fusion, one, "k1", []step{budgetOfOne, check}, "-", "idle | old kept=k1"},

@@ -137,7 +137,7 @@ func TestReconcileDatesPassword(t *testing.T) {
 			})
 			f.expectNoRetries()
 			if tt.action != "use_current" {
-				mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "reconcile"})
+				mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "reconcile", "actor": "unknown"})
 			}
 		})
 	}
@@ -152,5 +152,18 @@ func TestReconcileDoesNotProveDirectory(t *testing.T) {
 		f.ignoreChanges()
 		f.rotate()
 		f.expect("+--", "unverified new1 | manual previous=old")
+	})
+}
+
+// The refusal of the replaced password is recorded for its login revision, and must not apply to the reconciled one.
+func TestReconcileChangesLoginRevision(t *testing.T) {
+	t.Parallel()
+	runTest(t, "adopt", fusion, func(f *fixture) {
+		before := f.stored().LoginRevision
+		f.setInOracle("manual")
+		f.Ok(write, "reconcile/gl", f.choose("adopt", "manual"))
+		if after := f.stored().LoginRevision; after <= before {
+			f.T.Errorf("the login revision is %d, and was %d", after, before)
+		}
 	})
 }

@@ -59,7 +59,7 @@ func TestSuccessfulRotationIsRecorded(t *testing.T) {
 			if mode == directoryUser {
 				return
 			}
-			mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation", "time": now})
+			mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation", "time": now, "actor": "unknown"})
 			mounttest.AssertFields(f.T, "entry", f.Entry(f.key), fields{"password_set_source": "engine", "own": true, "known_user": true})
 		})
 	}
@@ -96,5 +96,56 @@ func TestFailedRotationIsRecorded(t *testing.T) {
 		if wait := time.Until(f.statusTime("next_rotation_time")); wait < 40*time.Second || wait > 80*time.Second {
 			f.T.Errorf("the retry is in %v, want about a minute", wait)
 		}
+	})
+}
+
+// Subscribers to Vault's events learn of each new password and of each failure, and of nothing else.
+func TestRotationResultIsSentToEventBus(t *testing.T) {
+	t.Parallel()
+	candidateWorks := func(f *fixture) {
+		f.keep("k1")
+		f.setInOracle("k1")
+		f.Check()
+	}
+	useCurrent := func(f *fixture) { f.Ok(write, "reconcile/gl", f.action("use_current")) }
+	for name, tt := range map[string]struct {
+		steps []step
+		want  string
+	}{
+		"rotated":                   {[]step{(*fixture).rotate}, "rotate"},
+		"new password refused":      {[]step{(*fixture).ignoreChanges, (*fixture).rotate}, "rotate-fail"},
+		"candidate works":           {[]step{candidateWorks}, "rotate"},
+		"stored password confirmed": {[]step{useCurrent}, ""},
+	} {
+		runTest(t, name, fusion, func(f *fixture) {
+			bus := f.RestartWithBus()
+			for _, step := range tt.steps {
+				step(f)
+			}
+			var got []string
+			for _, event := range bus.Take() {
+				if kind := strings.TrimPrefix(event.Kind, "oracle-financials/"); strings.HasPrefix(kind, "rotate") {
+					got = append(got, kind)
+				}
+			}
+			if strings.Join(got, " ") != tt.want {
+				f.T.Errorf("got the events %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+// The history shows once that a new password is unverified, however often its verification is postponed.
+func TestUnverifiedRotationIsRecordedOnce(t *testing.T) {
+	t.Parallel()
+	runTest(t, "pod unavailable", domain, func(f *fixture) {
+		seq := f.Read("status/gl")["event_seq"]
+		outage := mounttest.Unavailable
+		outage.Path = "/fscmRestApi"
+		mounttest.Must(f.T, f.pod.Inject(outage))
+		f.rotate()
+		f.run(10 * time.Minute)
+		f.expect("", "unverified new1 | old")
+		mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation"})
 	})
 }
