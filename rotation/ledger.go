@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// LockAccount waits until nothing else in this process logs in as user or changes its password, and keeps it so until unlock is called.
+// LockAccount takes the lock that serializes the logins and password changes of one user in this process.
 func (v *Verifier) LockAccount(ctx context.Context, user account.ID) (unlock func(), err error) {
 	return v.locks.Lock(ctx, user)
 }
