@@ -89,11 +89,14 @@ chart-check: ## Validate the Helm chart and the image against Kubernetes' types
 CONCURRENT = ./backend/... ./rotation/... ./oracle ./client ./cmd/... ./internal/memnet ./internal/ports \
 	./agent ./agent/engine ./agent/fleet ./agent/importer ./agent/login ./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
 
-# With -short, the searches play fewer cases, because each takes ten times as long here. In the smoke tests, the plugin and the agent
-# are built with the race detector too.
+# The simulations that search for bad orders of concurrent requests. The others take minutes each here, and are left to make soak.
+SEARCHES = ./backend/tests/proxies ./backend/tests/sequences
+
+# With -short, the searches play fewer cases. In the smoke tests, the plugin and the agent are built with the race detector too.
 .PHONY: race
 race: ## Run the concurrent packages and the main job on a real Vault with the race detector
-	scripts/tool.sh cc -- go test -vet=off -race -tags sim -short -timeout 30m $(CONCURRENT)
+	scripts/tool.sh cc -- go test -vet=off -race -timeout 30m $$(go list $(CONCURRENT) | grep -vxF "$$(go list $(SEARCHES))")
+	go test -vet=off -race -tags sim -short -timeout 30m $(SEARCHES)
 	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./e2e/%,$(SMOKE))
 
 # docs/agent.md shows three of them.
@@ -170,7 +173,7 @@ compat: ## Run the tests that need a Vault on each version that tools/vault and 
 # Each test prints its seed. The SOAK variables at the top set the sizes.
 .PHONY: soak
 soak: export GOFLAGS := $(GOFLAGS) -tags=sim,e2e
-soak: ## Run the simulations and the crash tests at full length, and the tag e2e with the race detector (takes hours)
+soak: ## Run the simulations and the crash tests at full length, and all tagged tests with the race detector (takes hours)
 	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestGuardInAnyOrder$$' ./backend/tests/sequences
 	RAPID_CHECKS=$(SOAK_FAULT_PAIRS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoFaults)$$' ./backend/tests/crashes
 	RAPID_CHECKS=$(SOAK_FAULT_PAIRS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
@@ -183,7 +186,8 @@ soak: ## Run the simulations and the crash tests at full length, and the tag e2e
 	SOAK_KILLS=$(SOAK_KILLS) SOAK_LEADERS=$(SOAK_LEADERS) SOAK_ROTATIONS=$(SOAK_ROTATIONS) \
 		scripts/tool.sh vault -- go test -count=1 -timeout 3h -v -run '^(TestKillsDuringRotations|TestLostLeadersDuringRotations|TestApplicationOf)' ./e2e/crashes ./e2e/consumers
 	SOAK_USERS=$(SOAK_USERS) scripts/tool.sh vault -- go test -count=1 -timeout 1h -v -run '^TestBulkCommandsFinishUnderAQuota$$' ./e2e/fleet
-	scripts/tool.sh cc vault promtool prometheus -- scripts/test-tag.sh e2e -race -short -count=1 -timeout 1h
+	scripts/tool.sh cc -- scripts/test-tag.sh sim -race -short -timeout 1h
+	scripts/tool.sh vault promtool prometheus -- scripts/test-tag.sh e2e -race -short -count=1 -timeout 1h
 
 # Not part of check, because it needs the network and its result changes without a commit.
 .PHONY: vuln
