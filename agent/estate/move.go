@@ -14,6 +14,7 @@ type Token struct {
 	Severity account.Severity `json:"severity"`
 	Reason   account.Reason   `json:"reason"`
 	Message  string           `json:"message"`
+	Action   string           `json:"action"` // the repair as a shell command, or ""
 
 	LastSuccess    *time.Time `json:"last_success_time"`
 	CertificateEnd *time.Time `json:"certificate_expiry_time"`

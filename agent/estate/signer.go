@@ -18,6 +18,7 @@ type Signer struct {
 	Disabled     bool                `json:"disabled"`
 	StateSince   *time.Time          `json:"state_since"`
 	Message      string              `json:"message"`
+	Action       string              `json:"action"` // the repair as a shell command, or ""
 	LastSuccess  *time.Time          `json:"last_success_time"`
 	RenewBefore  int64               `json:"renew_before"` // in seconds
 	Certificates []Certificate       `json:"certificates"` // the oldest first

@@ -18,6 +18,7 @@ type Status struct {
 	Severity   account.Severity   `json:"severity"`
 	Reason     account.Reason     `json:"reason"`
 	Message    string             `json:"message"`
+	Action     string             `json:"action"` // the repair as a shell command, or ""
 	Confidence account.Confidence `json:"confidence"`
 	Since      *time.Time         `json:"state_since"`
 	Seq        int64              `json:"event_seq"`
