@@ -48,8 +48,8 @@ func (b *bench) measureAudit(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.target("Full audit record: read rate / new mount", atLeast, 0.95, ratios(reads[0].perSecond, reads[1].perSecond)...)
-	b.target("Full audit record: start time / new mount", atMost, 1.1, ratios(starts[full], starts[engineName])...)
+	b.row("audit", "Read rate, relative to the new mount", ratios(reads[0].perSecond, reads[1].perSecond)...)
+	b.row("audit", "Start time, relative to the new mount", ratios(starts[full], starts[engineName])...)
 	var export usage
 	err = b.export(ctx, s, full, b.scale(auditEvents), &export) // also proves that the engine finds the events
 	b.set("auditExportSeconds", median(export.seconds))

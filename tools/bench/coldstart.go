@@ -48,12 +48,12 @@ func (b *bench) measureColdStart(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.target("Cold start, 100 readers: failed reads", atMost, 0, failed)
+	b.row("coldstart", "Failed reads with 100 readers", failed)
 	failed, requests, err := b.coldStart(ctx, 1000)
 	if err != nil {
 		return err
 	}
-	b.target("Cold start, 1,000 readers: token requests", atMost, 1050, requests)
+	b.row("coldstart", "Token requests with 1,000 readers", requests)
 	b.set("coldRepeats", failed)
 	return nil
 }

@@ -1,5 +1,5 @@
 // Command bench measures the engine and the agent on a real Vault and writes docs/performance.md from page.md.tmpl, which also
 // describes the method. It needs Linux and a quiet machine. Run it with `make bench` from the root of the source tree.
 //
-// A missed target is reported, but is not an error. The flag -quick runs everything at a small size and prints the page.
+// The flag -quick runs everything at a small size and prints the page.
 package main

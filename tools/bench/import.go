@@ -38,8 +38,8 @@ func (b *bench) measureImport(ctx context.Context) error {
 		}
 	}
 	report := func(command string, small, large usage) {
-		b.target("`"+command+"`: time for 1,000 users / 100 users", atMost, 12, ratios(large.seconds, small.seconds)...)
-		b.target("`"+command+"` of 1,000 users: MiB", under, 100, large.peak)
+		b.row("import", "`"+command+"`: time for 1,000 users, relative to 100 users", ratios(large.seconds, small.seconds)...)
+		b.row("import", "`"+command+"`: peak memory for 1,000 users, in MiB", large.peak)
 		b.set(command+"Seconds", median(large.seconds))
 	}
 	report("import", imports[0], imports[1])

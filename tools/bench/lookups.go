@@ -58,7 +58,7 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 	if err := b.watchStart(ctx, s, sim, size); err != nil {
 		return err
 	}
-	b.target("Look-ups: notifications", atMost, 0, float64(notifications.Load()))
+	b.row("lookups", "Notifications", float64(notifications.Load()))
 
 	// A lock must cause a notification; otherwise the count above proves nothing.
 	before := notifications.Load()
@@ -142,14 +142,14 @@ func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Serve
 	log := sortRequests(sim)
 	b.set("lookUpSeconds", log.lookUps[size-1].Sub(began).Seconds())
 	b.set("lookUpRequests", float64(len(log.admin)))
-	b.target("Look-ups: administrative requests in a second", atMost, 50, peak(log.admin, time.Second))
-	b.target("Look-ups: administrative requests in a minute", atMost, 1500, peak(log.admin, time.Minute))
-	b.target("Look-ups: token requests in a second", atMost, 40, peak(log.tokens, time.Second))
-	b.target("Look-ups: token requests in a minute", atMost, 1000, peak(log.tokens, time.Minute))
-	b.target("Look-ups: requests to the pod, such as logins", atMost, 0, float64(log.toPod))
-	b.target("`creds`: median during look-ups / after", atMost, 1.1, median(during.creds.p50)/median(after.creds.p50))
-	b.target("`token`, cached: median during look-ups / after", atMost, 1.1, median(during.token.p50)/median(after.token.p50))
-	b.target("`token`, new: median during look-ups / after", atMost, 1.1, median(during.newToken)/median(after.newToken))
+	b.row("lookups", "Most administrative requests in one second", peak(log.admin, time.Second))
+	b.row("lookups", "Most administrative requests in one minute", peak(log.admin, time.Minute))
+	b.row("lookups", "Most token requests in one second", peak(log.tokens, time.Second))
+	b.row("lookups", "Most token requests in one minute", peak(log.tokens, time.Minute))
+	b.row("lookups", "Requests to the pod, such as logins", float64(log.toPod))
+	b.row("lookups", "`creds`: median latency, relative to afterwards", median(during.creds.p50)/median(after.creds.p50))
+	b.row("lookups", "`token`, cached: median latency, relative to afterwards", median(during.token.p50)/median(after.token.p50))
+	b.row("lookups", "`token`, new: median latency, relative to afterwards", median(during.newToken)/median(after.newToken))
 	b.set("lookUpEmptyRatio", median(during.empty.p50)/median(after.empty.p50))
 	return nil
 }

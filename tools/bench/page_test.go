@@ -2,30 +2,29 @@ package main
 
 import (
 	"io"
-	"strings"
 	"testing"
 )
 
-func TestTarget(t *testing.T) {
+func TestRowShowsMedianAndQuartiles(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
-		relation relation
-		limit    float64
-		rounds   []float64
-		want     string
+		rounds []float64
+		want   string
 	}{
-		{atLeast, 3, []float64{5, 1, 3, 2, 4}, "≥3 | 3 (2–4) | met"},
-		{atLeast, 0.95, []float64{0.9497}, "≥0.95 | 0.9497 | **missed**"},
-		{atMost, 1.5, ratios([]float64{10, 200}, []float64{10, 100}), "≤1.50 | 1.50 (1.25–1.75) | met"},
-		{atMost, 1050, []float64{1234.4}, "≤1,050 | 1,234 | **missed**"},
-		{atMost, 1, nil, "≤1 | NaN | **missed**"},
-		{under, 64, []float64{12.34}, "<64 | 12.3 | met"},
-		{under, 64, []float64{64}, "<64 | 64.0000 | **missed**"},
+		{[]float64{5, 1, 3, 2, 4}, "3 (2–4)"},
+		{ratios([]float64{10, 200}, []float64{10, 100}), "1.50 (1.25–1.75)"},
+		{[]float64{0.9497}, "0.95"},
+		{[]float64{12.34}, "12.3"},
+		{[]float64{1234.4}, "1,234"},
+		{nil, "NaN"},
 	} {
 		p := newPage(io.Discard)
-		p.target("x", test.relation, test.limit, test.rounds...)
-		if p.Targets[0] != "| x | "+test.want+" |" || p.Missed != strings.Count(test.want, "missed") {
-			t.Errorf("got %q and %d missed, want %q", p.Targets[0], p.Missed, test.want)
+		p.row("reads", "first", 1)
+		p.row("proxy", "other", 2)
+		p.row("reads", "second", test.rounds...)
+		want := tableHeader + "\n| first | 1 |\n| second | " + test.want + " |"
+		if got := p.Tables["reads"]; got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }

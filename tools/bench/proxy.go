@@ -63,7 +63,7 @@ func (b *bench) measureProxyLatency(ctx context.Context, server *upstream, agent
 		byNginx[i] -= direct
 		byAgent[i] -= direct
 	}
-	b.target("Proxy: added latency / nginx", atMost, 1.5, ratios(byAgent, byNginx)...)
+	b.row("proxy", "Added latency, relative to nginx", ratios(byAgent, byNginx)...)
 	b.set("proxyAdded", median(byAgent))
 	b.set("nginxAdded", median(byNginx))
 	return nil

@@ -43,7 +43,7 @@ func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent 
 		if err != nil {
 			return fmt.Errorf("%s: %w", load.name, err)
 		}
-		b.target("Proxy, "+load.name+": MiB", under, 64, peak)
+		b.row("proxy", load.name+": peak memory, in MiB", peak)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (b *bench) measureReads(ctx context.Context) error {
 		return err
 	}
 	if err := b.compareReads(ctx, s, func(kind string, clients int, engine, empty series) {
-		b.target(readLabel(kind, clients)+": rate / empty plugin", atLeast, 0.95, ratios(engine.perSecond, empty.perSecond)...)
+		b.row("reads", readLabel(kind, clients)+": rate, relative to the empty plugin", ratios(engine.perSecond, empty.perSecond)...)
 		b.set(fmt.Sprint(kind, "Rate", clients), median(engine.perSecond))
 		b.set(fmt.Sprint(kind, "Median", clients), median(engine.latencies))
 		b.set(fmt.Sprint(kind, "Tail", clients), quantile(engine.latencies, 0.99))
@@ -45,7 +45,7 @@ func (b *bench) measureReads(ctx context.Context) error {
 	began, stop := time.Now(), s.startChecks(ctx)
 	err = b.compareReads(ctx, s, func(kind string, clients int, engine, empty series) {
 		p99 := quantile(engine.latencies, 0.99)
-		b.target(readLabel(kind, clients)+", during checks: p99 / empty plugin", atMost, 1.1, p99/quantile(empty.latencies, 0.99))
+		b.row("reads", readLabel(kind, clients)+", during checks: p99, relative to the empty plugin", p99/quantile(empty.latencies, 0.99))
 		b.set(fmt.Sprint(kind, "BusyTail", clients), p99)
 	})
 	b.set("busyChecks", math.Round(float64(s.pods.logins.Load())/time.Since(began).Seconds()))

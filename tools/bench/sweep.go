@@ -73,7 +73,7 @@ func (b *bench) sweep(ctx context.Context, f fleet, plugin int) error {
 	}
 	checks, seconds, cpu := float64(size), time.Since(began).Seconds(), stopAll()
 	ideal := checks * podDelay.Seconds() / float64(f.workers)
-	b.target(fmt.Sprintf("Sweep of %s, %d at once: time / ideal", format(checks), f.workers), atMost, 1.15, seconds/ideal)
+	b.row("sweep", fmt.Sprintf("%s checks, %d at once: time, relative to the ideal", format(checks), f.workers), seconds/ideal)
 	b.set(fmt.Sprint("sweepSeconds", f.workers), seconds)
 	b.set(fmt.Sprint("checkCPU", f.workers), cpu/checks*1000)
 	b.set(fmt.Sprint("checkPluginCPU", f.workers), stopPlugin()/checks*1000)
