@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/url"
 	"regexp"
 	"sync"
 	"time"
@@ -85,6 +86,26 @@ func (e *Engine) Status(ctx context.Context, mount, name string) (estate.Status,
 		return estate.Status{}, err
 	}
 	return req.status(data)
+}
+
+// Account is the Oracle user of an integration.
+type Account struct {
+	Username  string `json:"username"`
+	ServerURL string `json:"server_url"`
+}
+
+// Accounts returns the Oracle user of each integration of a mount, by the integration's name.
+func (e *Engine) Accounts(ctx context.Context, mount string) (map[string]Account, error) {
+	var list struct {
+		Info map[string]Account `json:"key_info"`
+	}
+	req := call{mount: mount, path: "status", capability: "list"}
+	data, err := e.read(ctx, req, url.Values{"list": {"true"}})
+	if err != nil {
+		return nil, err
+	}
+	err = req.decode(data, &list)
+	return list.Info, err
 }
 
 // History reads the last events of one integration.

@@ -3,6 +3,7 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -60,6 +61,8 @@ type Status struct {
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
 	Usage  Usage          `json:"usage"`
 
+	Standby *Status `json:"standby"` // the other account of a pair, or nil; only the fields about one account are set
+
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
 	FormerUsernames []string `json:"former_usernames"` // users that have left the integration
@@ -97,6 +100,16 @@ func (s Status) OutlivesMaxAge() bool {
 // PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
 func (s Status) PastMaxAge(now time.Time) bool {
 	return s.OutlivesMaxAge() && s.Expiry != nil && !now.Before(*s.Expiry)
+}
+
+// ExpiryMisleads reports whether Expiry lies ahead although the status shows that the password is already out of use. Expiry follows from
+// the password's age alone, so it knows nothing of a password that was expired, replaced or turned off early.
+func (s Status) ExpiryMisleads(now time.Time) bool {
+	outOfUse := []account.Reason{
+		account.ReasonMustChange, account.ReasonSetElsewhere, account.ReasonWrongPassword, account.ReasonUnresolved,
+		account.ReasonPasswordsEnded, account.ReasonPasswordTrouble,
+	}
+	return s.Expiry != nil && s.Expiry.After(now) && (s.State == account.StateExpired || slices.Contains(outOfUse, s.Reason))
 }
 
 // Rules are the password rules in use.

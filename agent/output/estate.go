@@ -25,6 +25,7 @@ type Estate struct {
 	Faults   []Fault
 	Mounts   []string // the configured mounts; if there are several, names are prefixed with their mount
 	Now      time.Time
+	Detailed bool // the text format shows a view of each integration instead of a table
 }
 
 // Style describes the capabilities of a terminal. The zero value suits a file.

@@ -39,7 +39,10 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 		if len(p) > 1 {
 			verb = "are"
 		}
-		lines := e.explain(p)
+		var lines []string
+		for _, line := range e.explain(p) {
+			lines = append(lines, nagiosLine(line, p[0]))
+		}
 		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
 		long = append(long, lines...)
 	}
@@ -49,6 +52,21 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
 	_, err := io.WriteString(w, first+longText(slices.Concat(long, more, e.notes()), outputBytes-len(first)))
 	return err
+}
+
+// nagiosSpecial holds the characters that Nagios interprets in a plugin's output, or by default removes from notifications.
+const nagiosSpecial = "|;`~$&'\"<>\\"
+
+// nagiosLine returns the text of a line about s. If a command would not reach the reader intact, it returns one that shows it.
+func nagiosLine(l line, s estate.Status) string {
+	if !l.command {
+		return l.text
+	}
+	const label = "What to do: "
+	if strings.ContainsAny(l.text, nagiosSpecial) || len(label+l.text) > lineBytes {
+		return label + fmt.Sprintf("oracle-financials-agent status --mount %s %s", s.Mount, s.Name)
+	}
+	return label + l.text
 }
 
 // longText joins as many lines as fit into the given number of bytes. If some do not fit, the text ends with "and N more".

@@ -2,8 +2,8 @@ package output
 
 import (
 	"fmt"
+	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -37,22 +37,39 @@ func (e Estate) subject(p estate.Problem) string {
 	return fmt.Sprintf("%d integrations on %s", len(p), p[0].Pod())
 }
 
-// explain returns the sentences that describe a problem: the affected integrations, the engine's message and the owners.
-func (e Estate) explain(p estate.Problem) []string {
-	var lines []string
-	if len(p) > 1 {
-		lines = append(lines, "Affected: "+e.names(p)+".")
+// line is a sentence or a shell command in the explanation of a problem.
+type line struct {
+	text    string
+	command bool
+}
+
+// format indents the line. It wraps a sentence, and leaves a command in one piece so that it can be pasted.
+func (l line) format(indent string, style Style) string {
+	if l.command {
+		return indent + "  " + printable(l.text)
 	}
-	if p.SameMessage() {
-		lines = append(lines, p[0].Message)
-	} else {
-		lines = append(lines, "For "+e.names(p[:1])+" (status NAME shows the others): "+p[0].Message)
+	return wrap(plain(l.text), indent, style.Width)
+}
+
+// explain returns the lines that describe a problem: the affected integrations, the engine's message and action, and the owners.
+func (e Estate) explain(p estate.Problem) []line {
+	var lines []line
+	if len(p) > 1 {
+		lines = append(lines, line{text: "Affected: " + e.names(p) + "."})
+	}
+	message := p[0].Message
+	if !p.SameMessage() || slices.ContainsFunc(p, func(s estate.Status) bool { return s.Action != p[0].Action }) {
+		message = "For " + e.names(p[:1]) + " (status NAME shows the others): " + message
+	}
+	lines = append(lines, line{text: message})
+	if p[0].Action != "" {
+		lines = append(lines, line{text: p[0].Action, command: true})
 	}
 	if hint := p.Hint(); hint != "" {
-		lines = append(lines, hint)
+		lines = append(lines, line{text: hint})
 	}
 	if owners := p.Owners(); len(owners) > 0 {
-		lines = append(lines, "Owned by: "+shortList(owners, maxListed))
+		lines = append(lines, line{text: "Owned by: " + shortList(owners, maxListed)})
 	}
 	return lines
 }
@@ -86,7 +103,7 @@ func (e Estate) notes() []string {
 	}
 	for _, s := range changed {
 		notes = append(notes, fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
-			e.label(s.Mount, s.Name), s.RolesChange.Time.UTC().Format(time.DateOnly), s.RolesChange))
+			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange))
 	}
 	return notes
 }

@@ -54,10 +54,11 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 	if text := render(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
 		t.Errorf("unexpected columns:\n%s", text)
 	}
+	e.Detailed = true
 	narrow := output.Line(render(t, e, output.Text, output.Style{Width: 30}))
-	for _, want := range []string{"auto_rotate=true", "Zoë", description, "added Auditor"} {
-		if !strings.Contains(narrow, want) {
-			t.Errorf("%q lacks %q", narrow, want)
+	for _, want := range []string{"auto_rotate=false", "Zoë", description, "added Auditor"} {
+		if strings.Count(narrow, want) != 1 {
+			t.Errorf("%q does not have %q once", narrow, want)
 		}
 	}
 	if text := render(t, e, output.Nagios, output.Style{}); !strings.Contains(text, "auto_rotate") || e.ExitCode() != output.ExitOK {

@@ -10,15 +10,17 @@ import (
 // Line returns text as a single line that is safe to print.
 func Line(text string) string { return plain(text) }
 
-// plain replaces control and format characters, including bidirectional marks, with spaces, and collapses white space.
-func plain(text string) string {
-	text = strings.Map(func(r rune) rune {
-		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
+// plain is like printable, but also collapses white space.
+func plain(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
+
+// printable replaces line breaks and other control and format characters, including bidirectional marks, with spaces.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Cc, unicode.Cf, unicode.Zl, unicode.Zp) {
 			return ' '
 		}
 		return r
 	}, strings.ToValidUTF8(text, "\uFFFD"))
-	return strings.Join(strings.Fields(text), " ")
 }
 
 // columns returns the width of text in terminal columns.

@@ -15,11 +15,11 @@ func (e Estate) text(w io.Writer, style Style) error {
 	if len(e.Statuses) == 0 {
 		return e.empty(w)
 	}
+	if e.Detailed {
+		return e.writeViews(w, style)
+	}
 	if err := e.table().write(w, style); err != nil {
 		return err
-	}
-	if text := details(e.Statuses[0], style); len(e.Statuses) == 1 && text != "" {
-		fmt.Fprintln(w, text)
 	}
 	return e.writeProblems(w, style)
 }
@@ -66,18 +66,6 @@ func rotationCell(s estate.Status, now time.Time) string {
 // textCell shortens free text such as a description, so that one long value does not widen every row.
 func textCell(text string) string { return cmp.Or(clip(plain(text), 40), unknownCell) }
 
-// details returns the full owner and description, which the table may shorten or omit.
-func details(s estate.Status, style Style) string {
-	text := ""
-	if s.Owner != "" {
-		text += "\n" + wrap("Owner: "+plain(s.Owner), "", style.Width)
-	}
-	if s.Description != "" {
-		text += "\n" + wrap("Description: "+plain(s.Description), "", style.Width)
-	}
-	return text
-}
-
 func colourOf(severity account.Severity) colour {
 	switch severity {
 	case account.SeverityCritical:
@@ -95,9 +83,9 @@ func colourOf(severity account.Severity) colour {
 func (e Estate) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	for _, p := range estate.GroupProblems(e.Statuses) {
-		fmt.Fprintf(&text, "\n%s\n", plain(fmt.Sprintf("%s: %s, %s (%s)", e.subject(p), p[0].State, p[0].Severity, p[0].Reason)))
+		fmt.Fprintf(&text, "\n%s\n", plain(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range e.explain(p) {
-			fmt.Fprintln(&text, wrap(plain(line), "  ", style.Width))
+			fmt.Fprintln(&text, line.format("  ", style))
 		}
 	}
 	for _, note := range e.notes() {

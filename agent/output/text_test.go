@@ -164,6 +164,8 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	e := output.Estate{
 		Statuses: []estate.Status{{
 			Mount: evil, Name: evil, State: evil, Severity: evil, Reason: evil, Message: evil, Username: evil, Raw: []byte("{}"),
+			Action: evil, Warnings: []string{evil}, ServerURL: evil, RotationError: "x: " + evil + "x",
+			Standby: &estate.Status{Username: evil, Message: evil + "x", Action: evil + "x"}, Token: &estate.Token{Signer: evil},
 			Owner: evil, Description: evil, AutoRotate: new(false), RolesChange: &estate.RolesChange{Added: []string{evil}},
 		}},
 		Faults: []output.Fault{{Mount: evil, Message: evil}, {Mount: evil, Name: evil, Message: evil}},
@@ -178,6 +180,7 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),
+			render(t, output.Estate{Statuses: e.Statuses, Detailed: true}, format, output.Style{}),
 			render(t, e, format, output.Style{}),
 			renderWith(t, func(w io.Writer, f output.Format) error { return swept.Write(w, f, output.Style{}) }, format),
 			renderWith(t, func(w io.Writer, f output.Format) error {

@@ -43,17 +43,33 @@ func ahead(at *time.Time, now time.Time) string {
 	return "in " + span(at.Sub(now))
 }
 
-// expiry formats the password's expiry as a UTC date and a relative time.
-func expiry(s estate.Status, now time.Time) string {
-	if s.Expiry == nil {
-		return unknownCell
+// scheduled formats the time of a check or rotation, such as "2026-11-23 12:05 UTC, in 5m".
+func scheduled(at, now time.Time) string {
+	if !at.After(now) {
+		return "due now"
 	}
-	if s.PastMaxAge(now) {
+	return minute(at) + ", " + ahead(&at, now)
+}
+
+func minute(at time.Time) string { return at.UTC().Format("2006-01-02 15:04 MST") }
+
+func date(at time.Time) string { return at.UTC().Format(time.DateOnly) }
+
+// dateAndDistance formats a time as a UTC date and a relative time, such as "2026-11-26, in 3d".
+func dateAndDistance(at, now time.Time) string {
+	if at.After(now) {
+		return date(at) + ", " + ahead(&at, now)
+	}
+	return date(at) + ", " + ago(&at, now)
+}
+
+// expiry returns the table's cell for the password's expiry.
+func expiry(s estate.Status, now time.Time) string {
+	switch {
+	case s.Expiry == nil, s.ExpiryMisleads(now):
+		return unknownCell
+	case s.PastMaxAge(now):
 		return "past max age"
 	}
-	distance := "in " + span(s.Expiry.Sub(now))
-	if !now.Before(*s.Expiry) {
-		distance = ago(s.Expiry, now)
-	}
-	return s.Expiry.UTC().Format(time.DateOnly) + ", " + distance
+	return dateAndDistance(*s.Expiry, now)
 }

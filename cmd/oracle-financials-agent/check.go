@@ -92,5 +92,8 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
 	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
+	if selection.OnlyNames() {
+		shown = c.detailed(ctx, shown)
+	}
 	return c.show(shown)
 }

@@ -100,7 +100,7 @@ func cmdAgent(ts *testscript.TestScript, _ bool, args []string) {
 
 var (
 	stamps = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z`)
-	dates  = regexp.MustCompile(`\d{4}-\d\d-\d\d`)
+	dates  = regexp.MustCompile(`\d{4}-\d\d-\d\d( \d\d:\d\d)?`)
 )
 
 // cmdNormalize implements "normalize FILE". It copies FILE to the file "normalized", with placeholders for Vault's address, times

@@ -108,7 +108,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now(), Statuses: []estate.Status{result.Status}}
-	return c.showWithCode(shown, rotateCode(result))
+	return c.showWithCode(c.detailed(ctx, shown), rotateCode(result))
 }
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
@@ -132,7 +132,7 @@ func describeOutcome(result once.Rotation) string {
 		}
 		return "not rotated, the old password stays current"
 	case once.Unresolved:
-		return "it is not known which password is current: follow the steps in the message below"
+		return "it is not known which password is current: the status below says what to do"
 	case once.Running:
 	}
 	return "not finished yet; the rotation continues in Vault, and the command status shows its result"

@@ -1,11 +1,13 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
@@ -46,6 +48,25 @@ func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 			continue
 		}
 		shown.Statuses = append(shown.Statuses, answer.Status)
+	}
+	return shown
+}
+
+// detailed returns shown with a view of each integration in place of the table. The status of a single integration lacks the user's name,
+// so detailed takes it from the mount's list. If the Vault token may not list, the view has no user.
+func (c *connection) detailed(ctx context.Context, shown output.Estate) output.Estate {
+	if c.format != output.Text {
+		return shown
+	}
+	shown.Detailed = true
+	accounts := map[string]map[string]engine.Account{} // by mount
+	for i, s := range shown.Statuses {
+		if _, asked := accounts[s.Mount]; !asked && s.Username == "" {
+			accounts[s.Mount], _ = c.engine.Accounts(ctx, s.Mount)
+		}
+		listed := accounts[s.Mount][s.Name]
+		shown.Statuses[i].Username = cmp.Or(s.Username, listed.Username)
+		shown.Statuses[i].ServerURL = cmp.Or(s.ServerURL, listed.ServerURL)
 	}
 	return shown
 }

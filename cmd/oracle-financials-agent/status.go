@@ -51,7 +51,7 @@ The time limit is one minute, or the value of --timeout.`,
 			if err != nil {
 				return err
 			}
-			return c.show(c.estateOfAnswers(once.Statuses(ctx, c.engine, names)))
+			return c.show(c.detailed(ctx, c.estateOfAnswers(once.Statuses(ctx, c.engine, names))))
 		},
 	}
 	selectionFlags(cmd, &selection)

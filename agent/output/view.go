@@ -1,0 +1,218 @@
+package output
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// labelColumns is the width of a view's first column, including the gap after it.
+const labelColumns = 12
+
+// field is one labelled line of the view of an integration. A field without text is not shown.
+type field struct {
+	label, text string
+	colour      colour
+	command     bool // text is a shell command, which must stay on one line
+}
+
+// writeViews writes the view of each integration, and a summary if there are several.
+func (e Estate) writeViews(w io.Writer, style Style) error {
+	var views []string
+	for _, s := range estate.ByUrgency(e.Statuses) {
+		var view strings.Builder
+		for _, f := range e.fields(s) {
+			view.WriteString(f.format(style))
+		}
+		views = append(views, view.String())
+	}
+	if len(views) > 1 {
+		views = append(views, e.summary()+".\n")
+	}
+	_, err := io.WriteString(w, strings.Join(views, "\n"))
+	return err
+}
+
+func (f field) format(style Style) string {
+	indent := strings.Repeat(" ", labelColumns)
+	text := strings.TrimPrefix(wrap(plain(f.text), indent, style.Width), indent)
+	switch {
+	case text == "":
+		return ""
+	case f.command:
+		text = printable(f.text)
+	case style.Colour && f.colour != "":
+		text = string(f.colour) + text + reset
+	}
+	return pad(f.label, labelColumns) + text + "\n"
+}
+
+// fields returns the lines of the view of s.
+func (e Estate) fields(s estate.Status) []field {
+	fields := []field{
+		{label: "Name", text: e.label(s.Mount, s.Name)},
+		{label: "User", text: s.Username},
+		{label: "Pod", text: s.Pod()},
+		{label: "State", text: stateText(s, e.Now), colour: colourOf(s.Severity)},
+		{label: "Why", text: s.Message},
+		{label: "What to do", text: s.Action, command: true},
+		{label: "Expiry", text: expiryText(s, e.Now)},
+		{label: "Last check", text: lastCheckText(s, e.Now)},
+		{label: "Next check", text: nextCheckText(s, e.Now)},
+		{label: "Rotation", text: rotationText(s, e.Now)},
+	}
+	fields = append(fields, standbyFields(s)...)
+	fields = append(fields, tokenFields(s)...)
+	fields = append(fields, field{label: "Owner", text: s.Owner}, field{label: "Description", text: s.Description})
+	for _, warning := range s.Warnings {
+		fields = append(fields, field{label: "Warning", text: warning})
+	}
+	if change := s.RolesChange; change != nil {
+		fields = append(fields, field{label: "Roles", text: fmt.Sprintf("changed in Oracle on %s: %s", date(change.Time), change)})
+	}
+	return fields
+}
+
+// verdictText returns a state with its severity and reason, such as "locked, critical (account_locked)", or just "ok".
+func verdictText(state account.State, severity account.Severity, reason account.Reason) string {
+	switch {
+	case severity == account.SeverityOK:
+		return string(state)
+	case state == account.StateOK:
+		return fmt.Sprintf("ok, with a %s (%s)", severity, reason)
+	}
+	return fmt.Sprintf("%s, %s (%s)", state, severity, reason)
+}
+
+func stateText(s estate.Status, now time.Time) string {
+	text := verdictText(s.State, s.Severity, s.Reason)
+	if s.Since != nil && s.State != account.StateOK {
+		text += ", for " + span(max(0, now.Sub(*s.Since)))
+	}
+	return text
+}
+
+// expiryText returns when the password expires, or the signer's certificate if the integration has no password or the certificate is
+// its problem.
+func expiryText(s estate.Status, now time.Time) string {
+	aboutCertificate := s.Reason == account.ReasonCertificateExpiring || s.Reason == account.ReasonCertificateExpired
+	switch {
+	case s.Token != nil && (s.Access == account.AccessToken || aboutCertificate):
+		return expires("the signer's certificate", s.Token.CertificateEnd, now)
+	case s.ExpiryMisleads(now):
+		return ""
+	case s.Expiry != nil && s.OutlivesMaxAge():
+		return "none in Oracle; password_max_age ends on " + dateAndDistance(*s.Expiry, now)
+	case s.Reason == account.ReasonPastExpiry && s.Expiry != nil: // the password still works
+		return "the password was due to expire on " + dateAndDistance(*s.Expiry, now)
+	}
+	return expires("the password", s.Expiry, now)
+}
+
+func expires(subject string, at *time.Time, now time.Time) string {
+	switch {
+	case at == nil:
+		return ""
+	case at.After(now):
+		return subject + " expires on " + dateAndDistance(*at, now)
+	}
+	return subject + " expired on " + dateAndDistance(*at, now)
+}
+
+func lastCheckText(s estate.Status, now time.Time) string {
+	if s.LastCheck == nil {
+		return "none yet"
+	}
+	text := minute(*s.LastCheck) + ", " + ago(s.LastCheck, now)
+	if s.Failures > 0 {
+		text += ", without a result"
+	}
+	return text
+}
+
+func nextCheckText(s estate.Status, now time.Time) string {
+	switch {
+	case s.Disabled:
+		return "none while the integration is disabled"
+	case s.NextCheck == nil && s.RotationOpen():
+		return "after the rotation"
+	case s.NextCheck == nil && s.OK():
+		return "none is scheduled"
+	case s.NextCheck == nil:
+		return "none until a person acts"
+	}
+	text := scheduled(*s.NextCheck, now)
+	if s.Held && (s.HeldUntil == nil || s.HeldUntil.After(*s.NextCheck)) {
+		text += "; the lockout guard holds logins with this password"
+	}
+	return text
+}
+
+// rotationText describes a running or failed rotation, or else the next one. It omits the next one while a problem may delay it.
+func rotationText(s estate.Status, now time.Time) string {
+	_, failure := estate.ParseRotationError(s.RotationError)
+	onSchedule := !s.Held && !s.Critical() && (s.OK() || s.State == account.StateExpiring)
+	switch {
+	case DescribePhase(s.Phase) != "":
+		return DescribePhase(s.Phase)
+	case s.Access == account.AccessToken:
+		return ""
+	case failure != "" && !strings.Contains(s.Message, failure):
+		return "the last one failed: " + failure
+	case s.RotationOff():
+		return "off (auto_rotate=false)"
+	case s.NextRotation != nil && onSchedule:
+		return scheduled(*s.NextRotation, now)
+	}
+	return ""
+}
+
+// standbyFields returns the lines about the other account of a pair.
+func standbyFields(s estate.Status) []field {
+	other := s.Standby
+	if other == nil {
+		return nil
+	}
+	fields := []field{{label: "Standby", text: other.Username + ": " + verdictText(other.State, other.Severity, other.Reason)}}
+	if other.OK() || other.Reason == s.Reason {
+		return fields
+	}
+	return append(fields, furtherAdvice(s, other.Message, other.Action)...)
+}
+
+// tokenFields returns the lines about access by tokens. The result of the last token check is left out if the integration's own state
+// already tells it, or if the account has since been found locked or disabled.
+func tokenFields(s estate.Status) []field {
+	token := s.Token
+	if token == nil {
+		return nil
+	}
+	text := "from the signer " + token.Signer
+	switch {
+	case s.Access == account.AccessToken:
+		return []field{{label: "Tokens", text: text + "; no password is stored"}}
+	case s.State == account.StateLocked, s.State == account.StateDisabled:
+		return []field{{label: "Tokens", text: text}}
+	}
+	fields := []field{{label: "Tokens", text: text + ": " + verdictText(token.State, token.Severity, token.Reason)}}
+	if token.Severity == account.SeverityOK || token.Reason == s.Reason {
+		return fields
+	}
+	return append(fields, furtherAdvice(s, token.Message, token.Action)...)
+}
+
+// furtherAdvice returns the message and action of a standby or token, without what the view already shows for s itself.
+func furtherAdvice(s estate.Status, message, action string) []field {
+	var fields []field
+	if !strings.Contains(s.Message, message) {
+		fields = append(fields, field{text: message})
+	}
+	if action != s.Action {
+		fields = append(fields, field{text: action, command: true})
+	}
+	return fields
+}
