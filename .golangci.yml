@@ -118,6 +118,7 @@ linters:
           deny:
             - { pkg: vault-plugin-secrets-oracle-financials/internal/oraclesim, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/internal/vaultdev, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/internal/mailbox, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/internal/memnet, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/e2e, desc: "it is for tests and the demo" }
             - { pkg: vault-plugin-secrets-oracle-financials/scripts, desc: "it is for tests and the demo" }
