@@ -36,20 +36,37 @@ func (r Receiver) typeFaults(key string) []Fault {
 	if !known {
 		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), secondary: r.Type == ""}}
 	}
-	faults := r.urlFaults(key, rules)
-	for _, file := range []struct {
-		name, value string
-		demand      keyRule
-	}{{"secret_file", r.SecretFile, rules.secret}, {"routing_key_file", r.RoutingKeyFile, rules.routingKey}} {
+	var faults []Fault
+	if r.Type == ReceiverEmail {
+		faults = r.emailFaults(key)
+	} else {
+		faults = r.urlFaults(key, rules)
+	}
+	for _, field := range []struct {
+		name   string
+		set    bool
+		demand keyRule
+	}{
+		{"url", r.URL != "", min(rules.url, optional)}, // urlFaults says which of the two is required
+		{"url_file", r.URLFile != "", min(rules.url, optional)},
+		{"secret_file", r.SecretFile != "", rules.secret},
+		{"routing_key_file", r.RoutingKeyFile != "", rules.routingKey},
+		{"smtp_server", r.SMTPServer != "", rules.email},
+		{"tls", r.TLS != "", rules.email},
+		{"from", r.From != "", rules.email},
+		{"to", r.To != nil, rules.email},
+		{"username", r.Username != "", rules.email},
+		{"password_file", r.PasswordFile != "", rules.email},
+	} {
 		switch {
-		case file.demand == forbidden && file.value != "":
+		case field.demand == forbidden && field.set:
 			faults = append(faults, Fault{
-				Key: join(key, file.name), secondary: true,
+				Key: join(key, field.name), secondary: true,
 				Text: fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
 			})
-		case file.demand == required && file.value == "":
+		case field.demand == required && !field.set:
 			faults = append(faults, Fault{
-				Key: join(key, file.name), secondary: true,
+				Key: join(key, field.name), secondary: true,
 				Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
 			})
 		}

@@ -91,6 +91,7 @@ func (c *Config) normalize() {
 	c.Receivers = slices.Clone(c.Receivers)
 	for i := range c.Receivers {
 		c.Receivers[i].Type = lower(c.Receivers[i].Type)
+		c.Receivers[i].TLS = lower(c.Receivers[i].TLS)
 		c.Receivers[i].MinSeverity = lower(c.Receivers[i].MinSeverity)
 	}
 	c.Proxies = slices.Clone(c.Proxies)
@@ -105,8 +106,11 @@ func lower[T ~string](word T) T { return T(strings.ToLower(string(word))) }
 func (c *Config) fillDefaults() {
 	c.Vault.Auth = c.Vault.Auth.withDefaults()
 	for i := range c.Receivers {
-		if r := &c.Receivers[i]; r.Type == ReceiverPagerDuty && r.URL == "" {
+		switch r := &c.Receivers[i]; {
+		case r.Type == ReceiverPagerDuty && r.URL == "":
 			r.URL = PagerDutyURL
+		case r.Type == ReceiverEmail && r.TLS == "":
+			r.TLS = TLSStart
 		}
 	}
 	for i := range c.Proxies {

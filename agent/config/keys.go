@@ -75,7 +75,10 @@ func inlineSecretAdvice(section, name string) string {
 		return never + "put it into a file that only the agent can read, and name that file in routing_key_file"
 	case receiver && slices.Contains([]string{"secret", "signing_secret"}, name):
 		return never + "put it into a file that only the agent can read, and name that file in secret_file"
-	case receiver && slices.Contains([]string{"password", "token", "bearer_token", "api_key"}, name):
+	case receiver && slices.Contains([]string{"password", "smtp_password", "auth_password"}, name):
+		return never + "put it into a file that only the agent can read, and name that file in password_file (e-mail), " +
+			"or put the whole address with it into the file that url_file names (other types)"
+	case receiver && slices.Contains([]string{"token", "bearer_token", "api_key"}, name):
 		return never + "put the whole address with it into a file that only the agent can read, and name that file in url_file"
 	case name == "token":
 		return never + "name the file with it in vault.auth.token_file, with method token_file, or give it as VAULT_TOKEN"

@@ -11,6 +11,7 @@ type ReceiverType string
 
 // The supported receiver types.
 const (
+	ReceiverEmail        ReceiverType = "email"   // sends plain text over SMTP
 	ReceiverWebhook      ReceiverType = "webhook" // posts CloudEvents, signed according to the Standard Webhooks specification
 	ReceiverSlack        ReceiverType = "slack"
 	ReceiverTeams        ReceiverType = "teams"        // the webhook of a Teams workflow
@@ -20,7 +21,7 @@ const (
 
 // ReceiverTypes lists every type.
 func ReceiverTypes() []ReceiverType {
-	return []ReceiverType{ReceiverWebhook, ReceiverSlack, ReceiverTeams, ReceiverPagerDuty, ReceiverAlertmanager}
+	return []ReceiverType{ReceiverEmail, ReceiverWebhook, ReceiverSlack, ReceiverTeams, ReceiverPagerDuty, ReceiverAlertmanager}
 }
 
 // PagerDutyURL is the default endpoint for PagerDuty events. Accounts in other PagerDuty regions need a different URL.
@@ -43,6 +44,13 @@ type Receiver struct {
 	URLFile        string `yaml:"url_file"`
 	SecretFile     string `yaml:"secret_file"`      // the signing secret of a webhook
 	RoutingKeyFile string `yaml:"routing_key_file"` // PagerDuty's integration key
+
+	SMTPServer   string   `yaml:"smtp_server"` // host:port
+	TLS          TLSMode  `yaml:"tls"`         // by default TLSStart for e-mail
+	From         string   `yaml:"from"`
+	To           []string `yaml:"to"`
+	Username     string   `yaml:"username"` // the login at the mail server; empty if it needs none
+	PasswordFile string   `yaml:"password_file"`
 
 	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent
 	// RepeatInterval is the time between reminders of an open problem. Zero disables them.
@@ -69,10 +77,13 @@ type typeRules struct {
 	urlFile    bool    // the URL is a secret, so only url_file is allowed
 	secret     keyRule
 	routingKey keyRule
+	email      keyRule // the keys from smtp_server to password_file; emailFaults says which of them are required
 }
 
 func (t ReceiverType) rules() (typeRules, bool) {
 	switch t {
+	case ReceiverEmail:
+		return typeRules{email: optional}, true
 	case ReceiverWebhook:
 		return typeRules{url: required, secret: required}, true
 	case ReceiverSlack, ReceiverTeams:

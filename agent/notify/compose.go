@@ -197,7 +197,7 @@ func baseID(i Incident, now time.Time) string {
 
 func messageOf(i Incident, kind receiver.Kind, id string, now time.Time) receiver.Message {
 	m := receiver.Message{
-		ID: id, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Time: now, Since: i.Since, About: i.About,
+		ID: id, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Action: i.Action, Time: now, Since: i.Since, About: i.About,
 		Mount: i.Mount, Name: i.Name, State: i.State, Reason: i.Reason, ServerURL: i.URL, Expiry: i.Expiry, MemberCount: len(i.Members),
 	}
 	if m.Since.IsZero() {

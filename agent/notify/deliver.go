@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"reflect"
 	"time"
@@ -150,8 +151,14 @@ func (n *Notifier) send(ctx context.Context, to To, m receiver.Message) error {
 func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err error) queue {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
 	log := n.options.Log.With("receiver", name)
+	if _, partial := errors.AsType[*receiver.PartialError](err); partial {
+		n.count(name, Failed, 1)
+		log.Error("notification not delivered to all recipients, and not tried again", "id", m.ID, "error", err)
+		n.dequeue(name, m.ID)
+		return q.afterSuccess(m.ID)
+	}
+	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
 		if shouldLog {
@@ -163,12 +170,17 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 	if shouldLog {
 		log.Info("notifications are delivered again")
 	}
+	n.dequeue(name, m.ID)
+	return q
+}
+
+// dequeue removes a message from the pending messages of a receiver. The caller must hold n.mu.
+func (n *Notifier) dequeue(name, id string) {
 	if box, known := n.state.Receivers[name]; known {
 		n.state.Receivers = maps.Clone(n.state.Receivers)
-		n.state.Receivers[name] = box.without(m.ID)
+		n.state.Receivers[name] = box.without(id)
 		n.requestWrite(false)
 	}
-	return q
 }
 
 func (n *Notifier) pending(name string) []receiver.Message {

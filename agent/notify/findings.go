@@ -142,7 +142,8 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	}
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
-		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))), Text: status.Message,
+		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
+		Text: status.Message, Action: status.Action,
 		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
 	}
 	if status.Since != nil {
@@ -222,7 +223,7 @@ func memberOf(i Incident) Member {
 }
 
 func aboutOf(status estate.Status) receiver.About {
-	return receiver.About{Owner: status.Owner, Description: status.Description}
+	return receiver.About{Username: status.Username, Owner: status.Owner, Description: status.Description}
 }
 
 // sharedAbout returns the About of a group. Owner is set if all members have the same owner, and Description only for a single member.

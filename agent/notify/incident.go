@@ -24,6 +24,7 @@ type Incident struct {
 	Severity account.Severity
 	Title    string
 	Text     string
+	Action   string    // the repair as a shell command, or empty
 	Since    time.Time // zero if unknown
 	Mount    string
 	Name     string // empty for a group or a mount

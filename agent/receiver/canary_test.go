@@ -75,7 +75,7 @@ func TestErrorsContainNoSecret(t *testing.T) {
 		"a broken one": "http://127.0.0.1:canary", "two lines": "https://127.0.0.1/\ncanary",
 		"control characters": "https://127.0.0.1/\x01canary",
 	}
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		for name, address := range addresses {
 			if kind == config.ReceiverPagerDuty && strings.Contains(address, canary) {
 				continue // its address is no secret

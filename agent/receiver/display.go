@@ -13,6 +13,7 @@ type fact struct{ label, value string }
 
 // Labels of the detail rows that hold free text from users.
 const (
+	labelUser        = "Oracle user"
 	labelOwner       = "Owner"
 	labelDescription = "Description"
 )
@@ -36,6 +37,7 @@ func (m Message) facts() []fact {
 	}
 	add("Severity", m.severityText())
 	add("State", m.stateText())
+	add(labelUser, m.Username)
 	add("Vault path", m.vaultPath())
 	add("Server", m.ServerURL)
 	add("Since", displayTime(m.Since))
@@ -97,7 +99,21 @@ func (m Message) stateText() string {
 	return strings.TrimSpace(m.State + " (" + m.Reason + ")")
 }
 
+// vaultPath returns the path at which Vault shows the subject of the message, or "" if the subject no longer exists.
 func (m Message) vaultPath() string {
+	switch {
+	case m.Mount == "", m.Kind == Resolved && m.State == "":
+		return ""
+	case m.Name == "":
+		return m.Mount + "/report"
+	case strings.Contains(m.Name, "/"): // a directory or signer
+		return m.Mount + "/" + m.Name
+	}
+	return m.Mount + "/status/" + m.Name
+}
+
+// subject identifies the mount or entry for programs. It is not a path in Vault.
+func (m Message) subject() string {
 	if m.Name == "" {
 		return m.Mount
 	}
@@ -109,6 +125,9 @@ func (m Message) memberLines(limit int) []string {
 	var named []string
 	for _, member := range m.Members[:min(limit, len(m.Members))] {
 		line := strings.TrimSuffix(member.Name+": "+Message{State: member.State, Reason: member.Reason}.stateText(), ": ")
+		if member.Username != "" && member.Username != m.Username {
+			line += ", Oracle user: " + member.Username
+		}
 		if member.Owner != "" && member.Owner != m.Owner {
 			line += ", owner: " + member.Owner
 		}

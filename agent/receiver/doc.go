@@ -1,4 +1,4 @@
-// Package receiver sends notifications to webhooks, Slack, Teams, PagerDuty and Alertmanager.
+// Package receiver sends notifications by e-mail, and to webhooks, Slack, Teams, PagerDuty and Alertmanager.
 //
 // It formats a message, sends it once and returns the result. Package notify decides what to send and when to retry. A receiver's URL and
 // secrets appear only in the request, never in errors. Message text is encoded so that a receiver cannot interpret it as an @-mention, a

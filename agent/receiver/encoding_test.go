@@ -26,7 +26,7 @@ func TestSecretFilesAcceptCommonEncodings(t *testing.T) {
 			return wide
 		},
 	} {
-		for _, kind := range config.ReceiverTypes() {
+		for _, kind := range httpTypes() {
 			fake := &receiverfake.Fake{Type: string(kind), Secrets: []string{signingSecret}, RoutingKey: routingKey}
 			server := httptest.NewServer(fake)
 			t.Cleanup(server.Close)

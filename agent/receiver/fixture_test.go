@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -30,6 +31,11 @@ func file(t *testing.T, text string) string {
 	return path
 }
 
+// httpTypes returns the types of receivers that are reached over HTTP.
+func httpTypes() []config.ReceiverType {
+	return slices.DeleteFunc(config.ReceiverTypes(), func(kind config.ReceiverType) bool { return kind == config.ReceiverEmail })
+}
+
 // settings returns the configuration of a receiver of the given type at address.
 func settings(t *testing.T, kind config.ReceiverType, address string) config.Receiver {
 	t.Helper()
@@ -43,6 +49,9 @@ func settings(t *testing.T, kind config.ReceiverType, address string) config.Rec
 		cfg.URL, cfg.RoutingKeyFile = address, file(t, routingKey+"\n")
 	case config.ReceiverAlertmanager:
 		cfg.URL = address
+	case config.ReceiverEmail:
+		cfg.SMTPServer, cfg.TLS = address, config.TLSStart
+		cfg.From, cfg.To = "Vault <vault@example.com>", []string{"admins@example.com"}
 	}
 	return cfg
 }

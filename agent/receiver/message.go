@@ -28,14 +28,16 @@ const (
 
 // Message is one notification for one receiver.
 type Message struct {
-	ID       string           `json:"id"`  // stays the same when a delivery is retried
-	Key      string           `json:"key"` // identifies the problem across its announcement, reminders and end
+	ID       string           `json:"id"`               // stays the same when a delivery is retried
+	Key      string           `json:"key"`              // identifies the problem across its announcement, reminders and end
+	Thread   string           `json:"thread,omitempty"` // ID of the first message about the problem; empty in that message
 	Kind     Kind             `json:"kind"`
 	Severity account.Severity `json:"severity"`
-	Title    string           `json:"title"` // one line, such as "gl-prod: locked"
-	Text     string           `json:"text"`  // the problem and the next step
-	Time     time.Time        `json:"time"`  // when the message was created
-	Since    time.Time        `json:"since"` // when the problem began, or zero if unknown
+	Title    string           `json:"title"`            // one line, such as "gl-prod: locked"
+	Text     string           `json:"text"`             // the problem and the next step
+	Action   string           `json:"action,omitempty"` // the repair as a shell command; in a group, only if all members have the same
+	Time     time.Time        `json:"time"`             // when the message was created
+	Since    time.Time        `json:"since"`            // when the problem began, or zero if unknown
 
 	Mount     string `json:"mount"`
 	Name      string `json:"name,omitempty"` // an integration's name, directories/NAME or signers/NAME; empty for a group or mount
@@ -65,11 +67,14 @@ type Member struct {
 	Name   string `json:"name"`
 	State  string `json:"state"`
 	Reason string `json:"reason"`
+	Action string `json:"action,omitempty"`
 	About
 }
 
-// About holds an integration's free-text owner and description. For a group, Owner is set only if all members have the same owner.
+// About holds an integration's Oracle user, and its free-text owner and description.
+// For a group, Owner is set only if all members have the same owner.
 type About struct {
+	Username    string `json:"username,omitempty"`
 	Owner       string `json:"owner,omitempty"`
 	Description string `json:"description,omitempty"`
 }
@@ -79,8 +84,8 @@ const MaxMembers = 50
 
 // Receiver is a destination for notifications.
 type Receiver interface {
-	// Send makes one attempt to deliver m. It returns a *Refused if the receiver answered with an error. After other errors the
-	// message may or may not have arrived.
+	// Send makes one attempt to deliver m. It returns a *Refused if the receiver answered with an error, and a *PartialError if m
+	// will never reach some of its recipients. After other errors the message may or may not have arrived.
 	Send(ctx context.Context, m Message) error
 }
 

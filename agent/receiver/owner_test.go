@@ -6,13 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 func TestOwnerAndDescriptionArriveAsText(t *testing.T) {
 	t.Parallel()
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		to, fake := withFake(t, kind)
 		m := group(2)
 		m.About = receiver.About{Owner: "*Ann*\r\nX-Evil: 1", Description: "_Journals_ @here <!channel>"}

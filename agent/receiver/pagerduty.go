@@ -59,7 +59,7 @@ func encodePagerDuty(m Message, key secret.Value, _ time.Time) (payload, error) 
 
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	p := pagerDutyPayload{
-		Summary: m.heading(), Source: m.vaultPath(), Severity: m.pagerDutySeverity(), Timestamp: rfc3339(m.Time),
+		Summary: m.heading(), Source: m.subject(), Severity: m.pagerDutySeverity(), Timestamp: rfc3339(m.Time),
 		Component: m.Name, Group: m.Mount, Class: m.Reason, Details: map[string]any{"message": m.Text},
 	}
 	if p.Source == "" {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Refused is the error for a response other than 2xx.
+// Refused is the error for an HTTP response other than 2xx, or an SMTP reply of 4xx or 5xx.
 type Refused struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
@@ -19,6 +19,12 @@ type Refused struct { //nolint:errname // the name already says that it is an er
 
 // Error describes the refusal and the next step.
 func (r *Refused) Error() string { return r.text }
+
+// PartialError reports that a message reached some of its recipients, and that the others are given up. It must not be sent again.
+type PartialError struct{ text string }
+
+// Error names the recipients that did not get the message, and why.
+func (e *PartialError) Error() string { return e.text }
 
 // maxRetryAfter caps Retry-After, so that a receiver cannot delay notifications indefinitely.
 const maxRetryAfter = time.Hour

@@ -15,6 +15,8 @@ const (
 	maxName  = 300
 	maxLink  = 2000
 
+	maxAction = 1000 // a longer command is left out, not cut
+
 	maxDescription = 1000 // the longest description that the engine accepts
 )
 
@@ -59,6 +61,16 @@ func cleanLines(text string, limit int) string {
 	return truncate(strings.Join(kept, "\n"), limit)
 }
 
+// pasteable returns command unchanged, or "" if it is too long or is not one line of visible characters. A command that was cut or
+// cleaned could do something else than the engine meant.
+func pasteable(command string) string {
+	hidden := func(r rune) bool { return !unicode.IsPrint(r) }
+	if utf8.RuneCountInString(command) > maxAction || !utf8.ValidString(command) || strings.ContainsFunc(command, hidden) {
+		return ""
+	}
+	return command
+}
+
 // truncate shortens text to limit characters, including a final ellipsis.
 func truncate(text string, limit int) string {
 	if utf8.RuneCountInString(text) <= limit {
@@ -70,6 +82,7 @@ func truncate(text string, limit int) string {
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
 func (m Message) sanitized() Message {
 	m.Title, m.Text = oneLine(m.Title, maxTitle), cleanLines(m.Text, maxText)
+	m.Action = pasteable(m.Action)
 	m.Link, m.About = webLink(m.Link), m.About.sanitized()
 	for _, field := range []*string{&m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
@@ -78,7 +91,7 @@ func (m Message) sanitized() Message {
 	for _, member := range m.Members[:min(len(m.Members), MaxMembers)] {
 		members = append(members, Member{
 			Name: oneLine(member.Name, maxName), State: oneLine(member.State, maxName), Reason: oneLine(member.Reason, maxName),
-			About: member.sanitized(),
+			Action: pasteable(member.Action), About: member.sanitized(),
 		})
 	}
 	m.Members = members
@@ -87,7 +100,7 @@ func (m Message) sanitized() Message {
 }
 
 func (a About) sanitized() About {
-	return About{Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxDescription)}
+	return About{Username: oneLine(a.Username, maxName), Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxDescription)}
 }
 
 // webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.

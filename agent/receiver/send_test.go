@@ -19,7 +19,7 @@ func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 		"one integration": locked(), "nothing but a title": empty, "a group": group(3), "a large group": group(200),
 		"hostile text": hostileMessage(1), "hostile text without end": hostileMessage(2000),
 	}
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		for name, m := range messages {
 			for _, why := range receiver.Kinds() {
 				t.Run(fmt.Sprintf("%s takes %s as %s", kind, name, why), func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 
 func TestMessageContainsKeyFacts(t *testing.T) {
 	t.Parallel()
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), locked()); err != nil {
 			t.Fatal(err)
@@ -65,7 +65,7 @@ func TestMessageContainsKeyFacts(t *testing.T) {
 
 func TestGroupListsFirstMembersAndCountsRest(t *testing.T) {
 	t.Parallel()
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), group(200)); err != nil {
 			t.Fatal(err)
@@ -100,7 +100,7 @@ func TestChatMessagesMarkResolution(t *testing.T) {
 
 func TestMarkupAndControlCharactersAreEscaped(t *testing.T) {
 	t.Parallel()
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		to, fake := withFake(t, kind)
 		if err := to.Send(t.Context(), hostileMessage(1)); err != nil {
 			t.Fatalf("%v: %s", err, fake.Problems())
@@ -151,7 +151,7 @@ func TestOneLine(t *testing.T) {
 
 func TestOnlyAlertmanagerIsRefresher(t *testing.T) {
 	t.Parallel()
-	for _, kind := range config.ReceiverTypes() {
+	for _, kind := range httpTypes() {
 		to := newReceiver(t, settings(t, kind, "http://127.0.0.1:1"), nil)
 		refresher, is := to.(receiver.Refresher)
 		if is != (kind == config.ReceiverAlertmanager) {

@@ -49,8 +49,9 @@ func formatOf(cfg config.Receiver) (format, error) {
 			path:   alertsPath,
 			advice: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login",
 		}, nil
+	default:
+		return format{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
 	}
-	return format{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
 }
 
 // sender is a Receiver that posts each message over HTTP.
@@ -62,9 +63,12 @@ type sender struct {
 
 var _ Receiver = (*sender)(nil)
 
-// New returns the receiver for cfg. A nil client means NewClient(). New does no I/O: secrets are read for each message, so they can
-// be replaced without a restart.
+// New returns the receiver for cfg. A nil client means NewClient(); e-mail does not use it. New does no I/O: secrets are read for each
+// message, so they can be replaced without a restart.
 func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
+	if cfg.Type == config.ReceiverEmail {
+		return newEmail(cfg)
+	}
 	f, err := formatOf(cfg)
 	if err != nil {
 		return nil, err

@@ -52,7 +52,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	}
 	table := slackBlock{Type: "section"}
 	for _, fact := range m.facts() {
-		if fact.label == labelOwner || fact.label == labelDescription {
+		if fact.label == labelUser || fact.label == labelOwner || fact.label == labelDescription {
 			table.Fields = append(table.Fields, *slackPlain(fact.label+"\n"+fact.value, slackField))
 			continue
 		}

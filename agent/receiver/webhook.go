@@ -47,6 +47,7 @@ type eventData struct {
 	Severity    string   `json:"severity"`
 	Title       string   `json:"title"`
 	Message     string   `json:"message"`
+	Action      string   `json:"action,omitempty"`
 	Mount       string   `json:"mount,omitempty"`
 	Name        string   `json:"name,omitempty"`
 	State       string   `json:"state,omitempty"`
@@ -82,10 +83,10 @@ func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) 
 func newEvent(m Message) event {
 	out := event{
 		SpecVersion: "1.0", ID: quotedID(m.ID), Source: "urn:oracle-financials:agent", Type: eventType(m.Kind),
-		Subject: m.vaultPath(), Time: rfc3339(m.Time), DataContentType: "application/json",
+		Subject: m.subject(), Time: rfc3339(m.Time), DataContentType: "application/json",
 		Data: eventData{
-			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Mount: m.Mount, Name: m.Name,
-			State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
+			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Action: m.Action,
+			Mount: m.Mount, Name: m.Name, State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
 			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link, About: m.About,
 		},
 	}

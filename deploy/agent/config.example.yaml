@@ -94,6 +94,19 @@ log_format: standard
 # The receivers of notifications. Each has its own name, under which state_dir records what was sent to it.
 # `oracle-financials-agent notify test` sends a test message to each of them.
 receivers:
+  # Plain-text e-mail. Reminders and the end of a problem arrive in the thread of its first message.
+  - name: oracle-admins
+    type: email
+    smtp_server: smtp.example.com:587
+    # starttls: the server must offer STARTTLS. implicit: TLS from the start, usually on port 465.
+    # none: no encryption, for a relay that needs no login.
+    tls: starttls
+    from: Vault <vault@example.com>
+    to: [oracle-admins@example.com, on-call@example.com]
+    # Omit both if the server needs no login. The password is never sent without TLS.
+    username: vault@example.com
+    password_file: /etc/oracle-financials-agent/smtp-password
+
   # CloudEvents 1.0, signed as Standard Webhooks.
   - name: ticketing
     type: webhook

@@ -1,4 +1,4 @@
 state_dir: /var/lib/agent
 receivers:
   - name: a
-    type: email
+    type: pigeon

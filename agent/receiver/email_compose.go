@@ -1,0 +1,115 @@
+package receiver
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/wneessen/go-mail"
+)
+
+// compose returns the e-mail for m, which must be sanitized.
+func (e *email) compose(m Message) *mail.Msg {
+	out := mail.NewMsg(mail.WithNoDefaultUserAgent()) // quoted-printable, so that a long command arrives as one line
+	out.FromMailAddress(e.from)
+	out.ToMailAddress(e.to...)
+	out.SetDateWithValue(cmp.Or(m.Time, time.Now()).UTC())
+	// The tag in the subject changes within a thread. Exchange still groups the messages if each subject ends with Thread-Topic.
+	topic := m.Title + " (Oracle Financials)"
+	out.Subject(headerText("[" + m.emailTag() + "] " + topic))
+	out.SetGenHeader("Thread-Topic", headerText(topic))
+	out.SetGenHeader("Thread-Index", e.threadIndex(m))
+	out.SetGenHeader(mail.HeaderMessageID, e.messageID(m.ID))
+	if m.Thread != "" {
+		out.SetGenHeader(mail.HeaderInReplyTo, e.messageID(m.Thread))
+		out.SetGenHeader(mail.HeaderReferences, e.messageID(m.Thread))
+	}
+	out.SetGenHeader("Auto-Submitted", "auto-generated")           // RFC 3834: no out-of-office replies
+	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
+	out.SetGenHeader(mail.HeaderUserAgent, "oracle-financials-agent")
+	out.SetBodyString(mail.TypeTextPlain, m.emailBody())
+	return out
+}
+
+// digest returns the hash of a message's ID. It includes the receiver's name, because mail programs hide a second message with the same
+// Message-ID, and two receivers may send different reminders with the same ID to one person.
+func (e *email) digest(id string) [sha256.Size]byte {
+	return sha256.Sum256([]byte(e.cfg.Name + "\n" + id))
+}
+
+func (e *email) messageID(id string) string {
+	_, domain, _ := strings.Cut(e.from.Address, "@")
+	return fmt.Sprintf("<%.16x@%s>", e.digest(id), domain)
+}
+
+// threadIndex returns the header by which Outlook finds a thread: 22 bytes that identify the thread, and five more in a reply.
+func (e *email) threadIndex(m Message) string {
+	first, own := e.digest(cmp.Or(m.Thread, m.ID)), e.digest(m.ID)
+	index := append([]byte{1}, first[:21]...)
+	if m.Thread != "" {
+		index = append(index, own[:5]...)
+	}
+	return base64.StdEncoding.EncodeToString(index)
+}
+
+// wordBytes is the amount of text in one encoded word. With it, a word fits on the first line of a header.
+const wordBytes = 30
+
+// headerText returns text as encoded words (RFC 2047) if it contains something that a mail program would decode. The library encodes
+// only text that is not ASCII.
+func headerText(text string) string {
+	if !strings.Contains(text, "=?") {
+		return text
+	}
+	var words []string
+	for text != "" {
+		end := min(wordBytes, len(text))
+		for end < len(text) && !utf8.RuneStart(text[end]) {
+			end++
+		}
+		words = append(words, "=?UTF-8?b?"+base64.StdEncoding.EncodeToString([]byte(text[:end]))+"?=")
+		text = text[end:]
+	}
+	return strings.Join(words, " ")
+}
+
+// emailTag returns the start of the subject, such as "critical", "still critical" or "resolved".
+func (m Message) emailTag() string {
+	if m.Kind == Reminder {
+		return "still " + m.severityText()
+	}
+	return m.severityText()
+}
+
+// emailBody returns the text of the e-mail. It begins with the diagnosis, because mail programs show the first line in their lists.
+func (m Message) emailBody() string {
+	paragraphs := []string{cmp.Or(m.Text, m.Title)}
+	if m.Action != "" {
+		paragraphs = append(paragraphs, "Command for whoever operates Vault, after any step above:", m.Action)
+	}
+	// Lists are indented, because Outlook joins lines that are not.
+	var members, facts []string
+	for i, line := range m.memberLines(MaxMembers) {
+		members = append(members, "  "+line)
+		if i < len(m.Members) && m.Action == "" && m.Members[i].Action != "" {
+			members = append(members, "      "+m.Members[i].Action)
+		}
+	}
+	if len(members) > 0 {
+		paragraphs = append(paragraphs, "This concerns:\n"+strings.Join(members, "\n"))
+	}
+	for _, fact := range m.facts() {
+		facts = append(facts, fmt.Sprintf("  %-20s %s", fact.label+":", fact.value))
+	}
+	paragraphs = append(paragraphs, strings.Join(facts, "\n"))
+	if m.Link != "" {
+		paragraphs = append(paragraphs, "Status page: "+m.Link)
+	}
+	paragraphs = append(paragraphs, "Sent by oracle-financials-agent. It watches the Oracle Fusion users whose\n"+
+		"credentials are kept in Vault, the store from which applications read them.")
+	return strings.Join(paragraphs, "\n\n") + "\n"
+}

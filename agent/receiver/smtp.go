@@ -1,0 +1,169 @@
+package receiver
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"net"
+	"net/textproto"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/wneessen/go-mail/smtp"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// maxReplyBytes limits what is read from a mail server during one delivery.
+const maxReplyBytes = 1 << 20
+
+// smtpServer delivers messages to one mail server. It uses the library's low-level client, because the other one sends nothing if one
+// recipient is refused, and ignores its context once it is connected.
+type smtpServer struct {
+	address  string
+	mode     config.TLSMode
+	tls      *tls.Config
+	username string
+	dial     func(ctx context.Context, network, address string) (net.Conn, error)
+}
+
+func newSMTPServer(cfg config.Receiver) smtpServer {
+	host, _, _ := net.SplitHostPort(cfg.SMTPServer) // an invalid address fails when it is dialled
+	return smtpServer{
+		address: cfg.SMTPServer, mode: cfg.TLS, username: cfg.Username, dial: new(net.Dialer).DialContext,
+		tls: &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12},
+	}
+}
+
+// envelope is a message with the bare addresses of its sender and recipients.
+type envelope struct {
+	from    string
+	to      []string
+	content io.WriterTo
+}
+
+// limitedConn is a connection from which only a limited number of bytes can be read.
+type limitedConn struct {
+	net.Conn
+	reader io.Reader
+}
+
+func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
+
+// deliver sends one message. It returns the recipients for whom the server took the message, and its replies to the others. After an
+// error both are empty. The error is a *replyError if the server refused a step.
+func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelope) (reached []string, refused []*replyError, err error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	conn, err := s.dial(ctx, "tcp", s.address)
+	if err != nil {
+		return nil, nil, transportError(err)
+	}
+	defer func() { _ = conn.Close() }()
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
+
+	d := &dialogue{smtpServer: s, password: password}
+	if err := d.open(limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
+		return nil, nil, d.explain(ctx, err)
+	}
+	reached, refused, err = d.transfer(m)
+	if err != nil {
+		return nil, nil, d.explain(ctx, err)
+	}
+	_ = d.client.Quit() // the server has already taken the message
+	return reached, refused, nil
+}
+
+// dialogue is one connection to the mail server.
+type dialogue struct {
+	smtpServer
+	password secret.Value
+	client   *smtp.Client
+	step     step // the step in progress
+}
+
+// open greets the server, starts TLS and logs in.
+func (d *dialogue) open(conn net.Conn) (err error) {
+	if d.mode == config.TLSImplicit {
+		conn = tls.Client(conn, d.tls)
+	}
+	d.step = stepGreeting
+	if d.client, err = smtp.NewClient(conn, d.tls.ServerName); err != nil {
+		return err
+	}
+	d.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
+	name, err := os.Hostname()
+	if err != nil {
+		name = "localhost"
+	}
+	if err := d.client.Hello(name); err != nil {
+		return err
+	}
+	if d.mode != config.TLSImplicit && d.mode != config.TLSNone {
+		d.step = stepTLS
+		if offered, _ := d.client.Extension("STARTTLS"); !offered {
+			return &Refused{Permanent: true, text: "the mail server does not offer STARTTLS, so nothing was sent: " +
+				"check the port in smtp_server, or set tls to none if this is a relay that needs no login"}
+		}
+		if err := d.client.StartTLS(d.tls); err != nil {
+			return err
+		}
+	}
+	if d.password.IsZero() {
+		return nil
+	}
+	return d.login()
+}
+
+func (d *dialogue) login() error {
+	d.step = stepLogin
+	if _, encrypted := d.client.TLSConnectionState(); !encrypted { // the library would make an exception for localhost
+		return &Refused{Permanent: true, text: "the agent never sends a password without TLS: set tls to starttls or implicit"}
+	}
+	_, list := d.client.Extension("AUTH")
+	switch offered := strings.Fields(strings.ToUpper(list)); {
+	case slices.Contains(offered, "PLAIN"):
+		return d.client.Auth(smtp.PlainAuth("", d.username, d.password.Reveal(), d.tls.ServerName, false))
+	case slices.Contains(offered, "LOGIN"):
+		return d.client.Auth(smtp.LoginAuth(d.username, d.password.Reveal(), d.tls.ServerName, false))
+	}
+	return &Refused{Permanent: true, text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
+		"check the port in smtp_server, or remove username and password_file if the server needs no login"}
+}
+
+// transfer sends the message to those recipients that the server accepts.
+func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError, err error) {
+	d.step = stepSender
+	if err := d.client.Mail("<" + m.from + ">"); err != nil {
+		return nil, nil, err
+	}
+	d.step = stepRecipient
+	for _, to := range m.to {
+		err := d.client.Rcpt("<" + to + ">")
+		switch reply, answered := errors.AsType[*textproto.Error](err); {
+		case err == nil:
+			reached = append(reached, to)
+		case answered:
+			refusal := d.replyError(reply)
+			refusal.recipient = to
+			refused = append(refused, refusal)
+		default:
+			return nil, nil, err
+		}
+	}
+	if len(reached) == 0 {
+		return nil, refused, nil
+	}
+	d.step = stepMessage
+	body, err := d.client.Data()
+	if err != nil {
+		return nil, nil, err
+	}
+	if _, err := m.content.WriteTo(body); err != nil {
+		return nil, nil, err
+	}
+	return reached, refused, body.Close()
+}
