@@ -114,7 +114,11 @@ func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool
 }
 
 func mergeURL(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f fields) error {
-	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address for fusion, the identity domain's for identity_domain")
+	merge := mergeEndpoint
+	if m.Entry.Kind == oracle.FusionDirectory {
+		merge = mergePodEndpoint
+	}
+	e, warnings, err := merge(m.Entry.Endpoint(), f, "the pod's address for fusion, the identity domain's for identity_domain")
 	m.Entry.URL = e.URL
 	m.Entry.CACert = e.CACert
 	m.Entry.Timeout = e.Timeout

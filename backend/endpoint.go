@@ -2,6 +2,7 @@ package backend
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -29,6 +30,29 @@ func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, w
 	}
 	e.CACert, warnings, err = readCACert(f, e.CACert)
 	return e, warnings, err
+}
+
+// mergePodEndpoint is like mergeEndpoint, but also accepts the URL of one of the pod's resources or pages.
+func mergePodEndpoint(e store.Endpoint, f fields, hint string) (store.Endpoint, []string, error) {
+	f, shortened := withPodAddress(f, e.Field)
+	e, warnings, err := mergeEndpoint(e, f, hint)
+	return e, append(shortened, warnings...), err
+}
+
+// withPodAddress returns f with the pod's address in the named field, and a warning if the field had a path. The warning does not quote the
+// path, because an address from a browser can contain a session.
+func withPodAddress(f fields, name string) (_ fields, warnings []string) {
+	text, cut := oracle.CutPodPath(get(f, name, ""))
+	if !cut {
+		return f, nil
+	}
+	address, err := oracle.ParseServerURL(text)
+	if err != nil {
+		return f, nil // the caller refuses the field
+	}
+	f = maps.Clone(f)
+	f[name] = address
+	return f, []string{fmt.Sprintf("%s was shortened to the pod's address, %s, because the engine adds the path to each request", name, address)}
 }
 
 // readCACert returns the request's ca_cert, or old if it is omitted or unchanged. Only a new value is validated, so that stored

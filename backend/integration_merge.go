@@ -132,7 +132,7 @@ func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 }
 
 func mergeAddress(f fields, m *rotation.IntegrationChange) error {
-	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address")
+	e, warnings, err := mergePodEndpoint(m.Entry.Endpoint(), f, "the pod's address")
 	m.Entry.ServerURL = e.URL
 	m.Entry.CACert = e.CACert
 	m.Entry.Timeout = e.Timeout

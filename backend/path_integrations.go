@@ -15,7 +15,8 @@ import (
 // integrationContent returns the schema of an integration read. A write accepts the same fields.
 func integrationContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"server_url": textField("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. Required."),
+		"server_url": textField("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
+			"The engine removes the path of a REST address or of a Fusion page. Required."),
 		"username": textField("User name of the Oracle integration user, spelled as in Fusion. " +
 			"Only one integration per user and pod is allowed. Required."),
 		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},

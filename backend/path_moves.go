@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"slices"
 	"strings"
 	"time"
 
@@ -72,12 +73,13 @@ func pathMovesList(b *backend) *framework.Path {
 }
 
 func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
-	from, _, fromErr := mergeEndpoint(store.Endpoint{Field: "server_url", Timeout: defaultTimeout}, req.fields, "the pod's stored address")
-	to, _, toErr := mergeEndpoint(store.Endpoint{Field: "new_server_url", URL: from.URL, Timeout: defaultTimeout}, req.fields, "")
-	caCert, warnings, certErr := readCACert(fields{"ca_cert": req.fields["new_ca_cert"]}, "")
+	from, fromWarnings, fromErr := mergePodEndpoint(store.Endpoint{Field: "server_url", Timeout: defaultTimeout}, req.fields, "the pod's stored address")
+	to, toWarnings, toErr := mergePodEndpoint(store.Endpoint{Field: "new_server_url", URL: from.URL, Timeout: defaultTimeout}, req.fields, "")
+	caCert, certWarnings, certErr := readCACert(fields{"ca_cert": req.fields["new_ca_cert"]}, "")
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
+	warnings := slices.Concat(fromWarnings, toWarnings, certWarnings)
 	move := store.Move{Name: req.name, ID: rand.Text(), From: from.URL, To: to.URL, Expires: time.Now().UTC().Add(store.MoveLifetime)}
 	if req.fields.has("new_ca_cert") {
 		move.CACert = &caCert

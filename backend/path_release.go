@@ -43,7 +43,8 @@ the pod. Each login counts against operator_login_budget. Paused integrations ar
 }
 
 func (b *backend) releasePod(ctx context.Context, req request) (*logical.Response, error) {
-	serverURL, err := oracle.ParseServerURL(get(req.fields, "server_url", ""))
+	f, warnings := withPodAddress(req.fields, "server_url")
+	serverURL, err := oracle.ParseServerURL(get(f, "server_url", ""))
 	if err != nil {
 		return nil, usererror.BadRequest("server_url %v", err)
 	}
@@ -53,5 +54,5 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: map[string]any{"released": released, "held": held}}, nil
+	return &logical.Response{Data: map[string]any{"released": released, "held": held}, Warnings: warnings}, nil
 }

@@ -25,6 +25,9 @@ const maxHostLength = 253
 var (
 	hostLabels  = regexp.MustCompile(`^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$`)
 	hostPattern = regexp.MustCompile(`^[a-z0-9_.*:-]+$`)
+	// podPath matches a URL whose path begins with one of the applications that a pod serves.
+	podPath = regexp.MustCompile(`(?i)^\s*(https://[^/?#]+)/+` +
+		`((fscm|hcm|crm)(RestApi|Service|UI)|fndSetup|homePage|xmlpserver|analytics)([/?#;]|\s*$)`)
 )
 
 // ParseServerURL returns a canonical server URL: https, a lower-case host, the port unless it is 443, and no path. It is idempotent.
@@ -69,6 +72,16 @@ func ParseServerURL(text string) (string, error) {
 		return "https://" + host, nil
 	}
 	return "https://" + host + ":" + strconv.FormatUint(number, 10), nil
+}
+
+// CutPodPath returns the URL of one of a pod's REST resources, services or pages without its path and query, and reports whether it
+// removed them. It returns any other text unchanged: an unknown path may belong to a sign-in page or a gateway, whose host must not get
+// the password.
+func CutPodPath(text string) (address string, cut bool) {
+	if match := podPath.FindStringSubmatch(text); match != nil {
+		return match[1], true
+	}
+	return text, false
 }
 
 // Host returns the host and port of a canonical server URL. They identify the pod.

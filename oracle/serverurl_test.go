@@ -261,3 +261,31 @@ func sameHost(a, b string) bool {
 	}
 	return strings.EqualFold(strings.TrimSuffix(a, "."), b)
 }
+
+func TestCutPodPathCutsOnlyPathsOfAPod(t *testing.T) {
+	t.Parallel()
+	const pod = "https://abcd.fa.us2.oraclecloud.com"
+	for path, want := range map[string]bool{
+		"/fscmRestApi/resources/latest/":                        true,
+		"/fscmRestApi/resources/11.13.18.05/ledgersLOV?limit=1": true,
+		"//fscmRestApi/resources":                               true,
+		"/fscmrestapi\n":                                        true,
+		"/hcmRestApi/scim/Users":                                true,
+		"/fscmService/ErpIntegrationService?WSDL":               true,
+		"/fscmUI/faces/FuseWelcome?_afrLoop=1#top":              true,
+		"/xmlpserver;jsessionid=1":                              true,
+		"":                                                      false,
+		"/":                                                     false,
+		"/fscmRestApi2":                                         false,
+		"/gateway/fscmRestApi/resources/latest/":                false,
+		"/oam/server/obrareq.cgi?next=/fscmUI/":                 false,
+		"/ui/v1/signin":                                         false,
+		"?next=/fscmUI/":                                        false,
+		"#/fscmUI/":                                             false,
+	} {
+		address, cut := oracle.CutPodPath(pod + path)
+		if cut != want || cut && address != pod || !cut && address != pod+path {
+			t.Errorf("CutPodPath(%q) = %q, %v", pod+path, address, cut)
+		}
+	}
+}
