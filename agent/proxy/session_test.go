@@ -170,12 +170,12 @@ func TestSecureCookieOverHTTPIsLoggedOnce(t *testing.T) {
 		run(t, config.Proxy{PublicURL: public}, func(t *testing.T, f *fixture) {
 			f.handle = func(w http.ResponseWriter, r *http.Request) { w.Header().Set("Set-Cookie", r.Header.Get("X-Cookie")) }
 			f.want(200, get(analytics, "X-Cookie: a=secure"))
-			if f.logged("proxy-https.md") {
+			if f.logged("proxy.md#https") {
 				t.Error("a warning for an ordinary cookie")
 			}
 			f.want(200, get(analytics, "X-Cookie: "+cookie))
 			got := f.want(200, get(analytics, "X-Cookie: "+cookie)).Header.Get("Set-Cookie")
-			if got != cookie || strings.Count(f.log.String(), "proxy-https.md") != warnings {
+			if got != cookie || strings.Count(f.log.String(), "proxy.md#https") != warnings {
 				t.Errorf("the program got %q, and the log has:\n%s", got, &f.log)
 			}
 		})

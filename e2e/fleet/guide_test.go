@@ -158,8 +158,8 @@ func TestGuide(t *testing.T) {
 		}
 		command := strings.NewReplacer(c.values...).Replace(s.command)
 		start := time.Now()
-		c.run(s.role, command, 0)
-		t.Logf("%5.1fs %.60s", time.Since(start).Seconds(), s.command)
+		output := c.run(s.role, command, 0)
+		t.Logf("%5.1fs %s\n%s", time.Since(start).Seconds(), s.command, output)
 		if strings.Contains(command, " import ") {
 			imports = append(imports, command)
 		}

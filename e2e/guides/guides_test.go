@@ -77,6 +77,7 @@ func (r *reader) moveOffPasswords() {
 	// The page must also work for a reader who has not allowed the identity domain for a directory.
 	r.run("administrator", "vault write oracle-financials/config allowed_hosts=localhost")
 	signer, rest := cut(r.t, r.steps(tokensPage), "2.")
+	rest, _ = cut(r.t, rest, "Renew")
 	r.follow(signer)
 	r.importCertificate()
 	output := r.follow(rest)
@@ -137,8 +138,9 @@ func (r *reader) makeMistakes() {
 }
 
 func (r *reader) useProxy() {
-	r.wantIn(r.follow(r.steps("docs/proxy.md")), `"items"`)
-	r.follow(r.steps("docs/proxy-https.md"))
+	plain, https := cut(r.t, r.steps("docs/proxy.md"), "HTTPS")
+	r.wantIn(r.follow(plain), `"items"`)
+	r.follow(https)
 	// The flag --connect-to stands in for the hosts file and for port 443.
 	login := r.as("application").Read("connector/gl-prod")
 	resources := "https://" + podHost + "/fscmRestApi/resources/"
@@ -147,7 +149,8 @@ func (r *reader) useProxy() {
 }
 
 func (r *reader) renewKey() {
-	byHand, automatically := cut(r.t, r.steps("docs/key-renewal.md"), "Automatically")
+	_, renewal := cut(r.t, r.steps(tokensPage), "Renew")
+	byHand, automatically := renewal[:2], renewal[2:]
 	operator := r.as("operator")
 	renewed := func(old string) bool {
 		return r.alias() != old && operator.Read("signers/fin/certificate").Text("phase") == "current"

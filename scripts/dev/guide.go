@@ -59,7 +59,7 @@ func commands(s *stage.Stage) []group {
 			{"vault patch oracle-financials/integrations/gl-prod signer=", "back to the password only"},
 			{"vault write oracle-financials/reconcile/gl-prod action=release", "log in with it again"},
 		}},
-		{"Create the client that may import certificates (docs/key-renewal.md)", []line{
+		{"Create the client that may import certificates (docs/move-off-passwords.md)", []line{
 			{s.Oracle("client add 1b2c3d --rights read_users,manage_certificates \\\n      --secret-file " + stage.ClientSecretFile), ""},
 		}},
 		{"Cause problems in Oracle, then check again", []line{

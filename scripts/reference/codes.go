@@ -98,7 +98,7 @@ func severities(root string) (string, error) {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
 	return text + `
-[Bulk commands](commands.md#results-and-exit-codes), including a rotation of several integrations, have other codes.
+[Bulk commands](fleet.md#results-and-exit-codes), including a rotation of several integrations, have other codes.
 
 | command | exit code | meaning |
 |---|---|---|
@@ -109,7 +109,7 @@ func severities(root string) (string, error) {
 | ` + "`validate`" + ` | 0 | the configuration is valid |
 | ` + "`validate`" + ` | 3 | the configuration has a fault |
 
-Bulk commands have [their own exit codes](commands.md#results-and-exit-codes).
+Bulk commands have [their own exit codes](fleet.md#results-and-exit-codes).
 `, err
 }
 
