@@ -1,0 +1,54 @@
+// Package shell builds commands that people can paste into a shell.
+package shell
+
+import (
+	"regexp"
+	"strings"
+)
+
+// safe matches words that need no quoting.
+var safe = regexp.MustCompile(`^[\w@%+:,./-]+$`)
+
+// Quote returns text as a single shell word. It adds quotes only if they are needed.
+func Quote(text string) string {
+	if safe.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+// A Mount is the path at which Vault runs the engine, with or without a slash at its end. Its methods return vault commands for a path
+// below the mount. They quote the path, but not the fields, which have the form key=value.
+type Mount string
+
+// Path returns the full Vault path.
+func (m Mount) Path(path string) string {
+	if m == "" {
+		return path
+	}
+	return strings.TrimSuffix(string(m), "/") + "/" + path
+}
+
+// Read returns the command that reads path.
+func (m Mount) Read(path string) string { return m.command("read", path, nil) }
+
+// Write returns the command that writes fields to path.
+func (m Mount) Write(path string, fields ...string) string {
+	if len(fields) == 0 {
+		return m.command("write -f", path, nil)
+	}
+	return m.command("write", path, fields)
+}
+
+// Patch returns the command that changes fields of the entry at path.
+func (m Mount) Patch(path string, fields ...string) string { return m.command("patch", path, fields) }
+
+func (m Mount) command(verb, path string, fields []string) string {
+	return strings.Join(append([]string{"vault", verb, Quote(m.Path(path))}, fields...), " ")
+}
+
+// WithSecret returns a line for bash or zsh that asks for a secret, and passes it to the standard input of command. The secret is not
+// shown, and reaches neither the shell's history nor the list of processes.
+func WithSecret(prompt, command string) string {
+	return "(printf " + Quote(prompt+": ") + ` && IFS= read -rs P && printf %s "$P" | ` + command + ")"
+}
