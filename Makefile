@@ -26,9 +26,8 @@ help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 .PHONY: build
-build: ## Build the plugin, the agent and the simulator into bin/
-	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' \
-		-o bin/ ./cmd/vault-plugin-secrets-oracle-financials ./cmd/oracle-financials-agent ./cmd/oracle-financials-sim
+build: ## Build the plugin, the agent, the pod test and the simulator into bin/
+	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/ ./cmd/...
 
 .PHONY: vault
 vault: ## Find a Vault to test with, or get one, once: from conda-forge with micromamba, else from source (about five minutes)
@@ -160,8 +159,8 @@ fuzz: ## Run each fuzz target for FUZZTIME (20s)
 	done
 
 .PHONY: pod-test
-pod-test: ## Ask a real Oracle pod, read-only, what docs/oracle.md assumes (ARGS=-h tells how)
-	go run ./scripts/podtest $(ARGS)
+pod-test: ## Run the pod test from the source (ARGS=--help says how)
+	go run -ldflags '$(LDFLAGS)' ./cmd/oracle-financials-podtest $(ARGS)
 
 # Building an older Vault takes about ten minutes, once, and the tests take about four on each. The modules are checked here and not by
 # tidy-check, which would have to download them all.
@@ -201,7 +200,7 @@ release: ## Build what is published into bin/release: five platforms, each twice
 
 # For another machine: make package GOOS=linux GOARCH=arm64. The packaging tool itself is built for this machine.
 .PHONY: package
-package: ## Build one archive for one machine into bin/: plugin, agent, checksums, and REGISTER.md, which says how to register
+package: ## Build one archive for one machine into bin/: the programs, the manual, checksums and REGISTER.md
 	platform="$$(go env GOOS)_$$(go env GOARCH)"; GOOS='' GOARCH='' go run -C tools/release . -once -only "$$platform" \
 		-version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin'
 

@@ -3,6 +3,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -21,8 +22,8 @@ import (
 // installPage is the page whose commands these tests run.
 const installPage = "../../docs/install.md"
 
-// The archive from make package needs nothing from the checkout. Its REGISTER.md registers the plugin with only the programs that
-// this test puts on the PATH.
+// The archive from make package needs nothing from the checkout. Its REGISTER.md registers the plugin, and its pod test runs, with only
+// the programs that this test puts on the PATH.
 func TestPackageWorksWithoutCheckout(t *testing.T) {
 	t.Parallel()
 	shown := shellBlocks(t, installPage, "A package")
@@ -34,20 +35,52 @@ func TestPackageWorksWithoutCheckout(t *testing.T) {
 	if err != nil || len(archives) != 1 {
 		t.Fatalf("make package leaves %q, %v", archives, err)
 	}
-	operator := shell{t, t.TempDir(), []string{"HOME=" + t.TempDir(), "PATH=" + programs(t, "vault", "tar", "gzip", "sha256sum", "cp")}}
+	path := programs(t, "vault", "tar", "gzip", "sha256sum", "cut", "cp", "rm")
+	operator := shell{t, t.TempDir(), []string{"HOME=" + t.TempDir(), "PATH=" + path}}
 	e2etest.MustDo(t, os.Rename(archives[0], filepath.Join(operator.dir, filepath.Base(archives[0]))))
 	e2etest.MustDo(t, os.RemoveAll(builder.dir))
 
 	server := emptyVault(t)
 	operator = operator.with("VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
-	operator.run(shown[1])
+	operator = operator.with("PATH=" + operator.run(shown[1]+`echo "$PATH"`))
 	operator.dir = filepath.Join(operator.dir, strings.TrimSuffix(filepath.Base(archives[0]), ".tar.gz"))
-	for _, commands := range shellBlocks(t, filepath.Join(operator.dir, "REGISTER.md"), "") {
-		operator.run(commands)
+	register := shellBlocks(t, filepath.Join(operator.dir, "REGISTER.md"), "")
+	if want := shellBlocks(t, installPage, "Register the plugin")[0]; !slices.Contains(register, want) {
+		t.Errorf("REGISTER.md has the commands %q, want those of install.md: %q", register, want)
 	}
+	operator.run(strings.Join(register, ""))
 	wantMainJob(t, server, commit)
-	if said := operator.run("bin/oracle-financials-agent status"); !strings.Contains(said, "gl") {
+	if said := operator.run("oracle-financials-agent status"); !strings.Contains(said, "gl") {
 		t.Errorf("the agent does not show the integration:\n%s", said)
+	}
+	wantPodTest(operator)
+	operator.run(shellBlocks(t, installPage, "Uninstall")[0])
+	if left := operator.run("vault secrets list; vault plugin list secret"); strings.Contains(left, "oracle-financials") {
+		t.Errorf("the plugin is still installed:\n%s", left)
+	}
+}
+
+// wantPodTest runs the pod test that is on the shell's PATH against the simulator that is there.
+func wantPodTest(s shell) {
+	t := s.t
+	t.Helper()
+	s.run("echo Practice-2026 > password.txt")
+	simulator := exec.CommandContext(t.Context(), "/bin/sh", "-c", "exec oracle-financials-sim serve --listen 127.0.0.1:0 "+
+		"--control 127.0.0.1:0 --user API_USER --password-file password.txt --ca-file ca.pem")
+	simulator.Dir, simulator.Env = s.dir, s.env
+	printed, err := simulator.StdoutPipe()
+	e2etest.MustDo(t, err)
+	e2etest.MustDo(t, simulator.Start())
+	t.Cleanup(func() { _ = simulator.Wait() }) // the end of the test kills it
+	var address string
+	_, err = fmt.Fscanf(printed, "pod %s", &address)
+	e2etest.MustDo(t, err)
+	address, _, _ = strings.Cut(address, "/fscmRestApi")
+	s.run("oracle-financials-podtest --server-url " + address + " --username API_USER --password-file password.txt --ca-cert ca.pem -o pod.md")
+	version := s.run("vault-plugin-secrets-oracle-financials -version | cut -d' ' -f2")
+	report := string(e2etest.ReadAll(t, filepath.Join(s.dir, "pod.md")))
+	if !strings.Contains(report, "| agrees | `survey` |") || !strings.Contains(report, version) {
+		t.Errorf("the report lacks the engine's own check, or the version %s:\n%s", version, report)
 	}
 }
 
@@ -57,10 +90,16 @@ func TestGoInstallFromClone(t *testing.T) {
 	server, bin := emptyVault(t), t.TempDir()
 	developer := newGitShell(t).with("GOBIN="+bin, "PATH="+bin+":"+programs(t, "vault")+":"+os.Getenv("PATH"),
 		"VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
-	developer.run(strings.Join(shellBlocks(t, installPage, "go install"), ""))
+	commands := shellBlocks(t, installPage, "Get the programs")[0]
+	for _, heading := range []string{"go install", "Register the plugin"} {
+		commands += shellBlocks(t, installPage, heading)[0]
+	}
+	developer.run(commands)
 	commit := developer.run("git -C oracle-financials rev-parse HEAD")
 	version := developer.run("cd oracle-financials && scripts/version.sh")
-	for _, command := range []string{"vault-plugin-secrets-oracle-financials -version", "oracle-financials-agent version"} {
+	for _, command := range []string{
+		"vault-plugin-secrets-oracle-financials -version", "oracle-financials-agent version", "oracle-financials-podtest --version",
+	} {
 		if said := developer.run(command); !slices.Contains(strings.Fields(said), version) {
 			t.Errorf("%s says %q, want %s as from make build", command, said, version)
 		}
@@ -87,9 +126,8 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 	}
 	developer := newGitShell(t)
 	developer.run("git clone -q https://git.example.com/team/oracle-financials.git")
-	developer.run("cd oracle-financials && git tag v0.1.0 && git push -q --tags")
-	// Use a separate module cache, because version v0.1.0 has other contents in each run. Other modules come from the usual cache
-	// if they are there.
+	// Use a separate module cache, because the branch has another commit in each run. Other modules come from the usual cache if they
+	// are there.
 	developer = developer.with("GOMODCACHE="+t.TempDir(), "GOFLAGS=-trimpath -modcacherw", "GOPRIVATE=git.example.com", "GOSUMDB=off",
 		"GOPROXY=file://"+developer.run("go env GOMODCACHE")+"/cache/download,"+developer.run("go env GOPROXY"),
 		"VAULT_ADDR="+m.Client.Address(), "VAULT_TOKEN="+m.Client.Token())
@@ -188,7 +226,7 @@ func newGitShell(t *testing.T) shell {
 	s := shell{t, filepath.Join("..", ".."), env}.with("GIT_CONFIG_GLOBAL="+config, "GIT_CONFIG_NOSYSTEM=1",
 		// Reuse the packages that the other tests and make build have compiled.
 		"GOFLAGS=-trimpath", "CGO_ENABLED=0")
-	s.run(`git init -q --bare "` + server + `/oracle-financials.git"`)
+	s.run(`git init -q --bare --initial-branch=main "` + server + `/oracle-financials.git"`)
 	git := `git --git-dir="` + server + `/oracle-financials.git" --work-tree=. `
 	s.run(git + "add --all && " + git + "commit -q -m 'The working tree'")
 	s.dir = t.TempDir()
@@ -215,8 +253,8 @@ func shellBlocks(t *testing.T, page, heading string) (blocks []string) {
 	t.Helper()
 	text := string(e2etest.ReadAll(t, page))
 	if heading != "" {
-		_, text, _ = strings.Cut(text, "\n## "+heading+"\n")
-		text, _, _ = strings.Cut(text, "\n## ")
+		_, text, _ = strings.Cut(text, "## "+heading+"\n")
+		text, _, _ = strings.Cut(text, "\n##")
 	}
 	for _, found := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		blocks = append(blocks, found[1])

@@ -7,7 +7,9 @@ import (
 )
 
 // pages returns the files and directories of the source tree that an archive includes, for those who install the programs.
-func pages() []string { return []string{"LICENSE", "README.md", "CHANGELOG.md", "docs", "deploy"} }
+func pages() []string {
+	return []string{"LICENSE", "README.md", "CHANGELOG.md", "SECURITY.md", "docs", "deploy"}
+}
 
 // pack writes the archive of each target into a directory, with the pages from source.
 func (r release) pack(source, into string) (archives []entry, err error) {

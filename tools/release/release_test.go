@@ -34,7 +34,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 	}
 	t.Run("the programs report the version", func(t *testing.T) {
 		t.Parallel()
-		for program, args := range map[string][]string{plugin: {"-version"}, agent: {"version"}} {
+		for program, args := range map[string][]string{plugin: {"-version"}, agent: {"version"}, podTest: {"--version"}} {
 			said, err := exec.CommandContext(t.Context(), filepath.Join(out, here.String(), here.file(program)), args...).Output()
 			if err != nil || !strings.HasPrefix(string(said), program+" v9.8.7") {
 				t.Errorf("%s says %q, %v", program, said, err)
@@ -56,8 +56,8 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 		t.Parallel()
 		files := unpacked(t, filepath.Join(out, here.archive("v9.8.7")))
 		for _, name := range []string{
-			"bin/" + here.file(agent), "bin/" + here.file(simulator), registerFile, "LICENSE", noticesFile, sbomFile,
-			"README.md", "docs/agent.md", "deploy/policies/application.hcl", "deploy/systemd/oracle-financials-agent.service",
+			"bin/" + here.file(agent), "bin/" + here.file(podTest), "bin/" + here.file(simulator), registerFile, "LICENSE", noticesFile, sbomFile,
+			"README.md", "SECURITY.md", "docs/agent.md", "deploy/policies/application.hcl", "deploy/systemd/oracle-financials-agent.service",
 		} {
 			if files[here.folder("v9.8.7")+"/"+name] == "" {
 				t.Errorf("it lacks %s", name)

@@ -9,10 +9,11 @@ const module = "vault-plugin-secrets-oracle-financials"
 const (
 	plugin    = module
 	agent     = "oracle-financials-agent"
+	podTest   = "oracle-financials-podtest"
 	simulator = "oracle-financials-sim"
 )
 
-func programs() []string { return []string{plugin, agent, simulator} }
+func programs() []string { return []string{plugin, agent, podTest, simulator} }
 
 // target is a platform.
 type target struct{ os, arch string }

@@ -1,0 +1,106 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+)
+
+const intro = `Tests whether an Oracle Fusion pod behaves as the secrets engine assumes, and writes a report.
+
+Usage:
+  oracle-financials-podtest --server-url https://abcd-test.fa.us2.oraclecloud.com \
+      --username API_USER -o pod.md
+
+Use a test pod. The test only reads, one request at a time, and needs no Vault. If the pod refuses
+the password, the test stops after that one failed login: find the cause before you run it again.
+
+  -o FILE                              write the report, which has no secret, host or user name
+  --list                               list the checks, and send nothing
+  --version                            print the version
+`
+
+const closing = `
+Each of these settings is also an environment variable, such as ORACLE_FINANCIALS_SERVER_URL for
+--server-url. The flag wins, and an empty value counts as not given. The variable of a secret's
+file, without _FILE, holds the secret itself. The file - is standard input.
+
+Exit codes: 0 nothing differs, 1 something differs, 2 wrong use and nothing sent, 3 ended early.
+The manual's page is docs/pod-test.md.
+`
+
+// option is a setting, with the placeholder of its value and its meaning for the help.
+type option struct{ name, placeholder, meaning string }
+
+// group is a list of related settings.
+type group struct {
+	title   string
+	options []option
+}
+
+func groups() []group {
+	return []group{
+		{"The pod and its user", []option{
+			{"SERVER_URL", "URL", "the pod's address (required)"},
+			{"USERNAME", "NAME", "an integration user (required)"},
+			{"PASSWORD_FILE", "FILE", "its password; without it or a token, the test asks for it"},
+			{"CA_CERT", "FILE", "PEM certificates to trust beside the system's"},
+		}},
+		{"To test an identity domain too", []option{
+			{"DIRECTORY_DOMAIN_URL", "URL", "such as https://idcs-1234.identity.oraclecloud.com"},
+			{"DIRECTORY_CLIENT_ID", "ID", "an OAuth client that may read users and password policies"},
+			{"DIRECTORY_CLIENT_SECRET_FILE", "FILE", "its secret"},
+		}},
+		{"To test a Fusion directory too", []option{
+			{"DIRECTORY_USERNAME", "NAME", "a user of the pod with the identity privilege"},
+			{"DIRECTORY_PASSWORD_FILE", "FILE", "its password"},
+		}},
+		{"To test access tokens too, or without a password", []option{
+			{"TOKEN_FILE", "FILE", "the user's token, from the engine's path token/NAME"},
+		}},
+		{"To test refusals, which can count towards a lock", []option{
+			{"SPEND_ONE_REFUSED_LOGIN", "NAME", "the user's name again: permits one wrong password"},
+			{"ENDED_TOKEN_FILE", "FILE", "an expired token of a user that nobody needs; sent once"},
+		}},
+	}
+}
+
+func help() string {
+	var b strings.Builder
+	b.WriteString(intro)
+	for _, g := range groups() {
+		fmt.Fprintf(&b, "\n%s:\n", g.title)
+		for _, o := range g.options {
+			fmt.Fprintf(&b, "  %-35s  %s\n", flagOf(o.name)+" "+o.placeholder, o.meaning)
+		}
+	}
+	b.WriteString(closing)
+	return b.String()
+}
+
+// listing returns the list of the checks and what each needs.
+func listing() string {
+	var b strings.Builder
+	for i, t := range topics() {
+		if i > 0 {
+			b.WriteByte('\n')
+		}
+		fmt.Fprintln(&b, t.title)
+		for _, c := range t.checks {
+			question := c.question
+			if c.password {
+				question += " (needs a password)"
+			}
+			for j, line := range wrap(question, 76) {
+				name := c.name
+				if j > 0 {
+					name = ""
+				}
+				fmt.Fprintf(&b, "  %-18s  %s\n", name, line)
+			}
+		}
+		if need := t.checks[0].needs; need != needsNothing {
+			fmt.Fprintf(&b, "  These need %s.\n", need)
+		}
+	}
+	return b.String()
+}

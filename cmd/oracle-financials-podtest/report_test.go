@@ -1,0 +1,38 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestReportHasVersionAndDifferencesFirst(t *testing.T) {
+	t.Parallel()
+	got := start(t, oraclesim.Switches{PageLimit: 499}).run(t)
+	head, rows, _ := strings.Cut(got.written, "---|\n")
+	if got.code != exitDiffers || !strings.HasPrefix(rows, "| **DIFFERS** | `page-limit` |") || !strings.Contains(head, buildVersion()) {
+		t.Errorf("exit code %d:\n%s", got.code, got.written)
+	}
+}
+
+// A refused password, or a module that the user may not read, says nothing against an assumption.
+func TestUserWithoutAccessCausesNoDifference(t *testing.T) {
+	t.Parallel()
+	payables := map[oraclesim.Module]oraclesim.Access{oraclesim.Payables: oraclesim.AccessGranted}
+	for name, test := range map[string]struct {
+		user oraclesim.User
+		code int
+	}{
+		"only Payables":  {oraclesim.User{Name: "OTHER", Password: password, Access: payables}, exitAgrees},
+		"wrong password": {oraclesim.User{Name: "OTHER", Password: "Other-1234!"}, exitEnded},
+	} {
+		p := start(t, oraclesim.Switches{})
+		must(t, p.sim.Pod().AddUser(test.user))
+		p.env = map[string]string{"SERVER_URL": p.env["SERVER_URL"], "CA_CERT": p.env["CA_CERT"], "USERNAME": "OTHER", "PASSWORD": password}
+		got := p.run(t)
+		if got.code != test.code || len(got.marked("**DIFFERS**")) > 0 || len(got.marked("agrees")) == 0 {
+			t.Errorf("%s: exit code %d:\n%s", name, got.code, got.shown)
+		}
+	}
+}
