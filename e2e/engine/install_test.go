@@ -104,6 +104,7 @@ func TestGoInstallFromClone(t *testing.T) {
 			t.Errorf("%s says %q, want %s as from make build", command, said, version)
 		}
 	}
+	developer.run("vault-plugin-secrets-oracle-financials --help | grep -e -version")
 	developer.run("oracle-financials-sim --help")
 	wantMainJob(t, server, commit)
 }
