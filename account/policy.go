@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Day is exactly 24 hours, regardless of daylight saving time.
@@ -117,7 +119,7 @@ func (p Policy) validateCounts() error {
 
 func within(field string, d, lowest time.Duration) error {
 	if d < lowest || d > MaxPeriod {
-		return fmt.Errorf("%s must be from %d to %d seconds", field, int64(lowest/time.Second), int64(MaxPeriod/time.Second))
+		return fmt.Errorf("%s must be from %s to %s", field, clock.Span(lowest), clock.Span(MaxPeriod))
 	}
 	return nil
 }
@@ -192,9 +194,9 @@ func (p Policy) validateBeforeExpiry() error {
 			"send one, or 0 for rotate_before_expiry")
 	}
 	if p.PasswordMaxAge-p.RotateBeforeExpiry < MinPeriod {
-		return fmt.Errorf("rotate_before_expiry must be shorter than password_max_age by %d seconds or more, "+
+		return fmt.Errorf("rotate_before_expiry must be shorter than password_max_age by %s or more, "+
 			"because otherwise every password is rotated as soon as it is set",
-			int64(MinPeriod/time.Second))
+			clock.Span(MinPeriod))
 	}
 	return nil
 }

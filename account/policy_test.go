@@ -52,12 +52,12 @@ func checkValidation(t *testing.T, tests map[string]validation) {
 func TestValidate(t *testing.T) {
 	t.Parallel()
 	const (
-		period   = "check_period must be from 60 to 3153600000 seconds"
-		hold     = "hold_period must be from 60 to 3153600000 seconds, or 0 for never"
-		window   = "operator_login_window must be from 60 to 3153600000 seconds"
-		age      = "password_max_age must be from 0 to 3153600000 seconds"
-		warning  = "expiry_warning must be from 0 to 3153600000 seconds"
-		delay    = "unlock_delay must be from 0 to 3153600000 seconds"
+		period   = "check_period must be from 1m to 36500d"
+		hold     = "hold_period must be from 1m to 36500d, or 0 for never"
+		window   = "operator_login_window must be from 1m to 36500d"
+		age      = "password_max_age must be from 0s to 36500d"
+		warning  = "expiry_warning must be from 0s to 36500d"
+		delay    = "unlock_delay must be from 0s to 36500d"
 		order    = "expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day"
 		both     = "check_period and check_schedule exclude each other: send one of them"
 		cron     = "check_schedule: must be a cron expression of five fields in UTC (minute hour day month weekday), such as 0 6 * * 1-5, without TZ="
@@ -176,15 +176,15 @@ func TestScheduleKey(t *testing.T) {
 func TestValidateRotation(t *testing.T) {
 	t.Parallel()
 	const (
-		period = "rotation_period must be from 60 to 3153600000 seconds, or 0 for none"
-		window = "rotation_window must be from 3600 to 3153600000 seconds, or 0 for none"
+		period = "rotation_period must be from 1m to 36500d, or 0 for none"
+		window = "rotation_window must be from 1h to 36500d, or 0 for none"
 		alone  = "rotation_window needs rotation_schedule: send both, or no window"
 		both   = "rotation_period and rotation_schedule exclude each other: send one of them"
 		cron   = "rotation_schedule: must be a cron expression of five fields in UTC (minute hour day month weekday), such as 0 6 * * 1-5, without TZ="
 		never  = "rotation_schedule: matches no date, so correct the cron expression"
-		before = "rotate_before_expiry must be from 60 to 3153600000 seconds, or 0 for never"
+		before = "rotate_before_expiry must be from 1m to 36500d, or 0 for never"
 		age    = "rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: send one, or 0 for rotate_before_expiry"
-		order  = "rotate_before_expiry must be shorter than password_max_age by 60 seconds or more, " +
+		order  = "rotate_before_expiry must be shorter than password_max_age by 1m or more, " +
 			"because otherwise every password is rotated as soon as it is set"
 		name   = `password_policy must be the name of a Vault password policy: letters, digits, "_", "-", "." and "/", at most 128 characters`
 		length = "password_length must be from 16 to 64"

@@ -108,6 +108,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.Paths = b.paths()
 	for _, path := range b.Paths {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
+		path.HelpDescription += durationHelp(path.Fields)
 	}
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently

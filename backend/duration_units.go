@@ -9,6 +9,20 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
+// durationHelp returns the paragraph about units for the help of a path that accepts a duration, or "" for any other path.
+func durationHelp(schema map[string]*framework.FieldSchema) string {
+	for _, field := range schema {
+		if field.Type == framework.TypeDurationSecond {
+			return `
+Write a duration with its unit, such as 90s, 15m, 24h or 14d. A number without a unit means
+seconds. Answers give every duration in seconds, so 14d is returned as 1209600. Only the table
+of the vault command adds a unit, and only to fields whose names end in period or ttl.
+`
+		}
+	}
+	return ""
+}
+
 // unitWarnings returns a warning for each duration that was sent as a small number without a unit. Such a number means seconds, which the
 // sender may not intend. check_period is exempt: the mistake is harmless there, and a warning would turn the 204 response into a 200.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {

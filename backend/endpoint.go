@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -26,7 +27,7 @@ func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, w
 	}
 	set(f, "timeout", &e.Timeout, defaultTimeout)
 	if e.Timeout < time.Second || e.Timeout > maxTimeout {
-		return e, nil, usererror.BadRequest("timeout must be from 1 to %d seconds", seconds(maxTimeout))
+		return e, nil, usererror.BadRequest("timeout must be from 1s to %s", clock.Span(maxTimeout))
 	}
 	e.CACert, warnings, err = readCACert(f, e.CACert)
 	return e, warnings, err

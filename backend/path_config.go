@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -132,7 +133,7 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
 	set(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
 	if retention := get(f, "audit_retention", config.Retention()); retention < minAuditRetention || retention > maxAuditRetention {
-		return config, usererror.BadRequest("audit_retention must be from %s to %s", formatDuration(minAuditRetention), formatDuration(maxAuditRetention))
+		return config, usererror.BadRequest("audit_retention must be from %s to %s", clock.Span(minAuditRetention), clock.Span(maxAuditRetention))
 	} else if retention != config.Retention() {
 		config.AuditRetention = retention
 	}
@@ -171,6 +172,7 @@ func answers(description string, content map[string]*framework.FieldSchema) map[
 		if field.Type == framework.TypeDurationSecond {
 			inSeconds := *field
 			inSeconds.Type = framework.TypeInt64
+			inSeconds.Description += " Returned in seconds."
 			fields[name] = &inSeconds
 		}
 	}

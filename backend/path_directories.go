@@ -40,7 +40,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
-		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
+		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
 		"state":                textField("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),
 		"message":              textField("Read only: explains the state and the next step."),
@@ -49,13 +49,14 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"rotation_phase":       textField("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
 		"last_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the last rotation of its own password."},
 		"last_rotation_error":  textField("Read only: why the last rotation of its own password failed. Absent if it succeeded."),
+		"rotated":              boolField("Read only: true in the answer to a rotate or reconcile that has finished a rotation, and otherwise absent."),
 	}
 }
 
 // directoryReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
 var directoryReadOnly = []string{
 	"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase",
-	"last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time",
+	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time",
 }
 
 // directoryFields returns the schema of a directory write.

@@ -19,8 +19,9 @@ func pathDirectoryRotate(b *backend) *framework.Path {
 		"Rotate the password of a fusion directory's own user now.", `
 The engine stores the new password before it sends it to Oracle, and uses it after a login
 has verified it. The user sets its own password over Fusion SCIM, which its privilege already
-allows. If the password certainly did not change, the answer is an error with the reason. The
-engine does not rotate the client secret of an identity domain.
+allows. The answer has rotated=true if the rotation has finished. If the password certainly did
+not change, the answer is an error with the reason. The engine does not rotate the client secret
+of an identity domain.
 
     vault write -f oracle-financials/directories/prod/rotate
 `)
@@ -91,6 +92,7 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 	if readErr != nil {
 		return nil, readErr
 	}
+	markRotated(answer, outcome)
 	switch {
 	case err != nil:
 		answer.AddWarning("a rotation is already running, so no second one was started")

@@ -19,7 +19,7 @@ func integrationContent() map[string]*framework.FieldSchema {
 			"The engine removes the path of a REST address or of a Fusion page. Required."),
 		"username": textField("User name of the Oracle integration user, spelled as in Fusion. " +
 			"Only one integration per user and pod is allowed. Required."),
-		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
+		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"retry_attempts": intField("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
 		"modules": {
 			Type:        framework.TypeCommaStringSlice,

@@ -29,7 +29,7 @@ func policyRows() []policyField {
 	return []policyField{
 		{
 			"check_period", func(p *account.Policy) any { return &p.CheckPeriod }, true,
-			"Interval between two checks, at least 60 seconds (default 1h). Not together with check_schedule.",
+			"Interval between two checks, at least 1m (default 1h). Not together with check_schedule.",
 		},
 		{
 			"check_schedule", func(p *account.Policy) any { return &p.CheckSchedule }, true,
@@ -57,11 +57,11 @@ func policyRows() []policyField {
 		},
 		{
 			"operator_login_window", func(p *account.Policy) any { return &p.OperatorLoginWindow }, false,
-			"Length of the window of operator_login_budget, at least 60 seconds (default 1h).",
+			"Length of the window of operator_login_budget, at least 1m (default 1h).",
 		},
 		{
 			"hold_period", func(p *account.Policy) any { return &p.HoldPeriod }, false,
-			"How long the engine waits after a failed login before it tries once more, at least 60 seconds (default 24h). " +
+			"How long the engine waits after a failed login before it tries once more, at least 1m (default 24h). " +
 				"0 for no second try. At most an hour if an identity domain shows more than three attempts left.",
 		},
 		{
@@ -71,7 +71,7 @@ func policyRows() []policyField {
 		},
 		{
 			"rotation_period", func(p *account.Policy) any { return &p.RotationPeriod }, true,
-			"Interval between two rotations, at least 60 seconds (default: none). 0 for none. Not together with rotation_schedule.",
+			"Interval between two rotations, at least 1m (default: none). 0 for none. Not together with rotation_schedule.",
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
@@ -84,7 +84,7 @@ func policyRows() []policyField {
 		},
 		{
 			"rotate_before_expiry", func(p *account.Policy) any { return &p.RotateBeforeExpiry }, false,
-			"How long before the password expires to rotate it, at least 60 seconds (default 0: never for this reason). Must be shorter than password_max_age.",
+			"How long before the password expires to rotate it, at least 1m (default 0: never for this reason). Must be shorter than password_max_age.",
 		},
 		{
 			"disable_automated_rotation", func(p *account.Policy) any { return &p.DisableAutomatedRotation }, false,
@@ -185,8 +185,8 @@ func pathPolicies(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Times of checks and rotations, expiry warnings, and the limits for failed logins.",
 		HelpDescription: `
-The policy "default" always exists, and deleting it restores its default values. A number
-without a unit means seconds, so write 90d for 90 days. Changes take effect at once.
+The policy "default" always exists, and deleting it restores its default values. Changes take
+effect at once.
 
 A policy rotates passwords only if it has rotation_period, rotation_schedule or
 rotate_before_expiry. If it has several, the earliest time counts. rotation_period also

@@ -242,7 +242,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
-		b.warnOfRotation(answer, req.name, -1, outcome, err)
+		b.reportRotation(answer, req.name, -1, outcome, err)
 	}
 	return answer, statusErr
 }

@@ -33,10 +33,12 @@ func pathRotate(b *backend) *framework.Path {
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `
 The engine stores the new password before it sends it to Oracle. creds/ never waits, and
-returns the new password as soon as a login has verified it. An unfinished rotation continues
-in the background, and rotation_phase in the status shows its progress. If the password
-certainly did not change, the answer is an error with the reason. The answer never contains
-the password.
+returns the new password as soon as a login has verified it.
+
+The answer is the status, and never contains the password. It has rotated=true if the rotation
+has finished. Otherwise a warning says why not. An unfinished rotation continues in the
+background, and rotation_phase in the status shows its progress. If the password certainly did
+not change, the answer is an error with the reason.
 
 A rotation needs a directory on the integration (or self_managed), and a stored password that
 has worked before. With a directory, it also restores access if the password in Oracle was
@@ -100,7 +102,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
-		b.warnOfRotation(answer, req.name, before, outcome, err)
+		b.reportRotation(answer, req.name, before, outcome, err)
 		if lacking := snapshot.StandbyLacks(); err == nil && len(lacking) > 0 {
 			answer.AddWarning("at its last check, the account that becomes current had no privilege for " + account.MissingPrivileges(lacking))
 		}
@@ -133,8 +135,16 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	}
 }
 
-// warnOfRotation adds a warning if the rotation failed, is unfinished or was already running.
-func (b *backend) warnOfRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
+// markRotated adds the field rotated to the answer if the request has finished a rotation.
+func markRotated(answer *logical.Response, outcome rotation.Outcome) {
+	if outcome.Rotated {
+		answer.Data["rotated"] = true
+	}
+}
+
+// reportRotation marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
+func (b *backend) reportRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
+	markRotated(answer, outcome)
 	snapshot, _ := b.cache.Snapshot(name)
 	phase, version := snapshot.Integration.Rotation.Phase, snapshot.Integration.CredentialVersion
 	switch {

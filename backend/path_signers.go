@@ -41,7 +41,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
 			"The engine then imports the next certificate and removes the old one itself."),
 		"ca_cert": textField("PEM certificates to trust for the domain in addition to the system's."),
-		"timeout": durationField("Time limit for one request, 1 to 60 seconds (default 30)."),
+		"timeout": durationField("Time limit for one request, 1s to 1m (default 30s)."),
 		"disabled": {
 			Type:        framework.TypeBool,
 			Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue.",

@@ -17,6 +17,11 @@ func pathStatus(b *backend) *framework.Path {
 Returns the last known state, its reason, and a message that explains the next step. Reading
 it sends nothing to Oracle.
 
+Two fields count failures. refused_logins counts failed logins, which can lock the account.
+consecutive_failures counts checks that got no usable answer, as during an outage. A refused
+login therefore shows consecutive_failures 0. It also shows confidence confirmed, which means
+that the state comes from Oracle, and not that the login works.
+
     vault read oracle-financials/status/gl-prod
     vault list -detailed oracle-financials/status
 `)

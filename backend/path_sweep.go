@@ -26,7 +26,7 @@ func pathSweep(b *backend) *framework.Path {
 			"limit": {Type: framework.TypeInt, Description: "Maximum number of checks and rotations to run, 0 for all (default 0)."},
 			"wait": {
 				Type:        framework.TypeDurationSecond,
-				Description: "How long to wait for the result, 0 to 10 seconds (default 0). The sweep continues in the background.",
+				Description: "How long to wait for the result, 0s to 10s (default 0s). The sweep continues in the background.",
 			},
 			"dry_run": {Type: framework.TypeBool, Description: "Only show what would run, and why (default false)."},
 		},
@@ -59,7 +59,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 		return nil, usererror.BadRequest("limit must be 0 (for all) or more")
 	}
 	if wait > maxSweepWait {
-		return nil, usererror.BadRequest("wait must be from 0 to %d seconds", seconds(maxSweepWait))
+		return nil, usererror.BadRequest("wait must be from 0s to %s", clock.Span(maxSweepWait))
 	}
 	plan := b.engine.Plan(time.Now())
 	if get(req.fields, "dry_run", false) {

@@ -52,7 +52,7 @@ lifetime left.
     vault read oracle-financials/token/gl-prod min_ttl=5m
 `)
 	path.Fields["min_ttl"] = &framework.FieldSchema{
-		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 60s). " +
+		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 1m). " +
 			"If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
 	}
 	return path
@@ -95,9 +95,9 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if left < atLeast {
 		advice := "read again later, because the engine has no newer one now"
 		if atLeast >= life {
-			advice = fmt.Sprintf("tokens live %s, so ask for less or raise token_ttl of signers/%s", life, entry.Signer)
+			advice = fmt.Sprintf("tokens live %s, so ask for less or raise token_ttl of signers/%s", clock.Span(life), entry.Signer)
 		}
-		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", left.Truncate(time.Second), advice))
+		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(left), advice))
 	}
 	return &logical.Response{Warnings: warnings, Data: map[string]any{
 		"token": token.Token.Reveal(), "token_type": "Bearer", "expires_time": clock.Stamp(token.Expires),
@@ -123,5 +123,5 @@ func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, 
 	return granted, []string{fmt.Sprintf(
 		"the identity domain issues tokens for %s, although token_ttl is %s: "+
 			"set token_ttl of signers/%s to match, or end its scope with a space and urn:opc:resource:expiry=%d",
-		granted.Round(time.Second), asked, signer, seconds(asked))}
+		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, seconds(asked))}
 }

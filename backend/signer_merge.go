@@ -11,6 +11,7 @@ import (
 	"unicode"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -136,21 +137,8 @@ func signerTimes(s *store.SignerEntry, f fields) error {
 		{"renew_before", s.Signer.RenewBefore, account.Day, s.Signer.CertificateTTL / 2},
 	} {
 		if field.value < field.least || field.value > field.most {
-			return usererror.BadRequest("%s must be from %s to %s", field.name, formatDuration(field.least), formatDuration(field.most))
+			return usererror.BadRequest("%s must be from %s to %s", field.name, clock.Span(field.least), clock.Span(field.most))
 		}
 	}
 	return nil
-}
-
-// formatDuration formats d in the largest unit that divides it evenly.
-func formatDuration(d time.Duration) string {
-	switch {
-	case d%account.Day == 0:
-		return fmt.Sprintf("%dd", d/account.Day)
-	case d%time.Hour == 0:
-		return fmt.Sprintf("%dh", d/time.Hour)
-	case d%time.Minute == 0:
-		return fmt.Sprintf("%dm", d/time.Minute)
-	}
-	return fmt.Sprintf("%ds", seconds(d))
 }

@@ -16,12 +16,13 @@ func statusContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"state": textField("State of the integration: unresolved, locked, disabled, must_change, " +
 			"expired, rejected, unverified, unreachable, limited, expiring, ok, unchecked or paused."),
-		"severity":             textField("Severity of the state: critical, warning, unknown or ok."),
-		"state_since":          timeField("Start of the current state."),
-		"event_seq":            int64Field("Number of the integration's last event."),
-		"reason":               textField("Reason for the state, as a code."),
-		"message":              textField("Explains the reason and the next step."),
-		"confidence":           textField("Source of the state: confirmed (reported by Oracle), inferred (from age and history) or none."),
+		"severity":    textField("Severity of the state: critical, warning, unknown or ok."),
+		"state_since": timeField("Start of the current state."),
+		"event_seq":   int64Field("Number of the integration's last event."),
+		"reason":      textField("Reason for the state, as a code."),
+		"message":     textField("Explains the reason and the next step."),
+		"confidence": textField("How sure the state is, whether it is good or bad: confirmed (reported by Oracle), " +
+			"inferred (from age and history) or none. A refused login is confirmed, because Oracle itself refused it."),
 		"credential_version":   int64Field("Version of the stored password."),
 		"password_set_time":    timeField("Time at which the password was set in Oracle."),
 		"password_set_source":  textField("Source of password_set_time: operator, engine, directory or assumed."),
@@ -30,8 +31,9 @@ func statusContent() map[string]*framework.FieldSchema {
 		"last_check_time":      timeField("Time of the last check."),
 		"last_success_time":    timeField("Time of the last successful login."),
 		"next_check_time":      timeField("Time of the next check. Absent while the engine waits for a person."),
-		"consecutive_failures": int64Field("Checks in a row that did not reach Oracle."),
-		"modules":              mapField("For each selected module: result, http_status and probe."),
+		"consecutive_failures": int64Field("Checks in a row that got no usable answer from Oracle. " +
+			"A refused login is an answer, so it sets this to 0 and is counted in refused_logins."),
+		"modules": mapField("For each selected module: result, http_status and probe."),
 		"excess_modules": {
 			Type:        framework.TypeStringSlice,
 			Description: "Modules that answer although they are not selected. Only after a check with least_privilege=true.",
@@ -41,13 +43,13 @@ func statusContent() map[string]*framework.FieldSchema {
 		"held_since":       timeField("Start of the hold."),
 		"held_until":       timeField("End of the hold. Absent while the engine waits for a person."),
 		"password_refused": boolField("True if Oracle refused the last login with the stored password, whatever the state. Absent otherwise."),
-		"refused_logins":   int64Field("Failed logins in a row since the last successful one."),
+		"refused_logins":   int64Field("Failed logins of the engine in a row since the last successful one. Oracle locks an account after about five."),
 		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
 		"attempts_left":         int64Field("Failed logins that remain before the account locks. Only if a directory counts them."),
 		"foreign_failed_logins": int64Field("Failed logins of other clients, at the last check. Only if a directory counts them."),
 		"rules": mapField("Password rules in use: " +
-			"password_max_age, expiry_warning, lock_threshold, and the source of password_max_age (policy or directory). " +
+			"password_max_age and expiry_warning in seconds, lock_threshold, and the source of password_max_age (policy or directory). " +
 			"max_age_enforced is false if the identity domain sets no expiry, and otherwise absent."),
 		"rotation_phase":      textField("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
 		"last_rotation_error": textField("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
@@ -74,6 +76,7 @@ func statusContent() map[string]*framework.FieldSchema {
 				"Where they apply: directory_limit, withdrawn_set_time, password_unverified and password_retired.",
 		},
 		"no_result": boolField("Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why."),
+		"rotated":   boolField("Only in the answer to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
 		"access":    textField("How applications log in: password, token or both."),
 		"token": mapField("Access by tokens, if there is a signer: " +
 			"state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),

@@ -352,7 +352,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 	step := r.step(cred, result, false)
 	step.Side, step.Done, step.At = account.SideCurrent, true, clock.Now()
 	_, err := r.save(ctx, cred, cred.Promoted(password, result.Began, step.At), step)
-	return Outcome{}, err
+	return Outcome{Rotated: err == nil}, err
 }
 
 // fail stores a rotation's failure and the time of its retry.

@@ -53,6 +53,8 @@ type Outcome struct {
 	Denial account.Denial  // why the guard denied the login
 	Until  time.Time       // when to retry, if known
 	Detail string
+	// Rotated is set if a login has verified the new password, and it is stored as the current one.
+	Rotated bool
 	// Throttled is set if Oracle answered 429.
 	Throttled bool
 	Err       error // the Go error behind the failure; set only if the password change was not sent

@@ -113,7 +113,7 @@ func (m *Mount) Rotate() {
 	before := m.Read("creds/gl")["password"]
 	answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 	warnings := slices.DeleteFunc(answer.Warnings, func(warning string) bool { return strings.Contains(warning, "served with a ttl") })
-	if answer.Data["state"] != "ok" || len(warnings) != 0 || m.Read("creds/gl")["password"] == before {
+	if answer.Data["rotated"] != true || answer.Data["state"] != "ok" || len(warnings) != 0 || m.Read("creds/gl")["password"] == before {
 		m.T.Fatalf("it answered %v %v", answer.Data, warnings)
 	}
 }

@@ -1,0 +1,28 @@
+package backend_test
+
+import (
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestOnlyAVerifiedRotationIsReportedAsRotated(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+		m.Write(map[string]any{"directory": "idm"})
+		assertRotated := func(want any, path string, data map[string]any) {
+			m.T.Helper()
+			mounttest.AssertExactFields(m.T, m.Ok(logical.UpdateOperation, path, data).Data, map[string]any{"rotated": want})
+		}
+		assertRotated(nil, "rotate/gl", map[string]any{"dry_run": true})
+		assertRotated(true, "rotate/gl", nil)
+		assertRotated(true, "directories/idm/rotate", nil)
+		assertRotated(nil, "check/gl", nil)
+		m.Spy.Hang(mounttest.CallLogin)
+		assertRotated(nil, "rotate/gl", nil)
+	})
+}
