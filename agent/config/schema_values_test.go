@@ -14,6 +14,7 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 	const quiet = "state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a, quiet_hours: [{%s}]}]"
 	const hook = "state_dir: /s\nreceivers: [{name: a, type: webhook, secret_file: /s, url: %q}]"
 	const jwt = "vault: {auth: {method: jwt, jwt_file: /j, mount: %q}}"
+	const email = "state_dir: /s\nreceivers: [{name: a, type: email, %s}]"
 	schema := compileSchema(t)
 	for _, row := range []struct {
 		file    string // a format string that takes the value
@@ -53,7 +54,26 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 			},
 			[]string{
 				"min_severity: none", "repeat_interval: 5", "repeat_interval: ''", "send_resolved: yes",
-				"send_resolved: 1", "quiet_hours: {}", "name: a", "routing_key_file: /r",
+				"send_resolved: 1", "quiet_hours: {}", "name: a", "routing_key_file: /r", "tls: none", "to: [a@b]", "password_file: /p",
+			},
+		},
+		{
+			fmt.Sprintf(email, "from: a@b, to: [c@d], smtp_server: %q"),
+			[]string{"smtp.example.com:587", "127.0.0.1:25", "[::1]:465"},
+			[]string{"", "smtp.example.com", ":25", "a:0", "a:smtp", "smtp://a:25", "u:p@a:25"},
+		},
+		{
+			fmt.Sprintf(email, "smtp_server: 'a:25', to: [c@d], from: %q"),
+			[]string{"a@b", "o'neil+vault@example.com", "Vault <a@b>", `"Vault, Zürich" <a@b>`},
+			[]string{"", "a", "a@b, c@d", "a@b; c@d", "ü@b", "a@ü", `"a b"@c`, "a@b\r\nBcc: c@d"},
+		},
+		{
+			fmt.Sprintf(email, "smtp_server: 'a:25', from: a@b, %s"),
+			[]string{"to: [c@d, e@f]", "to: [c@d], tls: None", "to: [c@d], tls: implicit, username: u, password_file: /p"},
+			[]string{
+				"tls: none", "to: []", "to: c@d", "to: [c@d, c@d]", "to: [c@d], tls: true", "to: [c@d], tls: opportunistic",
+				"to: [c@d], username: u", "to: [c@d], password_file: /p", "to: [c@d], tls: none, username: u, password_file: /p",
+				"to: [c@d], url: 'https://a'", "to: [c@d], secret_file: /s",
 			},
 		},
 		{

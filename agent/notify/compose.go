@@ -15,13 +15,17 @@ import (
 func (p *planner) announce(i Incident) {
 	e := p.openEntry(i, baseID(i, p.now))
 	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, p.now))
+	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
 }
 
 // openEntry returns the ledger entry for an incident that is being announced.
 func (p *planner) openEntry(i Incident, base string) Entry {
 	before := p.ledger.Entries[i.Key]
 	e := before.countFlap(i.fingerprint(), p.now).markSent(i.fingerprint(), p.now).withNewID(base)
+	e.Thread = before.openThread()
+	if before.Day != "" && i.State != string(account.StateExpiring) && i.State != string(account.StateExpired) {
+		e.Thread = "" // an expiry reminder stays open for weeks, and has nothing to do with a lockout during that time
+	}
 	e.Fingerprint = i.fingerprint()
 	e.State = i.State
 	e.Reason = i.Reason
@@ -67,7 +71,7 @@ func (p *planner) announceGroup(all []Incident) {
 	e.Members = keysOf(group.Members)
 	p.ledger.Entries[group.Key] = e
 	p.join(group.Key, all)
-	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, p.now))
+	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, e.Thread, p.now))
 }
 
 // join records in the ledger that the incidents belong to the group, so that they are not announced again individually.
@@ -76,6 +80,9 @@ func (p *planner) join(group string, all []Incident) {
 		own := p.ledger.Entries[i.Key].hasOwnAlert()
 		member := p.openEntry(i, baseID(i, p.now))
 		member.Group, member.Own = group, own
+		if !own {
+			member.Thread = p.ledger.Entries[group].thread()
+		}
 		p.ledger.Entries[i.Key] = member
 	}
 }
@@ -95,7 +102,7 @@ func mergeIncidents(all []Incident) Incident {
 			group.Since = i.Since
 		}
 	}
-	group.About = sharedAbout(group.Members)
+	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
 	return group
 }
 
@@ -105,7 +112,7 @@ func (p *planner) repeat(i Incident) {
 	e.Repeats++
 	e.At, e.Title = p.now, i.Title
 	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Reminder, e.reminderID(), p.now))
+	p.messages = append(p.messages, messageOf(i, receiver.Reminder, e.reminderID(), e.thread(), p.now))
 }
 
 // repeatGroup adds a reminder for the remaining members of a group.
@@ -113,7 +120,7 @@ func (p *planner) repeatGroup(key string, e Entry, left []string) {
 	e.Repeats++
 	e.At = p.now
 	p.ledger.Entries[key] = e
-	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, e.reminderID(), p.now))
+	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, e.reminderID(), e.thread(), p.now))
 }
 
 // groupIncident rebuilds a group's incident from its ledger entry. The keys in left name the members that still have the problem.
@@ -131,14 +138,14 @@ func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 		group.Members = append(group.Members, memberOf(i))
 		group.Text, group.Reason = cmp.Or(group.Text, i.Text), cmp.Or(group.Reason, i.Reason)
 	}
-	group.About = sharedAbout(group.Members)
+	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
 	return group
 }
 
 // resolved returns the message for the end of an incident.
 func (p *planner) resolved(key string, e Entry) receiver.Message {
 	return receiver.Message{
-		ID: e.ID + "/resolved", Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
+		ID: e.ID + "/resolved", Thread: e.thread(), Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
 		Title: e.Title, Text: p.resolvedText(key, e), Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
 		MemberCount: len(e.Members), Was: e.alert(), About: e.About,
 	}
@@ -164,7 +171,7 @@ func (p *planner) resolvedText(key string, e Entry) string {
 	case e.Day != "" && state == string(account.StatePaused):
 		return "The integration is paused, so the agent sends no reminders of its expiry date."
 	case e.Day != "":
-		return "The date " + e.Day + " no longer applies."
+		return "The expiry date " + e.Day + " no longer applies."
 	case e.Name != "" && !exists:
 		return "It was deleted."
 	case e.Name != "" && state != string(account.StateOK):
@@ -195,10 +202,11 @@ func baseID(i Incident, now time.Time) string {
 	return fmt.Sprintf("%s/%s/%s/%d", i.Mount, i.Name, i.Event, i.Since.Unix())
 }
 
-func messageOf(i Incident, kind receiver.Kind, id string, now time.Time) receiver.Message {
+func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time) receiver.Message {
 	m := receiver.Message{
-		ID: id, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Action: i.Action, Time: now, Since: i.Since, About: i.About,
-		Mount: i.Mount, Name: i.Name, State: i.State, Reason: i.Reason, ServerURL: i.URL, Expiry: i.Expiry, MemberCount: len(i.Members),
+		ID: id, Thread: thread, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Action: i.Action,
+		Time: now, Since: i.Since, Mount: i.Mount, Name: i.Name, State: i.State, Reason: i.Reason, ServerURL: i.URL, About: i.About,
+		Expiry: i.Expiry, ExpiryMisleads: i.ExpiryMisleads, MemberCount: len(i.Members),
 	}
 	if m.Since.IsZero() {
 		m.Since = now
@@ -248,7 +256,7 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, About: e.About, URL: e.URL, Since: e.Since,
 			}
 		}
-		open = append(open, messageOf(i, receiver.Trouble, e.ID, now))
+		open = append(open, messageOf(i, receiver.Trouble, e.ID, e.Thread, now))
 	}
 	return open
 }

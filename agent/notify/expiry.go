@@ -7,8 +7,26 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
+
+// expiryAdvice returns the text and the command of an expiry reminder. Reminders begin before the engine's status mentions the expiry.
+func expiryAdvice(s estate.Status) (text, action string) {
+	text = "The password expires on " + stamp(*s.Expiry) + ". "
+	mount := shell.Mount(s.Mount)
+	switch {
+	case s.State == account.StateExpiring && s.Message != "":
+		return s.Message, s.Action
+	case s.NextRotation != nil && s.NextRotation.Before(*s.Expiry) && s.RotationError == "":
+		return text + "Vault is due to rotate it on " + stamp(*s.NextRotation) + ".", ""
+	case !s.RotationOff() && (s.Directory != "" || s.Standby != nil || s.NextRotation != nil):
+		return text + "Rotate it before that date.", mount.Write("rotate/" + s.Name)
+	}
+	return text + "Before that date, set a new one in Fusion, and then store it in Vault.",
+		shell.WithSecret("New password", mount.Patch("integrations/"+s.Name, "password=-"))
+}
 
 // stillDue reports whether the password with this key still expires on the given day, and has not expired yet.
 func (p *planner) stillDue(key, day string) bool {
@@ -70,8 +88,7 @@ func (p *planner) remindExpiry(due Expiring) {
 	m := receiver.Message{
 		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
 		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", due.Name, inDays(due.Threshold)),
-		Text: "The password expires on " + stamp(due.At) +
-			". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + due.Name + ".",
+		Text: due.Text, Action: due.Action,
 		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At, About: due.About,
 	}
 	e, known := p.ledger.Entries[due.Key]
@@ -80,10 +97,8 @@ func (p *planner) remindExpiry(due Expiring) {
 		m.Reason = i.Reason
 		m.Severity = i.Severity
 		m.Since = i.Since
-		if i.Text != "" && i.State == string(account.StateExpiring) { // the engine's message has the date and the next step
-			m.Text = i.Text
-		}
 	}
+	m.Thread = e.openThread()
 	if !known || e.Resolved || e.Day != "" {
 		e = expiryEntry(e, m, due.day(), p.now)
 		p.ledger.Entries[due.Key], m.ID = e, e.ID
@@ -101,16 +116,17 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 		Key:  keyOf("expiry", first.Mount, hostOf(first.URL), first.day()),
 		Kind: receiver.Expiry, Severity: account.SeverityWarning, State: StateExpiry,
 		Title: fmt.Sprintf("%s: %d passwords expire %s", hostOf(first.URL), len(all), inDays(first.Threshold)),
-		Text:  "The passwords expire on " + first.day() + ". Before that date, rotate them, or set new ones in Fusion and write them to integrations/.",
+		Text:  "The passwords expire on " + first.day() + ". Before that date, rotate them, or set new ones in Fusion and store them in Vault.",
 		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, MemberCount: len(all),
 	}
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
 	var members []Member
 	for _, e := range all {
-		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], About: e.About}
+		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], Action: e.Action, About: e.About}
 		members, m.Members = append(members, Member{Key: e.Key, Member: member}), append(m.Members, member)
 	}
-	m.About = sharedAbout(members)
+	m.About, m.Action = sharedAbout(members), sharedAction(members)
+	m.Thread = p.ledger.Entries[m.Key].openThread()
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
 	e := expiryEntry(p.ledger.Entries[m.Key], m, first.day(), p.now)
 	e.Members = keysOf(members)
@@ -121,6 +137,7 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 // expiryEntry returns the ledger entry that records the expiry reminder m as an open incident.
 func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) Entry {
 	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
+	e.Thread = m.Thread
 	e.Resolved = false
 	e.Repeats = 0
 	e.Group = ""

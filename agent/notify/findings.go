@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 const (
@@ -93,6 +94,7 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 		f.Incidents = append(f.Incidents, Incident{
 			Key: keyOf("sweep", mount.Path), State: StateSweepLate, Severity: account.SeverityWarning, Mount: mount.Path,
 			Title: mount.Path + ": checks are late", Since: now.Add(-lag), Text: text,
+			Action: shell.Mount(mount.Path).Write("sweep"),
 		})
 	}
 }
@@ -106,7 +108,7 @@ func (f *Findings) addStorage(mount estate.Mount) {
 	status := mount.Statuses[first]
 	incident := Incident{
 		Key: keyOf("storage", mount.Path), State: string(status.State), Reason: string(status.Reason), Severity: status.Severity,
-		Mount: mount.Path, Title: mount.Path + ": results cannot be stored", Text: status.Message,
+		Mount: mount.Path, Title: mount.Path + ": results cannot be stored", Text: status.Message, Action: status.Action,
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
@@ -118,8 +120,10 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
 	if threshold, near := reachedThreshold(status.Expiry, now); near && status.State != account.StatePaused {
+		text, action := expiryAdvice(status)
 		f.Expiries = append(f.Expiries, Expiring{
-			Key: key, At: *status.Expiry, Threshold: threshold, Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
+			Key: key, At: *status.Expiry, Threshold: threshold, Text: text, Action: action,
+			Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
 		})
 	}
 	if status.Severity == account.SeverityOK {
@@ -143,7 +147,7 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
 		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
-		Text: status.Message, Action: status.Action,
+		Text: status.Message, Action: status.Action, ExpiryMisleads: status.ExpiryMisleads(now),
 		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
 	}
 	if status.Since != nil {
@@ -169,7 +173,7 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	standing := directory.Standing()
 	incident := Incident{
 		Key: key, State: string(standing), Severity: account.SeverityWarning, Title: titleOf(name, string(standing)),
-		Text: directory.Message, Mount: directory.Mount, Name: name, URL: directory.URL,
+		Text: directory.Message, Action: directory.Action, Mount: directory.Mount, Name: name, URL: directory.URL,
 	}
 	if directory.HeldSince != nil {
 		incident.Since = *directory.HeldSince
@@ -179,7 +183,8 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 		incident.Severity = account.SeverityCritical
 	case estate.DirectoryRotationFailed: // directory.Message does not mention rotations
 		_, why := estate.ParseRotationError(directory.RotationError)
-		incident.Text = "The directory works, but its own password was not rotated: " + why + "."
+		incident.Text = "The directory works, but its own password was not rotated: " + why + ". Solve that, then rotate it again."
+		incident.Action = shell.Mount(directory.Mount).Write(name + "/rotate")
 	case account.DirectoryOK, account.DirectoryUnchecked:
 		return
 	case account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden:
@@ -211,7 +216,7 @@ func (f *Findings) addHost(mount, host string, troubled []Incident) {
 			group.Since = member.Since
 		}
 	}
-	group.About = sharedAbout(group.Members)
+	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
 	if n := len(troubled); n > 1 {
 		group.Title = fmt.Sprintf("%s: %d unreachable", host, n)
 	}
@@ -219,14 +224,14 @@ func (f *Findings) addHost(mount, host string, troubled []Incident) {
 }
 
 func memberOf(i Incident) Member {
-	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason, About: i.About}}
+	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason, Action: i.Action, About: i.About}}
 }
 
 func aboutOf(status estate.Status) receiver.About {
 	return receiver.About{Username: status.Username, Owner: status.Owner, Description: status.Description}
 }
 
-// sharedAbout returns the About of a group. Owner is set if all members have the same owner, and Description only for a single member.
+// sharedAbout returns the About of a group. Owner is set if all members have the same owner, the others only for a single member.
 func sharedAbout(members []Member) receiver.About {
 	switch {
 	case len(members) == 1:
@@ -235,6 +240,14 @@ func sharedAbout(members []Member) receiver.About {
 		return receiver.About{}
 	}
 	return receiver.About{Owner: members[0].Owner}
+}
+
+// sharedAction returns the command that all members of a group have in common, or "" if they differ.
+func sharedAction(members []Member) string {
+	if len(members) == 0 || slices.ContainsFunc(members, func(m Member) bool { return m.Action != members[0].Action }) {
+		return ""
+	}
+	return members[0].Action
 }
 
 // problemName returns a problem's name for message titles. That is normally the state. Where the state would mislead, the name comes

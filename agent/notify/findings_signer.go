@@ -33,7 +33,7 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		troubled[signer.Name] = true
 		incident := Incident{
 			Key: key, State: string(standing), Severity: severity, Title: titleOf(name, string(standing)),
-			Text:  signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]),
+			Text: signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]), Action: signer.Action,
 			Mount: signer.Mount, Name: name, URL: signer.URL, Since: signer.Since(now),
 		}
 		if standing == account.SignerUnreachable {

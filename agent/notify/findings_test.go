@@ -68,7 +68,7 @@ func TestLookFindsIncidents(t *testing.T) {
 				RotationError: "policy_refused: Oracle refused it: adjust the policy",
 			}}
 		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "The directory works, " +
-			"but its own password was not rotated: Oracle refused it: adjust the policy."},
+			"but its own password was not rotated: Oracle refused it: adjust the policy. Solve that, then rotate it again."},
 		"a mount that is away for a moment": {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
 		"a mount that stays away": {
 			mount(func(m *estate.Mount) { m.Up, m.Fault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",

@@ -9,10 +9,10 @@ import (
 
 // States that the agent itself reports in messages. All other states come from integrations, directories and signers.
 const (
-	StateSourceDown   = "source_down"   // a mount cannot be read
-	StateSweepLate    = "sweep_late"    // a mount's scheduled work is overdue
-	StateExpiry       = "expiry"        // a password expires soon, and nothing else is wrong
-	StateRolesChanged = "roles_changed" // a user gained or lost roles in Oracle
+	StateSourceDown   = receiver.StateSourceDown // a mount cannot be read
+	StateSweepLate    = "sweep_late"             // a mount's scheduled work is overdue
+	StateExpiry       = "expiry"                 // a password expires soon, and nothing else is wrong
+	StateRolesChanged = "roles_changed"          // a user gained or lost roles in Oracle
 )
 
 // Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
@@ -34,6 +34,8 @@ type Incident struct {
 	Members  []Member // set for a group, sorted by name
 	// Groupable means that the incident may share one message with similar incidents that begin at the same time.
 	Groupable bool
+	// ExpiryMisleads means that the password is out of use before Expiry; see estate.Status.ExpiryMisleads.
+	ExpiryMisleads bool
 }
 
 // Member is an integration, directory or signer in a group.
@@ -65,6 +67,8 @@ type Expiring struct {
 	Key       string
 	At        time.Time
 	Threshold int // days until the expiry, rounded up to one of Thresholds
+	Text      string
+	Action    string // the shell command that renews the password, or empty
 	Mount     string
 	Name      string
 	URL       string

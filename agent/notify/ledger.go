@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -22,10 +23,11 @@ type Ledger struct {
 
 // Entry records what a receiver was last told about one incident.
 type Entry struct {
-	ID          string           `json:"id"`             // ID of the message that opened the incident
-	Base        string           `json:"base"`           // the prefix of ID; see baseID
-	Turn        int              `json:"turn,omitempty"` // number of earlier messages with the same Base
-	Fingerprint string           `json:"facts"`          // the announced state, reason and severity; see Incident.fingerprint
+	ID          string           `json:"id"`               // ID of the message that opened the incident
+	Thread      string           `json:"thread,omitempty"` // ID of the first message about the problem, if that is not ID
+	Base        string           `json:"base"`             // the prefix of ID; see baseID
+	Turn        int              `json:"turn,omitempty"`   // number of earlier messages with the same Base
+	Fingerprint string           `json:"facts"`            // the announced state, reason and severity; see Incident.fingerprint
 	State       string           `json:"state"`
 	Reason      string           `json:"reason,omitempty"`
 	Severity    account.Severity `json:"severity"`
@@ -38,7 +40,7 @@ type Entry struct {
 	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
 	Repeats     int              `json:"repeats,omitempty"`
 	Resolved    bool             `json:"over,omitempty"`
-	// About keeps the owner and description for the message that resolves the incident. The integration may be deleted by then.
+	// About keeps the user, owner and description for the message that resolves the incident. The integration may be deleted by then.
 	About receiver.About `json:"about,omitzero"`
 	// Gone is when the problem disappeared. It is set only while the message that resolves the incident is being held back.
 	Gone time.Time `json:"gone,omitzero"`
@@ -124,6 +126,17 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 	e.Changed = now
 	e.Gone = time.Time{}
 	return e
+}
+
+// thread returns the ID of the first message about the entry's problem.
+func (e Entry) thread() string { return cmp.Or(e.Thread, e.ID) }
+
+// openThread is like thread, but returns "" if the problem is over, so that the next problem starts a thread of its own.
+func (e Entry) openThread() string {
+	if e.Resolved {
+		return ""
+	}
+	return e.thread()
 }
 
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.

@@ -118,7 +118,7 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		},
 		"an expiry date that changed": {
 			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, expires(start.Add(90*day)))), day,
-			"The date 2026-03-09 no longer applies.",
+			"The expiry date 2026-03-09 no longer applies.",
 		},
 		"an expiry during a pause": {
 			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon)), day,

@@ -22,7 +22,7 @@ type Result string
 // The values of Result.
 const (
 	Delivered Result = "delivered" // the receiver accepted the message
-	Failed    Result = "failed"    // an attempt failed and will be retried
+	Failed    Result = "failed"    // an attempt failed and will be retried, or an e-mail reached only some recipients
 	Dropped   Result = "dropped"   // a newer message replaced the message, or the queue was full
 	Unstored  Result = "unstored"  // the message was sent before it was stored, so a crash could have lost it
 )

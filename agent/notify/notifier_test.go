@@ -550,3 +550,21 @@ func TestNewRequiresSource(t *testing.T) {
 		t.Error("made without a source")
 	}
 }
+
+func TestPartlyDeliveredMessageIsReportedAndNotRepeated(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		mail := &fakeReceiver{began: time.Now(), answer: func(int) error { return &receiver.PartialError{} }}
+		s := run(t, &fakeDisk{}, &source{now: snapshotOf(integration("gl", locked, 1))}, to("mail", mail))
+		defer s.stop()
+		advance(time.Hour)
+		s.source.set(integration("gl", ok, 2))
+		advance(3 * time.Hour)
+		if diff := cmp.Diff(map[notify.Result]int64{notify.Failed: 2}, s.counts("mail")); diff != "" {
+			t.Errorf("the problem and its end (-want +got):\n%s", diff)
+		}
+		if waiting := s.Waiting()[0].Count; waiting != 0 || strings.Count(s.log.String(), "[ERROR]") != 2 {
+			t.Errorf("%d are waiting, and the log is\n%s", waiting, s.log)
+		}
+	})
+}

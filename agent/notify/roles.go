@@ -32,10 +32,12 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	}
 	// The hash distinguishes two changes within one second.
 	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed)))
+	about := aboutOf(status)
+	about.Username = change.Account // it may be the standby
 	f.RoleChanges = append(f.RoleChanges, Incident{
 		Key: keyOf("roles", status.Mount, status.Name, event), State: StateRolesChanged, Severity: account.SeverityWarning,
 		Title: fmt.Sprintf("%s: roles of %s changed", status.Name, change.Account), Text: text, Since: change.Time,
-		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
+		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: about,
 	})
 }
 
@@ -61,7 +63,7 @@ func (p *planner) roleChanges() {
 			i.Key = batch[0].Key + "/group"
 			i.Title = fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
 		}
-		messages = append(messages, messageOf(i, receiver.Roles, i.Key, p.now))
+		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}
 	if p.quiet {
 		p.ledger.Delayed = messages

@@ -189,9 +189,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 		Annotations: map[string]string{"summary": m.heading(), "description": m.Text, "integrations": strings.Join(m.memberLines(MaxMembers), "\n")},
 		StartsAt:    rfc3339(starts), EndsAt: rfc3339(ends), GeneratorURL: m.Link,
 	}
-	for _, fact := range m.facts() {
-		out.Annotations[fact.key()] = fact.value
-	}
+	maps.Copy(out.Annotations, m.details())
 	delete(out.Annotations, "severity") // the severity is already a label
 	dropEmpty(out.Labels)
 	dropEmpty(out.Annotations)

@@ -18,6 +18,9 @@ const (
 	labelDescription = "Description"
 )
 
+// labelCommand introduces the command of a message.
+const labelCommand = "When any steps in Oracle are done, a Vault operator can run:"
+
 // key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
 func (f fact) key() string {
@@ -41,7 +44,7 @@ func (m Message) facts() []fact {
 	add("Vault path", m.vaultPath())
 	add("Server", m.ServerURL)
 	add("Since", displayTime(m.Since))
-	if m.Expiry != nil {
+	if m.Expiry != nil && !m.ExpiryMisleads {
 		label := "Password expires"
 		if m.Reason == string(account.ReasonPastMaxAge) {
 			label = "Maximum age reached"
@@ -99,17 +102,21 @@ func (m Message) stateText() string {
 	return strings.TrimSpace(m.State + " (" + m.Reason + ")")
 }
 
-// vaultPath returns the path at which Vault shows the subject of the message, or "" if the subject no longer exists.
+// vaultPath returns the path at which Vault shows the subject of the message, or "" if the subject may no longer exist.
 func (m Message) vaultPath() string {
-	switch {
-	case m.Mount == "", m.Kind == Resolved && m.State == "":
-		return ""
-	case m.Name == "":
-		return m.Mount + "/report"
-	case strings.Contains(m.Name, "/"): // a directory or signer
-		return m.Mount + "/" + m.Name
+	name := m.Name
+	if m.MemberCount == 1 && len(m.Members) == 1 {
+		name = m.Members[0].Name
 	}
-	return m.Mount + "/status/" + m.Name
+	switch {
+	case m.Mount == "", m.State == StateSourceDown, m.Kind == Resolved && m.State == "":
+		return ""
+	case name == "":
+		return m.Mount + "/report"
+	case strings.Contains(name, "/"): // a directory or signer
+		return m.Mount + "/" + name
+	}
+	return m.Mount + "/status/" + name
 }
 
 // subject identifies the mount or entry for programs. It is not a path in Vault.
@@ -118,6 +125,32 @@ func (m Message) subject() string {
 		return m.Mount
 	}
 	return m.Mount + "/" + m.Name
+}
+
+// command returns the command to show, with a line that introduces it. If the members of a group need different commands, it returns
+// that of the first. A list could not be pasted as a whole, because a command may read a password from the terminal.
+func (m Message) command() (label, command string) {
+	switch {
+	case m.Action != "":
+		return labelCommand, m.Action
+	case len(m.Members) > 0 && m.Members[0].Action != "":
+		return "Each of them needs its own command. This is the one for " + m.Members[0].Name + ":", m.Members[0].Action
+	}
+	return "", ""
+}
+
+// details returns the facts and the command by field name, for receivers that show fields.
+func (m Message) details() map[string]string {
+	details := map[string]string{}
+	for _, fact := range m.facts() {
+		details[fact.key()] = fact.value
+	}
+	if _, command := m.command(); m.Action != "" {
+		details["action"] = command
+	} else if command != "" {
+		details["action_for_first"] = command
+	}
+	return details
 }
 
 // memberLines returns a line for each group member, up to the limit. A final line counts the members that were left out.

@@ -1,6 +1,9 @@
 package receiver
 
 import (
+	"context"
+	"crypto/x509"
+	"net"
 	"net/http"
 	"time"
 
@@ -21,6 +24,12 @@ func Signatures(file, id, seconds string, body []byte) (string, error) {
 	return signatures(id, seconds, body, secrets), nil
 }
 
+// Connect makes an e-mail receiver use dial, and trust only the given authorities.
+func Connect(to Receiver, dial func(context.Context, string, string) (net.Conn, error), roots *x509.CertPool) {
+	server := &to.(*email).server
+	server.dial, server.tls.RootCAs = dial, roots
+}
+
 // OneLine exports oneLine.
 func OneLine(text string, limit int) string { return oneLine(text, limit) }
 
@@ -32,6 +41,8 @@ const (
 	MaxRetryAfter = maxRetryAfter
 	RefreshEvery  = refreshEvery
 	FiresFor      = firesFor
+	DeferredFor   = deferredFor
+	LoginPause    = loginPause
 	Timeout       = timeout
 )
 

@@ -87,7 +87,8 @@ func locked() receiver.Message {
 	expiry := began.AddDate(0, 0, 40)
 	return receiver.Message{
 		ID: "oracle-financials/gl-prod/17/1795156200", Key: "integration/oracle-financials/gl-prod", Kind: receiver.Trouble, Severity: account.SeverityCritical,
-		Title: "gl-prod: locked", Text: "Oracle locked the account. Unlock API_USER in Fusion, then write reconcile/gl-prod action=release.",
+		Title: "gl-prod: locked", Text: "Oracle locked the account. Unlock API_USER in Fusion.",
+		Action: "vault write oracle-financials/reconcile/gl-prod action=release", About: receiver.About{Username: "API_USER"},
 		Time: began.Add(time.Minute), Since: began, Mount: "oracle-financials", Name: "gl-prod", State: "locked", Reason: "account_locked",
 		ServerURL: "https://abcd.fa.us2.oraclecloud.com", Expiry: &expiry, Link: "https://agent.example.com/integrations/oracle-financials/gl-prod",
 	}
@@ -97,6 +98,8 @@ func locked() receiver.Message {
 func group(count int) receiver.Message {
 	m := locked()
 	m.Name = ""
+	m.Action = ""
+	m.Username = ""
 	m.Title = "abcd.fa.us2.oraclecloud.com: unreachable"
 	m.Reason = "timeout"
 	m.State = "unreachable"
@@ -114,12 +117,13 @@ const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(
 func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
-	m.About = receiver.About{Owner: text, Description: text}
+	m.About = receiver.About{Username: text, Owner: text, Description: text}
 	for i := range m.Members {
-		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, About: m.About}
+		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, About: m.About}
 	}
 	m.Title = text
 	m.Text = text
+	m.Action = text
 	m.Mount = text
 	m.Name = text
 	m.State = text

@@ -26,6 +26,9 @@ const (
 	Test Kind = "test"
 )
 
+// StateSourceDown is the state in a message about a mount that cannot be read.
+const StateSourceDown = "source_down"
+
 // Message is one notification for one receiver.
 type Message struct {
 	ID       string           `json:"id"`               // stays the same when a delivery is retried
@@ -49,8 +52,9 @@ type Message struct {
 	Members     []Member `json:"members,omitempty"`      // the first MaxMembers members of a group
 	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
 
-	Expiry *time.Time `json:"expiry,omitempty"` // when the password expires
-	Link   string     `json:"link,omitempty"`   // URL of the status page; empty without external_url
+	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
+	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // the password is out of use already, so people are not shown Expiry
+	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
 	// Was is set in a Resolved message to the kind and severity of the alert that has ended. It is zero if they are unknown.
 	Was AlertClass `json:"was,omitzero"`

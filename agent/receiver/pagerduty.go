@@ -65,8 +65,8 @@ func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	if p.Source == "" {
 		p.Source = "oracle-financials-agent"
 	}
-	for _, fact := range m.facts() {
-		p.Details[fact.key()] = fact.value
+	for name, value := range m.details() {
+		p.Details[name] = value
 	}
 	if named := m.memberLines(MaxMembers); len(named) > 0 {
 		p.Details["integrations"] = named

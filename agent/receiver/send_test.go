@@ -50,7 +50,7 @@ func TestMessageContainsKeyFacts(t *testing.T) {
 		body := string(got.Body)
 		for _, word := range []string{
 			"gl-prod: locked",
-			"write reconcile/gl-prod action=release", "critical", "abcd.fa.us2.oraclecloud.com",
+			"vault write oracle-financials/reconcile/gl-prod action=release", "critical", "abcd.fa.us2.oraclecloud.com",
 			"https://agent.example.com/integrations/oracle-financials/gl-prod", "2026-11-20", "2026-12-30",
 		} {
 			if !strings.Contains(body, word) {

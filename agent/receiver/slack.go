@@ -3,6 +3,7 @@ package receiver
 import (
 	"encoding/json"
 	"fmt"
+	"html"
 	"slices"
 	"strings"
 	"time"
@@ -47,6 +48,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	if m.Text != "" {
 		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.Text, slackText)))
 	}
+	out.Blocks = append(out.Blocks, slackCommand(m.command())...)
 	for named := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
 		out.Blocks = append(out.Blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(named, "\n• "), slackText)})
 	}
@@ -70,6 +72,20 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 		return payload{}, fmt.Errorf("write the message: %w", err)
 	}
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+}
+
+// slackCommand returns the blocks that show a command, or none if there is no command or it would have to be cut.
+func slackCommand(label, command string) []slackBlock {
+	const fence = "```"
+	escaped := slackEscaped(command, slackText-2*len(fence))
+	if command == "" || html.UnescapeString(escaped) != command {
+		return nil
+	}
+	code := slackSection(fence + escaped + fence)
+	if strings.Contains(command, "`") { // it could end the code block
+		code.Text = slackPlain(command, slackText)
+	}
+	return []slackBlock{{Type: "section", Text: slackPlain(label, slackText)}, code}
 }
 
 // slackPlain returns a plain_text object. Use it for text from users, because Slack's mrkdwn format cannot escape *, _, ~ and `.

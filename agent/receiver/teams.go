@@ -51,6 +51,7 @@ type teamsRun struct {
 	Size   string `json:"size,omitempty"`
 	Weight string `json:"weight,omitempty"`
 	Color  string `json:"color,omitempty"`
+	Font   string `json:"fontType,omitempty"`
 	Subtle bool   `json:"isSubtle,omitempty"`
 }
 
@@ -87,6 +88,9 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 	}
 	if m.Text != "" {
 		card.Body = append(card.Body, teamsText(teamsRun{Text: m.Text}))
+	}
+	if label, command := m.command(); command != "" {
+		card.Body = append(card.Body, teamsText(teamsRun{Text: label, Subtle: true}), teamsLine(teamsRun{Text: command, Font: "Monospace"}))
 	}
 	for _, line := range m.memberLines(named) {
 		card.Body = append(card.Body, teamsLine(teamsRun{Text: "• " + line}))

@@ -31,7 +31,8 @@ type deadline struct {
 
 func (d *deadline) passed() bool { return !d.at.IsZero() && !time.Now().Before(d.at) }
 
-func bufferedPipe() (net.Conn, net.Conn) {
+// Pipe is like net.Pipe, but with buffers as in TCP.
+func Pipe() (net.Conn, net.Conn) {
 	changed := sync.NewCond(new(sync.Mutex))
 	near, far := &conn{changed: changed}, &conn{changed: changed}
 	near.peer, far.peer = far, near

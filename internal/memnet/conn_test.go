@@ -11,7 +11,7 @@ import (
 
 func TestWriteBlocksOnlyWhenBufferIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		near, far := bufferedPipe()
+		near, far := Pipe()
 		_ = near.SetDeadline(time.Now().Add(time.Second))
 		if n, err := near.Write(make([]byte, bufferSize+1)); n != bufferSize || !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("Write = %d, %v; want %d bytes and a timeout", n, err, bufferSize)
@@ -28,7 +28,7 @@ func TestWriteBlocksOnlyWhenBufferIsFull(t *testing.T) {
 
 func TestDeadlineInterruptsRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		near, _ := bufferedPipe()
+		near, _ := Pipe()
 		time.AfterFunc(time.Second, func() { _ = near.SetReadDeadline(time.Unix(1, 0)) })
 		if _, err := near.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 			t.Errorf("Read = %v, want a timeout", err)

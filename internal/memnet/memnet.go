@@ -29,7 +29,7 @@ func (s *Server) Dial(context.Context, string, string) (net.Conn, error) {
 
 // DialBuffered is like Dial, but the connection has buffers as in TCP: a small write succeeds before the other end reads it.
 func (s *Server) DialBuffered(context.Context, string, string) (net.Conn, error) {
-	return s.connect(bufferedPipe())
+	return s.connect(Pipe())
 }
 
 func (s *Server) connect(near, far net.Conn) (net.Conn, error) {

@@ -1,0 +1,88 @@
+package notify_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+)
+
+func repairedBy(command string) func(*estate.Status) {
+	return func(s *estate.Status) { s.Action = strings.ReplaceAll(command, "NAME", s.Name) }
+}
+
+func TestNewActionIsNoNewProblem(t *testing.T) {
+	t.Parallel()
+	expect := newRestartingPlanner(t, defaultReceiver())
+	first := expect(1, 0, integration("gl", locked, 1, repairedBy("old")))[0]
+	expect(0, time.Hour, integration("gl", locked, 1, repairedBy("new")))
+	reminder := expect(1, day, integration("gl", locked, 1, repairedBy("new")))[0]
+	end := expect(1, day+time.Hour, integration("gl", ok, 2))[0]
+	if first.Action != "old" || reminder.Action != "new" || end.Action != "" {
+		t.Errorf("the actions are %q, %q and %q", first.Action, reminder.Action, end.Action)
+	}
+}
+
+func TestGroupHasActionOnlyIfAllMembersShareIt(t *testing.T) {
+	t.Parallel()
+	for _, state := range []account.State{locked, unreachable} {
+		for last, want := range map[string]string{"release": "release", "another": ""} {
+			statuses := append(many(60, state, 1, repairedBy("release")), integration("z", state, 1, repairedBy(last)))
+			expect := newRestartingPlanner(t, defaultReceiver())
+			for _, m := range append(expect(1, 0, statuses...), expect(1, day, statuses...)...) {
+				if m.Action != want || m.Members[0].Action != "release" {
+					t.Errorf("%s %s: the group has %q, and its first member %q", m.Kind, state, m.Action, m.Members[0].Action)
+				}
+			}
+		}
+	}
+}
+
+func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
+	t.Parallel()
+	const store, rotate = "| vault patch m/integrations/i000 password=-)", "vault write -f m/rotate/i000"
+	for name, row := range map[string]struct {
+		change func(*estate.Status)
+		want   string // the end of the command
+	}{
+		"no directory":         {func(*estate.Status) {}, store},
+		"a directory":          {func(s *estate.Status) { s.Directory = "idm" }, rotate},
+		"copies are in use":    {func(s *estate.Status) { s.Directory, s.AutoRotate = "idm", new(false) }, store},
+		"a rotation in time":   {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(day)) }, ""},
+		"a rotation too late":  {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
+		"the engine has a say": {func(s *estate.Status) { s.State, s.Action = expiring, "the engine's" }, "the engine's"},
+	} {
+		for _, n := range []int{1, 12} {
+			m := newRestartingPlanner(t, defaultReceiver())(1, 0, many(n, ok, 1, expires(start.Add(20*day)), row.change)...)[0]
+			got := m.Action
+			if n > 1 {
+				got = m.Members[0].Action
+			}
+			if !strings.HasSuffix(got, row.want) || (got == "") != (row.want == "") {
+				t.Errorf("%s, %d users: %q", name, n, got)
+			}
+		}
+	}
+}
+
+func TestIncidentsOfSignersDirectoriesAndMountsHaveActions(t *testing.T) {
+	t.Parallel()
+	snapshot := withSigner(account.SignerRefused, 365*day)
+	mount := &snapshot.Mounts[0]
+	mount.Signers[0].Action = "the signer's"
+	mount.Sweep.Lag = 3600
+	mount.Directories = []estate.Directory{
+		{Mount: "m", Name: "a", State: account.DirectoryRejected, Action: "the directory's"},
+		{Mount: "m", Name: "b", State: account.DirectoryOK, RotationError: "rejected: no"},
+	}
+	var got []string
+	for _, incident := range notify.Look(snapshot, nil, start).Incidents {
+		got = append(got, incident.Action)
+	}
+	if strings.Join(got, ", ") != "the directory's, vault write -f m/directories/b/rotate, the signer's, vault write -f m/sweep" {
+		t.Errorf("got %q", got)
+	}
+}

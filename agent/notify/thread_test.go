@@ -1,0 +1,65 @@
+package notify_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// wantThread checks that the first message starts a thread, and that the others continue it.
+func wantThread(t *testing.T, messages ...[]receiver.Message) {
+	t.Helper()
+	all := slices.Concat(messages...)
+	if all[0].Thread != "" {
+		t.Errorf("%s continues %s", all[0].ID, all[0].Thread)
+	}
+	for _, m := range all[1:] {
+		if m.Thread != all[0].ID {
+			t.Errorf("%s continues %q, want %s", m.ID, m.Thread, all[0].ID)
+		}
+	}
+}
+
+func TestProblemKeepsItsThreadAcrossRestarts(t *testing.T) {
+	t.Parallel()
+	expect := newRestartingPlanner(t, defaultReceiver())
+	wantThread(t,
+		expect(1, 0, integration("gl", rejected, 1)),
+		expect(1, time.Hour, integration("gl", locked, 2)),
+		expect(1, day+time.Hour, integration("gl", locked, 2)),
+		expect(1, day+2*time.Hour, integration("gl", limited, 3)),
+		expect(1, day+3*time.Hour, integration("gl", ok, 4)))
+	wantThread(t, expect(1, day+4*time.Hour, integration("gl", locked, 5)), expect(1, day+5*time.Hour))
+}
+
+func TestGroupAndItsMembersShareAThread(t *testing.T) {
+	t.Parallel()
+	expect := newRestartingPlanner(t, defaultReceiver())
+	changed := many(12, rejected, 1)
+	changed[3] = integration("i003", locked, 2)
+	wantThread(t, expect(1, 0, many(12, rejected, 1)...), expect(1, day, many(12, rejected, 1)...),
+		expect(1, day+time.Hour, changed...), expect(2, day+2*time.Hour, many(12, ok, 3)...))
+}
+
+func TestExpiryRemindersShareAThread(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(30 * day))
+	for _, n := range []int{1, 12} {
+		expect := newRestartingPlanner(t, defaultReceiver())
+		wantThread(t, expect(1, 0, many(n, ok, 1, soon)...), expect(1, 16*day, many(n, ok, 1, soon)...), expect(1, 17*day, many(n, ok, 2)...))
+	}
+	expect := newRestartingPlanner(t, defaultReceiver())
+	wantThread(t, expect(1, 0, integration("gl", ok, 1, soon)), expect(1, 16*day, integration("gl", expiring, 2, soon)),
+		expect(1, 23*day, integration("gl", expiring, 2, soon)), expect(1, 30*day, integration("gl", account.StateExpired, 3, soon)))
+}
+
+func TestLockoutAfterExpiryReminderStartsAThread(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(30 * day))
+	expect := newRestartingPlanner(t, defaultReceiver())
+	expect(1, 0, integration("gl", ok, 1, soon))
+	wantThread(t, expect(1, day, integration("gl", locked, 2, soon)))
+}
