@@ -18,8 +18,8 @@ func summary(rows []row, s *session) string {
 	case len(different) > 0:
 		result = "Differences found"
 	}
-	return fmt.Sprintf("%s. Of %d checks, %d differ, %d agree and %d are untested; refused logins: %d.",
-		result, len(rows), len(different), len(withVerdict(rows, agrees)), len(withVerdict(rows, untested)), s.refused)
+	return fmt.Sprintf("%s. Checks that differ: %d, that agree: %d, untested: %d; refused logins: %d.",
+		result, len(different), len(withVerdict(rows, agrees)), len(withVerdict(rows, untested)), s.refused)
 }
 
 // report returns the rows as Markdown that is safe to paste into a public issue, with the differences first.
@@ -63,12 +63,12 @@ func howToSend(path string, s *session) string {
 	case path == "":
 		return "To get a report that you can paste into an issue, add -o pod.md.\n"
 	}
-	written := fmt.Sprintf("The report is in %s. It has no secret, host or user name.\n", path)
+	request := "Please send it, even if nothing differs."
 	if isLoopback(s.pod) {
-		written += "This pod is on your own machine. If it is the simulator, keep the report. If it is a real pod:\n"
+		request = "This pod is on your own machine, so send the report only if it is not the simulator."
 	}
-	return written + "Please send the report, even if nothing differs. Open an issue in the repository that this program\n" +
-		"came from, choose \"Pod test report\", and paste the file.\n"
+	return fmt.Sprintf("The report is in %s. It has no secret, host or user name.\n%s\n", path, request) +
+		"To send it, open an issue of the kind \"Pod test report\" in the repository that this program\ncame from, and paste the file.\n"
 }
 
 // isLoopback reports whether an address names this machine.

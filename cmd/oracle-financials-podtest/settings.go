@@ -113,7 +113,8 @@ func (s source) address(name string) (string, error) {
 	if s.value(name) == "" {
 		return "", nil
 	}
-	address, err := oracle.ParseServerURL(s.value(name))
+	address, _ := oracle.CutPodPath(s.value(name))
+	address, err := oracle.ParseServerURL(address)
 	if err != nil {
 		return "", fmt.Errorf("%s must be https:// with a host and an optional port, and nothing after it", s.label(name))
 	}

@@ -24,6 +24,14 @@ func TestFlagsWinAndEmptyFlagsAreIgnored(t *testing.T) {
 	}
 }
 
+func TestRESTAddressNamesThePod(t *testing.T) {
+	t.Parallel()
+	set, err := readSettings(source{process: process{getenv: getenvOf(given("SERVER_URL", "https://localhost:1/fscmRestApi/resources/latest/"))}})
+	if err != nil || set.pod != "https://localhost:1" {
+		t.Errorf("the pod is %q, %v", set.pod, err)
+	}
+}
+
 func TestPasswordFromTerminalOrStandardInput(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})

@@ -46,7 +46,7 @@ DIFFERS   page-limit          500 rows                        what is longer tha
 func TestTableOfFullRun(t *testing.T) {
 	t.Parallel()
 	got := start(t, oraclesim.Switches{}).run(t)
-	if want := fmt.Sprintf("0 differ, %d agree and 0 are untested; refused logins: 1.\nLog in once", countChecks()); !strings.Contains(got.shown, want) {
+	if want := fmt.Sprintf("differ: 0, that agree: %d, untested: 0; refused logins: 1.\nLog in once", countChecks()); !strings.Contains(got.shown, want) {
 		t.Errorf("no summary in\n%s", got.shown)
 	}
 	for line := range strings.Lines(got.shown) {
