@@ -5,11 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/pflag"
 
+	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -40,6 +43,7 @@ func serveCommand() command {
 			flags.StringVar(&o.secretFile, "client-secret-file", "", "`PATH` of that client's secret, - for standard input")
 			flags.StringVar(&o.application, "application", "", "`ID` of a first application of the domain, which can request tokens for users")
 			flags.StringVar(&o.applicationSecretFile, "application-secret-file", "", "`PATH` of its optional secret, - for standard input")
+			flags.StringVar(&o.smtp, "smtp", "", "`ADDRESS` of a mail server that prints all mail and forwards none, such as 127.0.0.1:2525")
 			flags.StringVar(&o.readyFile, "ready-file", "", "`PATH` of a file that exists while the pod is served, with its addresses")
 			return func(ctx context.Context, s streams, _ *client, _ []string) error { return o.serve(ctx, s) }
 		},
@@ -49,7 +53,7 @@ func serveCommand() command {
 type serveOptions struct {
 	listen, domain, control, caFile, user, passwordFile, client, secretFile, readyFile string
 
-	application, applicationSecretFile string
+	application, applicationSecretFile, smtp string
 
 	identityAdmin bool
 }
@@ -78,11 +82,27 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 		return err
 	}
 	defer sim.Close()
+	var inbox net.Listener
+	if o.smtp != "" {
+		if inbox, err = (&net.ListenConfig{}).Listen(ctx, "tcp", o.smtp); err != nil {
+			return fmt.Errorf("start the mail server: %w", err)
+		}
+		defer func() { _ = inbox.Close() }() // the mail server may have closed it
+	}
 	if err := o.writeFiles(sim); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, o.removeReady()) }()
 	o.printSummary(s.out, sim)
+	if inbox != nil {
+		fmt.Fprintf(s.out, "smtp     %s\n", inbox.Addr())
+	}
+	fmt.Fprintln(s.out, "serving until interrupted")
+	if inbox != nil { // only now, so that no mail is printed inside the summary
+		defer mailbox.Serve(inbox, mailbox.Options{Receive: func(m mailbox.Message) {
+			fmt.Fprintf(s.out, "\n%s\n%s", strings.Repeat("=", 72), m.Text())
+		}}).Close()
+	}
 	<-ctx.Done()
 	return nil
 }
@@ -189,7 +209,6 @@ func (o serveOptions) printSummary(w io.Writer, sim *oraclesim.Server) {
 	if o.application != "" {
 		fmt.Fprintf(w, "app      %s\nscope    %s\n", o.application, sim.Pod().Domain.FusionScope())
 	}
-	fmt.Fprintln(w, "serving until interrupted")
 }
 
 // replaceFile writes a file atomically.

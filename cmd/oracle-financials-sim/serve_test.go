@@ -9,6 +9,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"net/smtp"
 	"os"
 	"path/filepath"
 	"strings"
@@ -25,6 +26,7 @@ type served struct {
 	url, control, domain, caFile, readyFile string
 
 	printed string
+	later   *bufio.Scanner // what it prints after it has begun to serve
 	stop    func() int
 }
 
@@ -45,8 +47,8 @@ func serve(t *testing.T, more ...string) served {
 		}, more...), strings.NewReader(secret+"\n"), stdout, &stderr)
 		stdout.Close()
 	}()
-	for lines := bufio.NewScanner(out); !strings.Contains(s.printed, "serving") && lines.Scan(); {
-		s.printed += lines.Text() + "\n"
+	for s.later = bufio.NewScanner(out); !strings.Contains(s.printed, "serving") && s.later.Scan(); {
+		s.printed += s.later.Text() + "\n"
 	}
 	s.stop = func() int {
 		cancel()
@@ -165,6 +167,25 @@ func TestServeWithApplication(t *testing.T) {
 	}
 	if got := runProgram(t, "", "application", "list", "--control", s.control); got.out != "signer  active  secret  no certificate\n" {
 		t.Errorf("got %+v", got)
+	}
+}
+
+func TestServePrintsMail(t *testing.T) {
+	t.Parallel()
+	s := serve(t, "--smtp", "127.0.0.1:0")
+	_, address, _ := strings.Cut(s.printed, "\nsmtp     ")
+	address, _, _ = strings.Cut(address, "\n")
+	sent := make(chan error, 1)
+	go func() {
+		sent <- smtp.SendMail(address, nil, "vault@example.com", []string{"you@example.com"}, []byte("Subject: locked\r\n\r\nUnlock it.\r\n"))
+		s.stop()
+	}()
+	var printed string
+	for s.later.Scan() {
+		printed += s.later.Text() + "\n"
+	}
+	if err := <-sent; err != nil || !strings.Contains(printed, "Subject: locked\n\nUnlock it.\n") {
+		t.Errorf("printed %q, %v", printed, err)
 	}
 }
 

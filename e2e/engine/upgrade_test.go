@@ -29,7 +29,7 @@ func TestDocumentedUpgradeAndRollback(t *testing.T) {
 
 	admin.run("git clone -q --depth 1 https://git.example.com/team/oracle-financials.git .")
 	oldVersion, oldChecksum := build()
-	admin.run(shellBlocks(t, installPage, "go install")[1])
+	admin.run(shellBlocks(t, installPage, "Register the plugin")[0])
 	password := e2etest.NewPassword()
 	pod, signer := e2etest.StartSigningPod(t, password)
 	m.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)

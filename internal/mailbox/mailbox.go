@@ -1,4 +1,4 @@
-// Package mailbox is an SMTP server for tests and for "make dev". It hands each message to a function, and forwards nothing.
+// Package mailbox is an SMTP server for tests and for the tutorial. It hands each message to a function, and forwards nothing.
 package mailbox
 
 import (
