@@ -10,7 +10,7 @@ import (
 type check struct {
 	name     string // its name in docs/oracle.md
 	question string
-	assumes  string // the assumption, as docs/oracle.md states it
+	assumes  string // the assumption of docs/oracle.md, in a few words
 	needs    need
 	password bool // the check needs a password; a token is not enough
 	ask      func(context.Context, *session) finding

@@ -68,7 +68,7 @@ func (s settings) validate(from source) error {
 	case strings.ContainsAny(username+s.ended.username, `"\`):
 		return fmt.Errorf(`%s must hold no " or \: it could not be looked up`, userLabel)
 	}
-	if _, err := oracle.ParseCACert(s.roots); err != nil {
+	if _, err := oracle.ParseCACert(s.roots); err != nil || from.value("CA_CERT") != "" && strings.TrimSpace(s.roots) == "" {
 		return fmt.Errorf("%s must name a file of PEM certificates, and of nothing else", from.label("CA_CERT"))
 	}
 	return nil

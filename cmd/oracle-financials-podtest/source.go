@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -71,6 +72,9 @@ func (s source) hasSecret(name string) bool {
 	return s.value(name) != "" || s.value(name+"_FILE") != ""
 }
 
+// blankEdges matches the line breaks and blank lines that editors leave around a file's only line, but no space in that line.
+var blankEdges = regexp.MustCompile(`^\s*[\r\n]|[\r\n]\s*$`)
+
 // secret returns a secret from its variable or its file, or "" if neither is given.
 func (s source) secret(name string) (string, error) {
 	text, file := s.value(name), name+"_FILE"
@@ -86,7 +90,7 @@ func (s source) secret(name string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text = strings.Trim(text, "\r\n") // editors add line breaks
+	text = blankEdges.ReplaceAllString(text, "")
 	where := "the file that " + s.label(file) + " names"
 	if len(text) > 1 && text[0] == text[len(text)-1] && strings.ContainsAny(text[:1], `"'`) {
 		return "", fmt.Errorf("%s has quotes around the secret: remove them, or set %s%s if they belong to it", where, prefix, name)

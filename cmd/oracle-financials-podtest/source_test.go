@@ -32,6 +32,13 @@ func TestRESTAddressNamesThePod(t *testing.T) {
 	}
 }
 
+func TestEmptyCertificateFileIsRefused(t *testing.T) {
+	t.Parallel()
+	if _, err := readSettings(source{process: process{getenv: getenvOf(given("CA_CERT", write(t, "")))}}); err == nil {
+		t.Error("an empty file was taken for certificates")
+	}
+}
+
 func TestPasswordFromTerminalOrStandardInput(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
@@ -60,6 +67,7 @@ func TestPasswordFileAsEditorsSaveIt(t *testing.T) {
 		"line break":       {password + "\n", true},
 		"CRLF":             {password + "\r\n", true},
 		"empty lines":      {"\r\n" + password + "\r\n\r\n", true},
+		"line of spaces":   {" \n" + password + "\n  \n", true},
 		"byte-order mark":  {"\uFEFF" + password + "\r\n", true},
 		"UTF-16":           {wide, true},
 		"space at the end": {password + " \r\n", false},
