@@ -50,13 +50,10 @@ func (e entry) usernames() []string {
 
 // rotatingAccount returns the account whose password a rotation changes: the standby of a pair, or else the only account.
 func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
-	var pair struct {
-		Standby *estate.Status `json:"standby"`
-	}
-	if json.Unmarshal(s.Raw, &pair) != nil || pair.Standby == nil {
+	if s.Standby == nil {
 		return account.SideCurrent, s
 	}
-	return account.SideStandby, *pair.Standby
+	return account.SideStandby, *s.Standby
 }
 
 // writeForStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.

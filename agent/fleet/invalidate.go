@@ -64,8 +64,8 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 	}
 	result := resetsResult(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
-		if advice := r.directoryAdvice(ctx, s); advice != "" {
-			return result.withWarnings(advice)
+		if advice, command := r.directoryAdvice(ctx, s); advice != "" {
+			return result.withWarnings(advice).WithAction(command)
 		}
 	}
 	return result

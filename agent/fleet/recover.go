@@ -51,7 +51,7 @@ func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 func signerResult(signer estate.Signer, cutoff time.Time) Result {
 	switch {
 	case signer.State != account.SignerOK:
-		return Resultf(Failed, "%s", signer.Message)
+		return Resultf(Failed, "%s", signer.Message).WithAction(signer.Action)
 	case signer.LastSuccess == nil || !signer.LastSuccess.After(cutoff):
 		return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again")
 	}
@@ -68,8 +68,8 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	}
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
-	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).naming(settings.usernames())
+	if advice, command := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command).naming(settings.usernames())
 	}
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
@@ -101,7 +101,7 @@ func (r Rotator) check(ctx context.Context, s estate.Status) (estate.Status, Res
 		return s, Failure(err)
 	case checked.NoResult:
 		return checked, Resultf(Unfinished, "the check had no result, so run the command again later: %s", checked.Message).
-			withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
+			WithAction(checked.Action).withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
 	}
 	return checked, Result{Outcome: Unchanged}
 }
@@ -113,9 +113,9 @@ func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Resul
 	case err != nil:
 		return Failure(err)
 	case lacksModule(s) || s.Critical() && !s.Disabled:
-		return Resultf(Failed, "%s", s.Message)
+		return Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case side == account.SideStandby && lacksModule(standby):
-		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message)
+		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithAction(standby.Action)
 	}
 	return Result{Outcome: Unchanged}
 }
@@ -131,25 +131,26 @@ func lacksModule(s estate.Status) bool {
 	return false
 }
 
-// directoryAdvice returns repair instructions if the integration's directory cannot log in to Oracle, and otherwise "".
-func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) string {
+// directoryAdvice returns repair instructions if the integration's directory cannot log in to Oracle, and otherwise "". If a command
+// helps that the instructions do not contain, it returns that too.
+func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, command string) {
 	var d estate.Directory
 	path := "directories/" + s.Directory
 	if s.Directory == "" || r.Engine.Read(ctx, s.Mount, path, nil, &d) != nil || d.State != account.DirectoryHeld && d.State != account.DirectoryRejected {
-		return ""
+		return "", ""
 	}
 	if d.Type != fusionDirectory {
-		return path + ": " + d.Message
+		return path + ": " + d.Message, d.Action
 	}
-	return fmt.Sprintf("set a new password for the directory's user in Fusion, ask an administrator to run "+
-		"vault write %s/%s/reconcile action=adopt password=@FILE, and run this command again", s.Mount, path)
+	return fmt.Sprintf("set a new password for the directory's user in Fusion, and run this command again after an administrator has stored it: "+
+		"vault write %s/%s/reconcile action=adopt password=@FILE", s.Mount, path), ""
 }
 
 // explainFailure replaces the result of a failed rotation with repair advice if the directory cannot log in or the user no longer exists.
 // Both are likely after the pod was overwritten with a copy of another pod.
 func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
-	if advice := r.directoryAdvice(ctx, s); advice != "" {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
+	if advice, command := r.directoryAdvice(ctx, s); advice != "" {
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command)
 	}
 	now, err := r.Engine.Status(ctx, s.Mount, s.Name)
 	if err != nil || now.RotationFailure() != account.NoSuchUser {
@@ -179,7 +180,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	switch {
 	case (result.Outcome.Succeeded() || checked.NoResult) && !works(checked.Token):
 		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).withWarnings(result.Warnings...).
-			throttledIf(checked.Token.Reason == account.ReasonThrottled)
+			WithAction(checked.Token.Action).throttledIf(checked.Token.Reason == account.ReasonThrottled)
 	case !result.Outcome.Succeeded():
 		return result
 	}

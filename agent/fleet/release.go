@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -38,10 +39,11 @@ func Release(e *engine.Engine, countReset bool) Action {
 			warnings = append(warnings, more...)
 		}
 		if len(heldSides(s)) > 0 {
-			return Resultf(Failed, "still held: %s", s.Message).withWarnings(warnings...).throttledIf(s.Reason == account.ReasonThrottled)
+			return Resultf(Failed, "still held: %s", s.Message).WithAction(s.Action).withWarnings(warnings...).
+				throttledIf(s.Reason == account.ReasonThrottled)
 		}
-		if why := unproved(selected, s, countReset); why != "" {
-			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).withWarnings(warnings...)
+		if why, command := unproved(selected, s, countReset); why != "" {
+			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).WithAction(command).withWarnings(warnings...)
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
@@ -64,21 +66,21 @@ func releaseFields(side account.Side, countReset bool) engine.Fields {
 	return engine.Fields{"action": "release", "account": side, "count_reset": countReset}
 }
 
-// unproved returns the message of a released password or token that Oracle has not accepted since, or "". A hold also ends if the test
-// gets no answer, or if a token is refused for another reason.
-func unproved(before, after estate.Status, countReset bool) string {
+// unproved returns the message and action of a released password or token that Oracle has not accepted since, or "". A hold also ends if
+// the test gets no answer, or if a token is refused for another reason.
+func unproved(before, after estate.Status, countReset bool) (message, command string) {
 	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
-		return after.Token.Message
+		return after.Token.Message, after.Token.Action
 	}
 	for _, side := range heldSides(before) {
 		was, is := accountOn(side, before), accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
 		if was.Held && !before.RotationOpen() && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
-			return is.Message
+			return is.Message, is.Action
 		}
 	}
-	return ""
+	return "", ""
 }
 
 func isLater(a, b *time.Time) bool { return a != nil && (b == nil || a.After(*b)) }
@@ -118,7 +120,8 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 			case d.Type != fusionDirectory:
 				return Resultf(Skipped, "is held: ask an administrator to run vault write %s/%s/reconcile action=release", d.Mount, path)
 			case !wholePod:
-				return Resultf(Skipped, "is held: to release it, select its whole pod with --pod %s", d.URL)
+				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
+					WithAction(fmt.Sprintf("oracle-financials-agent release --mount %s --pod %s", d.Mount, d.URL))
 			case dryRun:
 				return Resultf(Planned, "would test its password with one login")
 			}
@@ -130,7 +133,7 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 			case err != nil:
 				return Failure(err)
 			case d.State == account.DirectoryHeld:
-				return Resultf(Failed, "still held: %s", d.Message)
+				return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
 			}
 			return Resultf(Done, "released; the state is %s", d.State)
 		}})

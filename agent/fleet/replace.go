@@ -53,7 +53,8 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 	if dryRun {
 		return Resultf(Planned, "would replace the proxy's password")
 	}
-	return Resultf(Done, "replaced the proxy's password").withWarnings("programs that log in to the proxy need the new password from connector/")
+	return Resultf(Done, "replaced the proxy's password").
+		withWarnings("programs that log in to the proxy need its new password: vault read " + s.Mount + "/connector/NAME")
 }
 
 // newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read, it

@@ -1,6 +1,7 @@
 package fleet
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -48,6 +49,7 @@ type Result struct {
 	Outcome  Outcome  `json:"result"`
 	Message  string   `json:"message"`
 	Warnings []string `json:"warnings,omitempty"`
+	Action   string   `json:"action,omitempty"` // the repair as a shell command
 
 	throttled bool // Oracle answered 429, so the runner repeats the task
 }
@@ -55,6 +57,12 @@ type Result struct {
 // Resultf returns a result with a formatted message.
 func Resultf(outcome Outcome, format string, args ...any) Result {
 	return Result{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
+}
+
+// WithAction returns r with the command that repairs its problem, unless r has one already.
+func (r Result) WithAction(command string) Result {
+	r.Action = cmp.Or(r.Action, command)
+	return r
 }
 
 func (r Result) withWarnings(warnings ...string) Result {
@@ -76,7 +84,7 @@ func (r Result) and(next Result) Result {
 	if next.Message != "" {
 		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
 	}
-	return r.withWarnings(next.Warnings...)
+	return r.withWarnings(next.Warnings...).WithAction(next.Action)
 }
 
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
@@ -138,12 +146,13 @@ func (r Report) WriteJSON(w io.Writer, now time.Time) error {
 	}{Schema, now.UTC().Format(time.RFC3339), r.counts(), r})
 }
 
-// WriteText writes a table, each distinct warning once, a summary and the notes. Problems come last in the table, where they
+// WriteText writes a table, each distinct warning and action once, a summary and the notes. Problems come last in the table, where they
 // stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
 func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	var text strings.Builder
-	var summary, warnings []string
-	warned, counts := map[string][]string{}, r.counts()
+	var summary []string
+	var warnings, actions sharedTexts
+	counts := r.counts()
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
 	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
@@ -159,17 +168,18 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 			}
 			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(result.Name), outcome, output.Line(result.Message))
 			for _, warning := range result.Warnings {
-				if warned[warning] == nil {
-					warnings = append(warnings, warning)
-				}
-				warned[warning] = append(warned[warning], result.Name)
+				warnings.add(warning, result.Name)
 			}
+			actions.add(result.Action, result.Name)
 		}
 	}
 	_ = table.Flush() // a strings.Builder cannot fail
 	text.WriteString("\n")
-	for _, warning := range warnings {
-		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warned[warning])+": "+warning))
+	for _, warning := range warnings.texts {
+		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warnings.names[warning])+": "+warning))
+	}
+	for _, action := range actions.texts {
+		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.Line(Abbreviate(actions.names[action])), output.Command(action))
 	}
 	if len(summary) > 0 {
 		fmt.Fprintf(&text, "%s.\n", strings.Join(summary, ", "))
@@ -182,6 +192,25 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	}
 	_, err := io.WriteString(w, text.String())
 	return err
+}
+
+// sharedTexts collects distinct texts in the order of their first use, each with the names of the results that have it.
+type sharedTexts struct {
+	texts []string
+	names map[string][]string
+}
+
+func (s *sharedTexts) add(text, name string) {
+	if text == "" {
+		return
+	}
+	if s.names == nil {
+		s.names = map[string][]string{}
+	}
+	if s.names[text] == nil {
+		s.texts = append(s.texts, text)
+	}
+	s.names[text] = append(s.names[text], name)
 }
 
 // Abbreviate joins the first five names, and counts the rest.

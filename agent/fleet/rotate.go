@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -32,9 +33,13 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 	case !settings.HasPassword:
 		return Resultf(Unchanged, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
-		return Resultf(Skipped, "cannot be rotated without a directory: add one with set directory=NAME")
+		return Resultf(Skipped, "cannot be rotated until it has a directory: vault patch %s/integrations/%s directory=NAME", s.Mount, s.Name)
 	}
-	return r.ensureRotations(ctx, s, 1, dryRun)
+	result := r.ensureRotations(ctx, s, 1, dryRun)
+	if result.Outcome == Unchanged && s.Critical() {
+		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithAction(s.Action)
+	}
+	return result
 }
 
 // replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
@@ -66,7 +71,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
 	switch {
 	case s.Phase == account.PhaseUnresolved:
-		return Resultf(Skipped, "%s", s.Message)
+		return Resultf(Skipped, "%s", s.Message).WithAction(s.Action)
 	case s.RotationOpen() && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
 	case s.RotationOpen():
@@ -116,9 +121,9 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	case s.RotationOpen():
 		_, rotating := rotatingAccount(s)
 		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message).
-			throttledIf(rotating.Reason == account.ReasonThrottled)
+			WithAction(rotating.Action).throttledIf(rotating.Reason == account.ReasonThrottled)
 	case s.Phase == account.PhaseUnresolved:
-		return s, Resultf(Failed, "%s", s.Message)
+		return s, Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
 	case s.Version == before.Version && !before.RotationOpen():

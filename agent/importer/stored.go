@@ -19,6 +19,7 @@ type storedAccount struct {
 	State    account.State  `json:"state"`
 	Reason   account.Reason `json:"reason"`
 	Message  string         `json:"message"`
+	Action   string         `json:"action"`
 	Refused  bool           `json:"password_refused"`
 	Standby  *storedAccount `json:"standby"`
 
@@ -62,7 +63,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 	stored := storedAccounts(s)
 	if s.Access == account.AccessToken {
 		if stored[0].unusable() {
-			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message)
+			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message).WithAction(s.Action)
 		}
 		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
 	}
@@ -73,7 +74,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
 		case a.unusable():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
-				a.Username, a.Message, t.patchCommand(s, a.field+"=@FILE")))
+				a.Username, a.Message, t.patchCommand(s, a.field+"=@FILE")).WithAction(a.Action))
 		case field != "":
 			steps = append(steps, fleet.Resultf(fleet.Unchanged, "the password of %s was not compared: if it changed, run %s",
 				a.Username, t.patchCommand(s, a.field+"=@FILE")))

@@ -60,9 +60,19 @@ func Import(
 	}
 	if created {
 		report.Notes = append(report.Notes, "Imported users do not rotate. Once their applications read from this engine, "+
-			"switch rotation on: oracle-financials-agent set NAME... auto_rotate=true")
+			"switch rotation on: oracle-financials-agent set --mount "+t.mount+" NAME... auto_rotate=true")
+	}
+	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
+		report.Notes = append(report.Notes, "A user for which the source names no modules is verified and checked with GL alone, "+
+			"and is refused if it may not read GL. To name its modules, add a column modules, or a flag such as --set modules=AP.")
 	}
 	return report
+}
+
+// getsDefaultModule reports whether u is a new user whose modules are left to the engine.
+func (t *target) getsDefaultModule(u User) bool {
+	_, stored := t.integrationOf(u)
+	return u.Err == nil && !stored && u.get("modules") == ""
 }
 
 func byAccount(mount estate.Mount) map[account.ID]estate.Status {

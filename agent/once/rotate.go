@@ -1,6 +1,7 @@
 package once
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -18,7 +19,7 @@ type Outcome string
 // The outcomes.
 const (
 	Rotated    Outcome = "rotated"    // applications now get a new password
-	NotRotated Outcome = "nothing"    // applications still get the old password
+	NotRotated Outcome = "nothing"    // the rotation failed, or changed nothing
 	Unresolved Outcome = "unresolved" // it is unknown which password is valid, and an operator must decide
 	Running    Outcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
 )
@@ -27,6 +28,7 @@ const (
 type Rotation struct {
 	Status  estate.Status
 	Outcome Outcome
+	Changed bool // the credential's version is not the one from before the rotation
 }
 
 // Update reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
@@ -35,8 +37,8 @@ type Update struct {
 	Warnings []string
 }
 
-// Rotate rotates an integration's password, and waits until the rotation or ctx ends. It calls report for each new phase. An
-// error means that the rotation did not start, or that its result is unknown.
+// Rotate rotates an integration's password, and waits until the rotation ends or needs a person, or until ctx ends. It calls report for
+// each new phase. An error means that the rotation did not start, or that its result is unknown.
 func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rotation, error) {
 	before, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil {
@@ -48,15 +50,21 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 	}
 	report(Update{now.Phase, warnings})
 	phase := now.Phase
-	reportPhase := func(s estate.Status) bool {
+	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
 			phase = s.Phase
 			report(Update{Phase: phase})
 		}
-		return true
+		return !awaitsPerson(s)
 	}
-	now, err = AwaitRotation(ctx, e, name, now, rotatePause, reportPhase, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: now, Outcome: outcome(before, now)}, err
+	now, err = AwaitRotation(ctx, e, name, now, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
+	return Rotation{Status: now, Outcome: outcome(before, now), Changed: now.Version != before.Version}, err
+}
+
+// awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
+func awaitsPerson(s estate.Status) bool {
+	rotating := cmp.Or(s.Standby, &s)
+	return s.Phase == account.PhaseUnverified && rotating.Held && (rotating.HeldUntil == nil || rotating.State == account.StateLocked)
 }
 
 // AwaitRotation polls an integration whose status is s until its rotation is no longer open, keepWaiting returns false, or ctx ends.
@@ -98,10 +106,12 @@ func outcome(before, now estate.Status) Outcome {
 		return Unresolved
 	case now.RotationOpen():
 		return Running
+	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
+		return NotRotated
 	}
 	// If the rotation was already running, before.Version may include its new password. So also count an end without error as success.
 	resumed := before.Phase != account.PhaseIdle && before.Phase != ""
-	if now.Version > before.Version || promoted(before, now) || resumed && now.RotationError == "" {
+	if now.Version > before.Version || promoted(before, now) || resumed {
 		return Rotated
 	}
 	return NotRotated

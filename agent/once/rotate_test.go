@@ -26,6 +26,12 @@ func statusIn(phase account.Phase, version int64, change ...func(*estate.Status)
 
 func failed(s *estate.Status) { s.RotationError = "directory_refused: no" }
 
+func held(s *estate.Status) { s.Held = true }
+
+func standby(change ...func(*estate.Status)) func(*estate.Status) {
+	return func(s *estate.Status) { s.Standby = new(statusIn("", 0, change...)) }
+}
+
 func promotedAt(hour int) func(*estate.Status) {
 	return func(s *estate.Status) {
 		at := time.Date(2026, 11, 23, hour, 0, 0, 0, time.UTC)
@@ -68,6 +74,19 @@ func TestRotate(t *testing.T) {
 			once.Unresolved, "", "sent! unresolved", 2 * time.Second,
 		},
 		"not verified in time": {answers{statusIn(idle, 3), statusIn(unverified, 4)}, once.Running, "", "unverified!", time.Minute},
+		"waits for an unlock":  {answers{statusIn(idle, 3), statusIn(unverified, 4, held)}, once.Running, "", "unverified!", 0},
+		"the standby waits for an unlock": {
+			answers{statusIn(idle, 3), statusIn(unverified, 3, standby(held))},
+			once.Running, "", "unverified!", 0,
+		},
+		"only the other account of a pair is held": {
+			answers{statusIn(idle, 3), statusIn(unverified, 3, held, standby()), statusIn(idle, 4)},
+			once.Rotated, "", "unverified! idle", 2 * time.Second,
+		},
+		"the new password is taken back": {
+			answers{statusIn(idle, 3), statusIn(unverified, 4), statusIn(idle, 5, failed)},
+			once.NotRotated, "", "unverified! idle", 2 * time.Second,
+		},
 		"resumed rotation succeeds": {
 			answers{statusIn(unverified, 4), statusIn(unverified, 4), statusIn(idle, 4)},
 			once.Rotated, "", "unverified! idle", 2 * time.Second,

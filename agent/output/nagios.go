@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -49,8 +48,12 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 	for _, fault := range e.Faults {
 		long = append(long, e.fault(fault))
 	}
+	long = append(long, more...)
+	for _, note := range e.notes() {
+		long = append(long, note.text)
+	}
 	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
-	_, err := io.WriteString(w, first+longText(slices.Concat(long, more, e.notes()), outputBytes-len(first)))
+	_, err := io.WriteString(w, first+longText(long, outputBytes-len(first)))
 	return err
 }
 

@@ -76,7 +76,7 @@ func (e Estate) explain(p estate.Problem) []line {
 
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
 // and changed roles.
-func (e Estate) notes() []string {
+func (e Estate) notes() []line {
 	var failed, off, changed []estate.Status
 	for _, s := range e.Statuses {
 		if s.Failures > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
@@ -89,21 +89,24 @@ func (e Estate) notes() []string {
 			changed = append(changed, s)
 		}
 	}
-	var notes []string
+	var notes []line
 	if len(failed) > 0 {
-		notes = append(notes, fmt.Sprintf("The last check had no result for %s, so the state is from before: %s. Run check to see why.",
-			count(len(failed), "integration"), e.names(failed)))
+		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
+			count(len(failed), "integration"), e.names(failed))})
 	}
 	if len(off) > 0 {
-		notes = append(notes, fmt.Sprintf("Scheduled rotation is off for %s: %s. Set auto_rotate=true once applications read the password from this engine.",
-			count(len(off), "integration"), e.names(off)))
+		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
+			"from this engine:", count(len(off), "integration"), e.names(off))})
+		turnOn := fmt.Sprintf("vault patch %s/integrations/%s auto_rotate=true", off[0].Mount, off[0].Name)
+		notes = append(notes, line{text: turnOn, command: true})
 	}
 	if len(changed) > maxListed {
-		return append(notes, fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.", len(changed), e.names(changed)))
+		return append(notes, line{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
+			len(changed), e.names(changed))})
 	}
 	for _, s := range changed {
-		notes = append(notes, fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
-			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange))
+		notes = append(notes, line{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
+			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange)})
 	}
 	return notes
 }

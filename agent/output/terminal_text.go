@@ -10,6 +10,9 @@ import (
 // Line returns text as a single line that is safe to print.
 func Line(text string) string { return plain(text) }
 
+// Command returns a shell command as a single line that is safe to print. Unlike Line, it keeps the spaces within quotes.
+func Command(text string) string { return printable(text) }
+
 // plain is like printable, but also collapses white space.
 func plain(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }
 

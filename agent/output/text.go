@@ -33,7 +33,8 @@ func (e Estate) empty(w io.Writer) error {
 	if len(e.Mounts) > 0 {
 		where, mount = " in "+plain(strings.Join(e.Mounts, ", ")), plain(e.Mounts[0])
 	}
-	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one with: vault write %s/integrations/NAME\n", where, mount)
+	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
+		"  vault write %s/integrations/NAME server_url=URL username=USER password=@FILE\n", where, mount)
 	return err
 }
 
@@ -89,7 +90,10 @@ func (e Estate) writeProblems(w io.Writer, style Style) error {
 		}
 	}
 	for _, note := range e.notes() {
-		fmt.Fprintf(&text, "\n%s\n", wrap(plain(note), "", style.Width))
+		if !note.command {
+			text.WriteString("\n")
+		}
+		fmt.Fprintln(&text, note.format("", style))
 	}
 	fmt.Fprintf(&text, "\n%s.\n", e.summary())
 	_, err := io.WriteString(w, text.String())

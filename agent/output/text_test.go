@@ -201,19 +201,20 @@ func TestControlCharactersAreRemoved(t *testing.T) {
 
 func TestOutputWithoutIntegrations(t *testing.T) {
 	t.Parallel()
+	const fields = " server_url=URL username=USER password=@FILE\n"
 	for name, test := range map[string]struct {
 		e    output.Estate
 		want string
 	}{
 		"one mount": {
 			output.Estate{Mounts: []string{"of"}},
-			"There are no integrations in of yet. Add the first one with: vault write of/integrations/NAME\n",
+			"There are no integrations in of yet. Add the first one:\n  vault write of/integrations/NAME" + fields,
 		},
 		"two mounts": {
 			output.Estate{Mounts: []string{"of", "og"}},
-			"There are no integrations in of, og yet. Add the first one with: vault write of/integrations/NAME\n",
+			"There are no integrations in of, og yet. Add the first one:\n  vault write of/integrations/NAME" + fields,
 		},
-		"no mount":         {output.Estate{}, "There are no integrations yet. Add the first one with: vault write oracle-financials/integrations/NAME\n"},
+		"no mount":         {output.Estate{}, "There are no integrations yet. Add the first one:\n  vault write oracle-financials/integrations/NAME" + fields},
 		"unreadable mount": {output.Estate{Faults: []output.Fault{{Mount: "of", Message: "away"}}}, ""},
 	} {
 		if got := render(t, test.e, output.Text, output.Style{}); got != test.want {

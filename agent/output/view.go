@@ -124,7 +124,10 @@ func expires(subject string, at *time.Time, now time.Time) string {
 }
 
 func lastCheckText(s estate.Status, now time.Time) string {
-	if s.LastCheck == nil {
+	switch {
+	case s.LastCheck == nil && s.Version > 1:
+		return "none since the credential changed"
+	case s.LastCheck == nil:
 		return "none yet"
 	}
 	text := minute(*s.LastCheck) + ", " + ago(s.LastCheck, now)

@@ -80,7 +80,8 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	var unverified []output.Fault
 	for _, answer := range answers {
 		if answer.Status.NoResult && !answer.Status.Critical() {
-			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
+			advice := strings.TrimSpace(answer.Status.Message + " " + answer.Status.Action)
+			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+advice)
 			unverified = append(unverified, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true})
 			continue
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -116,7 +117,7 @@ func explainLostResponse(name once.Name, err error) error {
 	status := engine.FaultOf(err).Status
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
 	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) && !notRouted {
-		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again",
+		return fmt.Errorf("it is not known whether the rotation started (%w): when Vault is available again, run %s status --mount %s %s",
 			err, program, name.Mount, name.Name)
 	}
 	return err
@@ -127,15 +128,17 @@ func describeOutcome(result once.Rotation) string {
 	case once.Rotated:
 		return fmt.Sprintf("rotated; version %d is the current password", result.Status.Version)
 	case once.NotRotated:
-		if result.Status.RotationError != "" {
-			return "not rotated, the old password stays current: " + result.Status.RotationError
+		text := "not rotated, the old password stays current"
+		if result.Changed {
+			text = fmt.Sprintf("the rotation failed, and version %d is the current password", result.Status.Version)
 		}
-		return "not rotated, the old password stays current"
+		return strings.TrimSuffix(text+": "+result.Status.RotationError, ": ")
 	case once.Unresolved:
 		return "it is not known which password is current: the status below says what to do"
 	case once.Running:
 	}
-	return "not finished yet; the rotation continues in Vault, and the command status shows its result"
+	return fmt.Sprintf("not finished yet; the rotation continues in Vault, and this shows its result: %s status --mount %s %s",
+		program, result.Status.Mount, result.Status.Name)
 }
 
 // rotateCode returns the exit code for the rotation of one named integration.
