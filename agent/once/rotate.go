@@ -49,7 +49,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return classifyError(ctx, e, name, report, err)
 	}
 	report(Update{now.Phase, warnings})
-	phase := now.Phase
+	phase, waited := now.Phase, now.RotationOpen()
 	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
 			phase = s.Phase
@@ -58,7 +58,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return !awaitsPerson(s)
 	}
 	now, err = AwaitRotation(ctx, e, name, now, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: now, Outcome: outcome(before, now), Changed: now.Version != before.Version}, err
+	return Rotation{Status: now, Outcome: outcome(before, now, waited), Changed: now.Version != before.Version}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
@@ -99,8 +99,9 @@ func classifyError(ctx context.Context, e Engine, name Name, report func(Update)
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// outcome derives a rotation's outcome by comparing the current status with the status before the rotation.
-func outcome(before, now estate.Status) Outcome {
+// outcome derives a rotation's outcome by comparing the current status with the status before the rotation. If the command has waited,
+// a higher version proves nothing, because a person may have ended the rotation by storing a password.
+func outcome(before, now estate.Status, waited bool) Outcome {
 	switch {
 	case now.Phase == account.PhaseUnresolved:
 		return Unresolved
@@ -108,10 +109,7 @@ func outcome(before, now estate.Status) Outcome {
 		return Running
 	case now.RotationError != "": // the version also rises if a rotation serves its password and then takes it back
 		return NotRotated
-	}
-	// If the rotation was already running, before.Version may include its new password. So also count an end without error as success.
-	resumed := before.Phase != account.PhaseIdle && before.Phase != ""
-	if now.Version > before.Version || promoted(before, now) || resumed {
+	case promoted(before, now), verified(before, now), !waited && now.Version > before.Version:
 		return Rotated
 	}
 	return NotRotated
@@ -119,4 +117,10 @@ func outcome(before, now estate.Status) Outcome {
 
 func promoted(before, now estate.Status) bool {
 	return now.LastRotation != nil && (before.LastRotation == nil || now.LastRotation.After(*before.LastRotation))
+}
+
+// verified reports whether a login has verified the password that an earlier rotation was already serving.
+func verified(before, now estate.Status) bool {
+	served := before.Phase == account.PhaseUnverified && before.Standby == nil && before.LastRotation != nil
+	return served && now.Version == before.Version && now.LastSuccess != nil && !now.LastSuccess.Before(*before.LastRotation)
 }

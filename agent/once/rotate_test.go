@@ -26,6 +26,8 @@ func statusIn(phase account.Phase, version int64, change ...func(*estate.Status)
 
 func failed(s *estate.Status) { s.RotationError = "directory_refused: no" }
 
+func loggedIn(s *estate.Status) { s.LastSuccess = new(time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)) }
+
 func held(s *estate.Status) { s.Held = true }
 
 func standby(change ...func(*estate.Status)) func(*estate.Status) {
@@ -58,7 +60,7 @@ func TestRotate(t *testing.T) {
 	}{
 		"succeeds at once": {answers{statusIn(idle, 3), statusIn(idle, 4)}, once.Rotated, "", "idle!", 0},
 		"succeeds later": {
-			answers{statusIn(idle, 3), statusIn(prepared, 3), statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 4)},
+			answers{statusIn(idle, 3), statusIn(prepared, 3), statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 4, promotedAt(2))},
 			once.Rotated, "", "prepared! sent idle", 6 * time.Second,
 		},
 		"fails at once": {
@@ -80,7 +82,7 @@ func TestRotate(t *testing.T) {
 			once.Running, "", "unverified!", 0,
 		},
 		"only the other account of a pair is held": {
-			answers{statusIn(idle, 3), statusIn(unverified, 3, held, standby()), statusIn(idle, 4)},
+			answers{statusIn(idle, 3), statusIn(unverified, 3, held, standby()), statusIn(idle, 4, promotedAt(2))},
 			once.Rotated, "", "unverified! idle", 2 * time.Second,
 		},
 		"the new password is taken back": {
@@ -88,8 +90,16 @@ func TestRotate(t *testing.T) {
 			once.NotRotated, "", "unverified! idle", 2 * time.Second,
 		},
 		"resumed rotation succeeds": {
-			answers{statusIn(unverified, 4), statusIn(unverified, 4), statusIn(idle, 4)},
+			answers{statusIn(unverified, 4, promotedAt(1)), statusIn(unverified, 4), statusIn(idle, 4, promotedAt(1), loggedIn)},
 			once.Rotated, "", "unverified! idle", 2 * time.Second,
+		},
+		"a person keeps the old password": {
+			answers{statusIn(unverified, 3), statusIn(unverified, 3), statusIn(idle, 3, loggedIn)},
+			once.NotRotated, "", "unverified! idle", 2 * time.Second,
+		},
+		"a person stores another password": {
+			answers{statusIn(idle, 3), statusIn(unverified, 3), statusIn(idle, 4, loggedIn)},
+			once.NotRotated, "", "unverified! idle", 2 * time.Second,
 		},
 		"resumed rotation fails": {
 			answers{statusIn(sent, 3), statusIn(sent, 3), statusIn(idle, 3, failed)},
@@ -99,7 +109,10 @@ func TestRotate(t *testing.T) {
 		"the first promotion":                {answers{statusIn(idle, 3), statusIn(idle, 3, promotedAt(2))}, once.Rotated, "", "idle!", 0},
 		"status without a phase":             {answers{statusIn("", 3), statusIn("", 3)}, once.NotRotated, "", "!", 0},
 		"Vault is briefly unavailable": {
-			answers{statusIn(idle, 3), statusIn(sent, 3), fault(engine.Unreachable), fault(engine.Sealed), fault(engine.Standby), statusIn(idle, 4)},
+			answers{
+				statusIn(idle, 3), statusIn(sent, 3), fault(engine.Unreachable), fault(engine.Sealed), fault(engine.Standby),
+				statusIn(idle, 4, promotedAt(2)),
+			},
 			once.Rotated, "", "sent! idle", 8 * time.Second,
 		},
 		"Vault stays unavailable":     {answers{statusIn(idle, 3), statusIn(sent, 3), fault(engine.Sealed)}, once.Running, "", "sent!", time.Minute},
