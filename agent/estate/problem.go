@@ -64,7 +64,8 @@ func (p Problem) Hint() string {
 	if len(p) == 1 || !slices.Contains(refused, p[0].Reason) || !slices.ContainsFunc(p, func(s Status) bool { return s.Directory != "" }) {
 		return ""
 	}
-	return "If the environment was refreshed, one command replaces all passwords of the pod: see oracle-financials-agent recover --help."
+	return "If the environment was refreshed, `" + Command("recover", p[0].Mount, "--pod", p[0].Pod(), "--before", "now") +
+		"` replaces all passwords of the pod."
 }
 
 // Pod returns the host and port of ServerURL, which the engine has normalized.

@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // CheckOnePod returns an error if the integrations are on several pods. This stops a name pattern that was meant for a test pod from
@@ -131,8 +132,7 @@ func lacksModule(s estate.Status) bool {
 	return false
 }
 
-// directoryAdvice returns repair instructions if the integration's directory cannot log in to Oracle, and otherwise "". If a command
-// helps that the instructions do not contain, it returns that too.
+// directoryAdvice returns repair instructions and their command if the integration's directory cannot log in to Oracle, and otherwise "".
 func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, command string) {
 	var d estate.Directory
 	path := "directories/" + s.Directory
@@ -142,8 +142,8 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, 
 	if d.Type != fusionDirectory {
 		return path + ": " + d.Message, d.Action
 	}
-	return fmt.Sprintf("set a new password for the directory's user in Fusion, and run this command again after an administrator has stored it: "+
-		"vault write %s/%s/reconcile action=adopt password=@FILE", s.Mount, path), ""
+	return "set a new password for the directory's user in Fusion, and run this command again after an administrator has stored it",
+		shell.WithSecret("New password", shell.Mount(s.Mount).Write(path+"/reconcile", "action=adopt", "password=-"))
 }
 
 // explainFailure replaces the result of a failed rotation with repair advice if the directory cannot log in or the user no longer exists.
@@ -158,7 +158,7 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 	}
 	_, missing := rotatingAccount(now)
 	return Resultf(Failed, "the pod no longer has the user %s: create it with its roles and any password and run this command again, "+
-		"or run vault delete %s/integrations/%s", cmp.Or(missing.Username, s.Username), s.Mount, s.Name)
+		"or run `vault delete %s`", cmp.Or(missing.Username, s.Username), shell.Quote(s.Mount+"/integrations/"+s.Name))
 }
 
 // verifyToken checks that the integration's tokens work. The result is Unchanged if an earlier run has found that too.

@@ -2,13 +2,13 @@ package fleet
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Release returns the action that tries to lift the hold on an account's logins by sending one test login. By setting countReset,
@@ -118,10 +118,11 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: func(ctx context.Context, dryRun bool) Result {
 			switch {
 			case d.Type != fusionDirectory:
-				return Resultf(Skipped, "is held: ask an administrator to run vault write %s/%s/reconcile action=release", d.Mount, path)
+				return Resultf(Skipped, "is held, and only an administrator can release it").
+					WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
 			case !wholePod:
 				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-					WithAction(fmt.Sprintf("oracle-financials-agent release --mount %s --pod %s", d.Mount, d.URL))
+					WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
 			case dryRun:
 				return Resultf(Planned, "would test its password with one login")
 			}

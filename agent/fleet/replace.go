@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Replace returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
@@ -54,7 +55,7 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 		return Resultf(Planned, "would replace the proxy's password")
 	}
 	return Resultf(Done, "replaced the proxy's password").
-		withWarnings("programs that log in to the proxy need its new password: vault read " + s.Mount + "/connector/NAME")
+		withWarnings("programs that log in to the proxy need its new password, which `" + shell.Mount(s.Mount).Read("connector/"+s.Name) + "` shows")
 }
 
 // newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read, it

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 const (
@@ -33,7 +34,8 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 	case !settings.HasPassword:
 		return Resultf(Unchanged, "has no password")
 	case settings.Directory == "" && !settings.SelfManaged:
-		return Resultf(Skipped, "cannot be rotated until it has a directory: vault patch %s/integrations/%s directory=NAME", s.Mount, s.Name)
+		return Resultf(Skipped, "cannot be rotated until it has a directory: name one with `%s`",
+			shell.Mount(s.Mount).Patch("integrations/"+s.Name, "directory=NAME"))
 	}
 	result := r.ensureRotations(ctx, s, 1, dryRun)
 	if result.Outcome == Unchanged && s.Critical() {
@@ -58,8 +60,8 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
-	return Resultf(Skipped, "has no directory: set a new password for %s in Fusion, then run vault patch %s/integrations/%s password=@FILE",
-		settings.Username, s.Mount, s.Name)
+	return Resultf(Skipped, "has no directory: set a new password for %s in Fusion, and then store it", settings.Username).
+		WithAction(shell.WithSecret("New password", shell.Mount(s.Mount).Patch("integrations/"+s.Name, "password=-")))
 }
 
 // ensureRotations rotates until the integration has had the wanted number of rotations since the cutoff.

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // A storedAccount is an account of an existing integration, as its status shows it.
@@ -131,6 +132,7 @@ func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, fiel
 	return fleet.Resultf(outcome, "%v", u.errorf(field, "%s, and was not taken: to make it the standby, run %s", problem, t.patchCommand(s, fields)))
 }
 
+// patchCommand returns the command that changes fields of s, in backticks for use in a sentence.
 func (t *target) patchCommand(s estate.Status, fields string) string {
-	return fmt.Sprintf("vault patch %s/integrations/%s %s", t.mount, s.Name, fields)
+	return "`" + shell.Mount(t.mount).Patch("integrations/"+s.Name, fields) + "`"
 }

@@ -40,16 +40,16 @@ func Import(
 	for i, u := range source.Users {
 		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
 	}
-	report, created := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}, false
+	report, created := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}, ""
 	for i, u := range source.Users {
 		result := &report.Results[i]
 		switch s, found := t.integrationOf(u); {
 		case found:
 			result.Name = s.Name
 		case result.Outcome == fleet.Done:
-			result.Name, created = u.name(), true
+			result.Name, created = u.name(), u.name()
 		case result.Outcome == fleet.Planned:
-			result.Name, created = cmp.Or(u.label(), u.Where), true
+			result.Name, created = cmp.Or(u.label(), u.Where), cmp.Or(u.label(), "NAME")
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}
@@ -58,13 +58,13 @@ func Import(
 			result.Message = u.Where + ": " + result.Message
 		}
 	}
-	if created {
-		report.Notes = append(report.Notes, "Imported users do not rotate. Once their applications read from this engine, "+
-			"switch rotation on: oracle-financials-agent set --mount "+t.mount+" NAME... auto_rotate=true")
+	if created != "" {
+		report.Notes = append(report.Notes, "Imported users do not rotate. Turn rotation on for each once its applications read from this "+
+			"engine, as in `"+estate.Command("set", t.mount, created)+" auto_rotate=true`.")
 	}
 	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
-		report.Notes = append(report.Notes, "A user for which the source names no modules is verified and checked with GL alone, "+
-			"and is refused if it may not read GL. To name its modules, add a column modules, or a flag such as --set modules=AP.")
+		report.Notes = append(report.Notes, "The engine tries only the module GL for users without modules, and refuses those that may not read it. "+
+			"Name other modules in a column or key called modules, or with a flag such as --set modules=AP.")
 	}
 	return report
 }

@@ -67,7 +67,7 @@ func nagiosLine(l line, s estate.Status) string {
 	}
 	const label = "What to do: "
 	if strings.ContainsAny(l.text, nagiosSpecial) || len(label+l.text) > lineBytes {
-		return label + fmt.Sprintf("oracle-financials-agent status --mount %s %s", s.Mount, s.Name)
+		return label + estate.Command("status", s.Mount, s.Name)
 	}
 	return label + l.text
 }

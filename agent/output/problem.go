@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // maxListed limits the names and owners listed in a sentence. The table and the JSON output contain them all.
@@ -97,7 +98,7 @@ func (e Estate) notes() []line {
 	if len(off) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
 			"from this engine:", count(len(off), "integration"), e.names(off))})
-		turnOn := fmt.Sprintf("vault patch %s/integrations/%s auto_rotate=true", off[0].Mount, off[0].Name)
+		turnOn := shell.Mount(off[0].Mount).Patch("integrations/"+off[0].Name, "auto_rotate=true")
 		notes = append(notes, line{text: turnOn, command: true})
 	}
 	if len(changed) > maxListed {

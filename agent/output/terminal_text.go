@@ -1,6 +1,7 @@
 package output
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -66,6 +67,9 @@ func clip(text string, to int) string {
 	return text
 }
 
+// unbreakable matches a word. A command in backticks counts as part of one word, because it could not be pasted from two lines.
+var unbreakable = regexp.MustCompile("(?:`[^`]*`|\\S)+")
+
 // wrap indents text and breaks it between words. The bound argument is the line width in columns, or 0 for no wrapping.
 func wrap(text, indent string, bound int) string {
 	if bound == 0 {
@@ -73,7 +77,7 @@ func wrap(text, indent string, bound int) string {
 	}
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for _, word := range unbreakable.FindAllString(text, -1) {
 		switch {
 		case line == "":
 			line = indent + word

@@ -94,6 +94,16 @@ func TestTableHidesExpiryOfExpiredPassword(t *testing.T) {
 	}
 }
 
+func TestCommandInWarningIsNotWrapped(t *testing.T) {
+	t.Parallel()
+	const command = "`vault write m/reconcile/gl action=release`."
+	s := status(t, "m", "gl", account.SeverityCritical, account.StateRejected, `"warnings":["If it is right, run `+command+`"]`)
+	got := render(t, output.Estate{Statuses: []estate.Status{s}, Detailed: true}, output.Text, output.Style{Width: 40})
+	if !strings.Contains(got, "run\n") || !strings.Contains(got, " "+command+"\n") {
+		t.Error(got)
+	}
+}
+
 func TestActionCanBePasted(t *testing.T) {
 	t.Parallel()
 	const simple, piped = "vault write m/reconcile/gl action=release", `printf %s "$p" | vault patch m/integrations/gl password=- username='A  B'`

@@ -27,15 +27,18 @@ func checkCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check [NAME...]",
 		Short: "Check integrations in Oracle now, each with one login",
-		Long: `Verifies each credential now. A check logs in to Oracle once and reads one row from each finance
-module. After a failed login the lockout guard holds further logins, so that Oracle does not lock
-the account. A check that verified nothing gives the reason on standard error, and is not shown as
-ok. The exit code is then 3, unless something is critical. If one check fails, the others continue.
+		Long: `Verifies each credential now. A check logs in to Oracle once, and reads one row from each finance
+module. After a failed login, the lockout guard holds further logins, so that Oracle does not lock
+the account. If one check fails, the others continue.
+
+A check has no result if Oracle does not answer, or if the guard allows no login. The command then
+says why on standard error, and does not show the integration as ok. It exits with 3, unless an
+integration is critical.
 
 ` + selectionHelp + `
---all checks every integration, even if its check is not due. To run only due checks, use sweep.
 
-The time limit is 15 minutes, or the value of --timeout.`,
+--all checks every integration, even if its check is not due. To run only due checks, use sweep.
+The command stops after 15m, or after the time in --timeout.` + statusCodeHelp,
 		Example: `  oracle-financials-agent check gl-prod
   oracle-financials-agent check gl-prod ap-prod --timeout 90s
   oracle-financials-agent check --all --output json`,
@@ -80,8 +83,10 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	var unverified []output.Fault
 	for _, answer := range answers {
 		if answer.Status.NoResult && !answer.Status.Critical() {
-			advice := strings.TrimSpace(answer.Status.Message + " " + answer.Status.Action)
-			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+advice)
+			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
+			if answer.Status.OK() && answer.Status.Action != "" { // other statuses are shown below, with their action
+				why = strings.TrimSuffix(why, ".") + ". What to do: " + answer.Status.Action
+			}
 			unverified = append(unverified, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true})
 			continue
 		}

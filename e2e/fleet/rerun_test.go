@@ -17,7 +17,7 @@ import (
 func (s *shell) followImport(pod *oraclesim.Server, args string, code int, username, password string) {
 	s.T.Helper()
 	out := s.run("operator", "oracle-financials-agent import --set ca_cert=@ca.pem --set server_url="+pod.URL()+" "+args, code)
-	advice := regexp.MustCompile(`vault patch [^;\n]*`).FindAllString(out, -1)
+	advice := regexp.MustCompile("vault patch [^`]*").FindAllString(out, -1)
 	if len(advice) == 0 {
 		s.T.Fatalf("the import advises no command:\n%s", out)
 	}
