@@ -19,10 +19,11 @@ import (
 const bulkTime = time.Hour
 
 const selectionHelp = `Select integrations by NAME, by a quoted pattern such as 'gl-*', or with --pod, --owner,
---directory, --signer and --state. Different flags must all match; a repeated flag gives
-alternatives. If several mounts have a NAME, write MOUNT/NAME. An empty selection is an error.`
+--directory, --signer and --state. An integration must match all the flags that you give. If you
+repeat a flag, it must match one of the values. If several mounts have the same NAME, write
+MOUNT/NAME. It is an error if no integration matches.`
 
-const bulkHelp = `You can interrupt the command and run it again. The time limit is one hour, or --timeout.
+const bulkHelp = `You can interrupt the command and run it again. It stops after 1h, or after the time in --timeout.
 
 Exit code:
   0  everything succeeded, or needed no change
@@ -32,6 +33,9 @@ Exit code:
 
 // operatorHelp is the last part of the help text of each command that changes the selected integrations.
 const operatorHelp = "\n\nThe command needs an operator's token (deploy/policies/operator.hcl).\n\n" + selectionHelp + "\n\n" + bulkHelp
+
+// timeHelp ends the help of each flag --before.
+const timeHelp = ", which is now or a time such as 2026-11-03T14:00Z"
 
 // selectionFlags adds the selection flags to cmd. The caller sets Names from the arguments.
 func selectionFlags(cmd *cobra.Command, selection *fleet.Selection) {

@@ -18,18 +18,18 @@ func exportCommand(s *settings) *cobra.Command {
 	var from, to string
 	cmd := &cobra.Command{
 		Use:   "export FOLDER",
-		Short: "Export the audit record and an inventory for a period, as CSV and JSON",
+		Short: "Write the audit record and an inventory to CSV and JSON files",
 		Long: `Writes four files to FOLDER, and replaces those of an earlier export:
-  events.csv     rotations, key renewals, changes, changed roles and deletions in the period
+  events.csv     the rotations, key renewals, changes, changed roles and deletions of the period
   inventory.csv  each Oracle user of the period, and whether it complied with its policy
   summary.csv    the period, the totals, the gaps in the record, and what the engine cannot see
-  export.json    all three
+  export.json    the content of the three CSV files, as JSON
 
-The export covers every configured mount, and contains no secret. It needs the Vault policy
-deploy/policies/auditor.hcl or operator.hcl. The time limit is one hour, or --timeout.
+The export covers every configured mount, and contains no secret. The command needs a token with the
+policy deploy/policies/auditor.hcl or operator.hcl. It stops after 1h, or after the time in
+--timeout. If it fails or is interrupted, it leaves no partial file.
 
-The exit code is 0 if the files were written, whatever the verdicts, and 3 if not. An export
-that fails or is interrupted leaves no partial file.`,
+The exit code is 0 if the files were written, even if some users did not comply. Otherwise it is 3.`,
 		Example: `  oracle-financials-agent export audit-2026 --from 2026-01-01 --to 2026-12-31
   oracle-financials-agent export --dry-run --from 2026-10-01`,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -57,7 +57,7 @@ that fails or is interrupted leaves no partial file.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&from, "from", "", "first `DATE` of the period in UTC, or an RFC 3339 time (default: since the record is complete)")
+	cmd.Flags().StringVar(&from, "from", "", "first `DATE` of the period in UTC, or an RFC 3339 time (default: the start of the complete record)")
 	cmd.Flags().StringVar(&to, "to", "", "last `DATE` of the period in UTC, or the RFC 3339 time before which it ends (default: now)")
 	s.dryRunFlag(cmd)
 	return cmd

@@ -60,3 +60,24 @@ func TestHelpExamplesParse(t *testing.T) {
 		}
 	})
 }
+
+func TestHelpIsReadable(t *testing.T) {
+	t.Parallel()
+	everyCommand(func(cmd *cobra.Command) {
+		if cmd.IsAvailableCommand() && cmd.Parent() == cmd.Root() && cmd.GroupID == "" {
+			t.Errorf("%s is in no group", cmd.CommandPath())
+		}
+		usage := cmd.UsageString()
+		if strings.Contains(usage, "[=") || !strings.Contains(usage, "--help") {
+			t.Errorf("%s does not show its switches by name alone:\n%s", cmd.CommandPath(), usage)
+		}
+		if strings.Contains(cmd.CommandPath(), "completion") { // cobra writes this help
+			return
+		}
+		for line := range strings.SplitSeq(cmd.Long+"\n"+strings.Replace(usage, cmd.Example, "", 1), "\n") {
+			if len(line) > helpColumns {
+				t.Errorf("%s has a line of %d columns: %s", cmd.CommandPath(), len(line), line)
+			}
+		}
+	})
+}

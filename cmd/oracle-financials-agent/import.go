@@ -17,25 +17,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/importer"
 )
 
-const importHelp = `Creates an integration for each row of a CSV file, or for each secret in a KV folder (version 1
-or 2, with subfolders). FILE can be - for standard input. The limits are 8 MiB and 10,000 users.
+const importHelp = `Creates an integration for each row of a CSV file, or for each secret in a folder of Vault's KV
+engine and its subfolders. Both versions of KV work. To read standard input, give - as FILE. One
+import takes up to 8 MiB and 10,000 users.
 
-Each user is verified by a login, and a bad row does not stop the others. A user that is already
-stored gets the new password only if Oracle refuses the stored one. Imported users do not rotate
-until you set auto_rotate=true.
+The engine verifies each user with a login, and a bad row does not stop the others. If a user is
+already stored, it gets the imported password only if Oracle refuses the stored one. Imported users
+do not rotate until you set auto_rotate=true.
 
-Columns and keys are matched to these fields in any letter case:
+The names of columns and keys are matched to these fields, in any letter case:
   required  server_url, username, password
   optional  name, password_set_time, owner, description, modules, policy, directory, signer,
             standby_username, standby_password, timeout, retry_attempts, proxy_url, ca_cert
 
-The exports of KeePass, KeePassXC, Bitwarden, 1Password, LastPass, Chrome and CyberArk need no
---map. No password is sent to a pod from a row or secret that has another site's address.
+If a user has no modules, the engine tries only GL, and refuses the user if it may not read GL. Name
+other modules in a column, or with a flag such as --set modules=AP. If a user has no name, its
+integration is named after the path of the KV secret, or in a file after the user.
 
-Without a name, the integration is named after the secret's path, or else after the user.
+Use --map if your columns have other names. The exports of KeePass, KeePassXC, Bitwarden, 1Password,
+LastPass, Chrome and CyberArk work without it. If a row or secret has the address of another site,
+its password is never sent to a pod.
 
-The command needs an operator's token (deploy/policies/operator.hcl). --kv also needs
-deploy/policies/import.hcl.
+The command needs an operator's token (deploy/policies/operator.hcl). With --kv, the token also
+needs the policy deploy/policies/import.hcl.
 
 `
 
@@ -95,11 +99,11 @@ func importCommand(s *settings) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&kv, "kv", "", "import the secret or folder at `PATH`, as \"vault kv\" takes it")
-	flags.StringArrayVar(&set, "set", nil, "`FIELD=VALUE` for users that lack the field, or ca_cert=@FILE; can be repeated")
-	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads a field from another column or key, and FIELD= ignores it; can be repeated")
+	flags.StringArrayVar(&set, "set", nil, "set `FIELD=VALUE` for users that lack the field; ca_cert=@FILE reads a file; can be repeated")
+	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads the field from the column or key LABEL, and FIELD= ignores it; can be repeated")
 	flags.StringVar(&options.Name, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
 	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
-	flags.BoolVar(&retry, "retry-refused", false, "try passwords that Oracle refused before once more, within operator_login_budget")
+	flags.BoolVar(&retry, "retry-refused", false, "try again the passwords that Oracle has refused, as far as operator_login_budget allows")
 	s.dryRunFlag(cmd)
 	return cmd
 }

@@ -14,16 +14,19 @@ func replaceCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replace [NAME...] --before TIME",
 		Short: "After a leak, replace every password of the selected integrations",
-		Long: `Replaces every secret that a reader of an integration can have: the password, both passwords of a
-pair, and the password of its proxy. Applications fail until they read the new ones. It also
-invalidates the passwords of former standby accounts and of users with only tokens. If it cannot end
-a password that the integration has served, it names the user and does not exit with 0.
+		Long: `Replaces every secret that a reader of the integration may have seen: its password, both passwords
+of a pair, and the password of its proxy. Applications fail until they read the new ones.
 
-Close the leak first. --before is a time after you closed it, or now. Secrets that were replaced
-after that time stay, so a second run with the same time does only the remaining work.
+Former standby accounts and users with only tokens still have passwords in Oracle, which Vault no
+longer stores. The command replaces these with passwords that nobody knows. If a password that the
+integration once served may still work, the command names the user and does not exit with 0.
+
+Close the leak first. Then set --before to now, or to a time after you closed it. Secrets that were
+replaced after that time stay, so a second run with the same time does only the remaining work.
 
 The command cannot revoke tokens, which work until they expire. It does not replace a signer's key,
-a directory's secret, or users in a proxy's web configuration: see docs/runbook/leak.md.` + operatorHelp,
+a directory's secret, or the users in a proxy's web configuration. docs/runbook/leak.md explains how
+to replace those.` + operatorHelp,
 		Example: `  oracle-financials-agent replace gl-prod --before now
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
 		Args: selectionArgs(&selection),
@@ -37,7 +40,7 @@ a directory's secret, or users in a proxy's web configuration: see docs/runbook/
 	}
 	selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().StringVar(&before, "before", "", "replace secrets from before this `TIME`: now, or such as 2026-11-03T14:00Z (required)")
+	cmd.Flags().StringVar(&before, "before", "", "replace secrets that were set before this `TIME`"+timeHelp+" (required)")
 	return cmd
 }
 
@@ -47,14 +50,15 @@ func recoverCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover --pod URL --before TIME",
 		Short: "Restore access to a pod after an environment refresh",
-		Long: `Gives every account of one pod a new password through its directory, including held accounts,
-both accounts of a pair, former standby accounts and users with only tokens. Then no password that
-was copied from the source pod works for them. It also tests signers, tokens and modules. If a
-directory cannot log in, or a user or role is missing, it names the repair: see
-docs/runbook/refresh.md.
+		Long: `Gives every account of one pod a new password through its directory, so that no password that was
+copied from the source pod works any more. This includes held accounts, both accounts of a pair,
+former standby accounts, and users with only tokens.
 
---before is a time after the end of the refresh, or now. Passwords that were rotated after that time
-stay, so a second run with the same time does only the remaining work.` + operatorHelp,
+The command also tests signers, tokens and modules. If a directory cannot log in, or a user or a
+role is missing, it says how to repair that. docs/runbook/refresh.md has the whole procedure.
+
+Set --before to now, or to a time after the refresh ended. Passwords that were rotated after that
+time stay, so a second run with the same time does only the remaining work.` + operatorHelp,
 		Example: `  oracle-financials-agent recover --pod abcd-test.fa.us2.oraclecloud.com --before 2026-11-03T14:00Z`,
 		Args:    selectionArgs(&selection),
 		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
@@ -71,6 +75,6 @@ stay, so a second run with the same time does only the remaining work.` + operat
 	}
 	selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().StringVar(&before, "before", "", "replace passwords from before this `TIME`: now, or such as 2026-11-03T14:00Z (required)")
+	cmd.Flags().StringVar(&before, "before", "", "replace passwords that were set before this `TIME`"+timeHelp+" (required)")
 	return cmd
 }

@@ -17,15 +17,18 @@ func moveCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "move MOVE",
 		Short: "Give a pod the new address or CA that an administrator has permitted",
-		Long: `Carries out the move that an administrator wrote to moves/MOVE, for all integrations and fusion
-directories of the pod. The engine verifies each login at the new address, and leaves an entry
-unchanged if that fails. A password that is known not to work moves without a login, and the result
-says so. Nobody reads a password, and passwords keep their age. The command needs an operator's
-token (deploy/policies/operator.hcl).
+		Long: `Gives all integrations of a pod, and its directories of type fusion, a new address or a new CA. An
+administrator has to permit this first, by writing moves/MOVE. The command itself needs an
+operator's token (deploy/policies/operator.hcl). Nobody reads a password, and passwords keep their
+age.
+
+The engine verifies each login at the new address, and leaves the entry unchanged if that fails. If
+a password is already known not to work, its entry moves without a login, and the result says so.
 
 Name the address that you expect with --to, and a new CA with --ca-fingerprint. If the move leads
-elsewhere, nothing is sent. --to is required if MOVE permitted another target in the last seven
-days, and --ca-fingerprint too if it permitted the same address without the new CA.
+anywhere else, nothing is sent. Both flags are optional, unless moves/MOVE was changed in the last
+seven days. If it permitted another target in that time, you need --to. If it permitted the same
+address without the new CA, you also need --ca-fingerprint.
 
 ` + bulkHelp,
 		Example: `  oracle-financials-agent move prod --to wxyz.fa.us2.oraclecloud.com --dry-run
@@ -49,7 +52,8 @@ days, and --ca-fingerprint too if it permitted the same address without the new 
 	}
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&to, "to", "", "move only if the new address is this `URL` or host")
-	cmd.Flags().StringSliceVar(&fingerprints, "ca-fingerprint", nil, "move only if the new CA has this `SHA256` fingerprint; name each of a bundle")
+	cmd.Flags().StringSliceVar(&fingerprints, "ca-fingerprint", nil,
+		"move only if the new CA has this `SHA256` fingerprint; repeat it for each CA of a bundle")
 	return cmd
 }
 

@@ -25,8 +25,8 @@ func notifyCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "notify",
 		Short: "Test the configured receivers",
-		Long: `The daemon sends notifications by itself: see the command run, and receivers in the configuration.
-This command tests whether they arrive.`,
+		Long: `The daemon, which the command run starts, sends notifications to the receivers in its configuration
+file. notify test shows whether they arrive.`,
 		Example: `  oracle-financials-agent notify test --config /etc/oracle-financials-agent/agent.yaml`,
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
@@ -40,7 +40,7 @@ This command tests whether they arrive.`,
 apply. Run it as the agent's user, which can read the receivers' secrets. The command does not
 connect to Vault, and it leaves no record.
 
-Exit code: 0 if every receiver accepted the message, otherwise 3.`,
+The exit code is 0 if every receiver accepted the message, and 3 if one did not.`,
 		Example: `  oracle-financials-agent notify test --config /etc/oracle-financials-agent/agent.yaml
   oracle-financials-agent notify test on-call --config /etc/oracle-financials-agent/agent.yaml`,
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -17,7 +17,8 @@ allow the agent to read passwords, to choose passwords, or to run checks with fo
 configuration has proxies, the policy also allows them to read the credentials that they use. The
 command does not connect to Vault.
 
-The policy does not allow rotations: they need an operator's token (deploy/policies/operator.hcl).`,
+The policy lets the agent start the rotations that are due. The command rotate needs an operator's
+token (deploy/policies/operator.hcl).`,
 		Example: `  oracle-financials-agent policy | vault policy write oracle-financials-agent -
   oracle-financials-agent policy --mount oracle-financials --mount oracle-test`,
 		Args: noArguments,

@@ -26,15 +26,16 @@ func proxyCommand(s *settings) *cobra.Command {
 		Use:   "proxy NAME",
 		Short: "Forward requests to Oracle with the integration's current credential",
 		Long: `Forwards every request to the integration's Oracle server, and replaces its Authorization header
-with the integration's current credential. This is an access token if the integration has a signer,
-otherwise its user name and password. Programs, connectors and scripts that support only a user
-name and a password keep working if Oracle ends password logins. You change only their server
-address.
+with the integration's current credential. That is an access token if the integration has a signer,
+and otherwise its user name and password. A program that supports only a user name and a password
+thus keeps working if Oracle ends password logins. You change only its server address.
 
-Everyone who can connect to the proxy acts as the integration user. By default the proxy listens on
-this machine only. With --login connector, clients must send the user name and password that
-connector/NAME shows in Vault. --web-config-file adds TLS and separate users. If the configuration
-has an entry for this integration under proxies, it supplies the settings that no flag sets.`,
+Everyone who can connect to the proxy acts as the integration user, so by default the proxy listens
+on this machine only. With --login connector, clients must send the user name and password that
+connector/NAME shows in Vault. --web-config-file adds TLS and separate users.
+
+If the configuration file has an entry for this integration under proxies, the proxy uses its
+settings. Flags override them.`,
 		Example: `  oracle-financials-agent proxy gl-prod
   oracle-financials-agent proxy gl-prod --listen unix:/run/gl-prod.sock
   oracle-financials-agent proxy gl-prod --listen 0.0.0.0:9721 --login connector --web-config-file web.yaml`,
@@ -52,7 +53,7 @@ has an entry for this integration under proxies, it supplies the settings that n
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&p.Listen, "listen", config.DefaultProxyListen, "`ADDRESS` to listen on, or unix:/path of a socket")
-	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that the proxy requires: connector, or none if omitted")
+	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that clients must send; the only value is connector (default: no login)")
 	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional certificate authorities for the Oracle server, as PEM")
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")

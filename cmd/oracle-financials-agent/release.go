@@ -13,11 +13,14 @@ func releaseCommand(s *settings) *cobra.Command {
 	countReset := false
 	cmd := &cobra.Command{
 		Use:   "release [NAME...]",
-		Short: "Lift the holds of the selected integrations",
-		Long: `Tests each held account with one login, and lifts its hold if Oracle accepts the login. Use it when
-the stored passwords are right, for example after an outage. A refused login counts against
-operator_login_budget, and brings the account closer to a lock. If you select a whole pod, its
-fusion directories are released too. After an environment refresh, use recover instead.` + operatorHelp,
+		Short: "Allow logins again that the lockout guard holds",
+		Long: `After Oracle has refused a login, the lockout guard holds further logins. This command tests each
+held account with one login, and lifts the hold if Oracle accepts it. Use it when the stored
+passwords are right, for example after an outage. After an environment refresh, use recover instead.
+
+Each refused login brings the account closer to a lock, and counts against the policy's
+operator_login_budget. If you select all integrations of a pod, the command also releases the pod's
+directories of type fusion.` + operatorHelp,
 		Example: `  oracle-financials-agent release gl-prod
   oracle-financials-agent release --pod abcd.fa.us2.oraclecloud.com`,
 		Args: selectionArgs(&selection),
@@ -28,6 +31,6 @@ fusion directories are released too. After an environment refresh, use recover i
 	}
 	selectionFlags(cmd, &selection)
 	s.dryRunFlag(cmd)
-	cmd.Flags().BoolVar(&countReset, "count-reset", false, "state that Oracle counts failed logins from 0 again, as after an unlock")
+	cmd.Flags().BoolVar(&countReset, "count-reset", false, "confirm that Oracle counts failed logins from 0 again, as it does after an unlock")
 	return cmd
 }

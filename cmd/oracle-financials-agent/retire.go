@@ -13,13 +13,17 @@ func retireCommand(s *settings) *cobra.Command {
 	var options fleet.RetireOptions
 	cmd := &cobra.Command{
 		Use:   "retire [NAME...]",
-		Short: "Remove the passwords of selected integrations whose tokens work",
-		Long: `Removes the password from Vault for good, with the standby account of a pair. A password that was
-read in the last 35 days is skipped, unless you add --force. Oracle still accepts a removed
-password, unless you add --invalidate, which needs a directory.
+		Short: "Remove the passwords of integrations whose tokens work",
+		Long: `Removes each integration's password from Vault for good, so that applications can use only tokens.
+The standby account of a pair is removed too. The command skips an integration whose password was
+read in the last 35 days, unless you add --force.
 
---invalidate sets a password that nobody knows, also for former standby accounts, and proves it by
-one login. It needs no token if the password is already removed. --force repeats an invalidation.` + operatorHelp,
+Oracle still accepts a password that was only removed from Vault. With --invalidate, the engine also
+sets a password in Oracle that nobody knows, and verifies the change with one login. It does the
+same for former standby accounts. This needs a directory.
+
+You can also use --invalidate later, when the password is already removed. The integration's tokens
+then need not work. To invalidate a password a second time, add --force.` + operatorHelp,
 		Example: `  oracle-financials-agent retire --signer fin --invalidate --dry-run
   oracle-financials-agent retire --signer fin --invalidate --yes`,
 		Args: selectionArgs(&selection),

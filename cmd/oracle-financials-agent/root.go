@@ -57,23 +57,17 @@ func run(ctx context.Context, args []string, proc process) int {
 }
 
 const rootHelp = `Monitors the Oracle Fusion integration users that the oracle-financials secrets engine in Vault
-manages, sends notifications about problems, and starts the checks and rotations that are due.
-Unless it runs a proxy, the daemon never receives a password, and its Vault policy allows it
-neither to read one nor to choose one. Commands that change integrations use your own Vault login.
+manages. As a daemon, it sends notifications about problems, and starts the checks and rotations
+that are due. The daemon cannot choose a password, and can read one only if it runs a proxy.
+Commands that change integrations use your own Vault login.
 
-Every command works without a configuration file: VAULT_ADDR, VAULT_TOKEN and Vault's other
-environment variables are enough, as are OpenBao's (BAO_ADDR, BAO_TOKEN, ...). --config names a
-file with further settings. Settings that the file omits can come from
-ORACLE_FINANCIALS_AGENT_MOUNTS, _INTERVAL, _LISTEN and similar variables. Flags override both.
-
-Exit code of status, check, sweep and plan, the first that applies:
-  2  an integration is critical
-  3  Vault or a mount cannot be queried, or the command or its configuration is invalid
-  1  an integration has a warning
-  3  the state of an integration is unknown
-  0  every integration is ok`
+No command needs a configuration file. VAULT_ADDR, VAULT_TOKEN and Vault's other environment
+variables are enough, and so are OpenBao's, such as BAO_ADDR. Further settings come from flags, from
+the file that --config names, and from variables such as ORACLE_FINANCIALS_AGENT_MOUNTS. A flag
+overrides the file, and the file overrides a variable.`
 
 func rootCommand(s *settings) *cobra.Command {
+	showVersion := false
 	root := &cobra.Command{
 		Use:   program,
 		Short: "Monitor and rotate the Oracle integration users in Vault",
@@ -82,8 +76,13 @@ func rootCommand(s *settings) *cobra.Command {
   oracle-financials-agent status
   oracle-financials-agent check gl-prod
   oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml`,
-		Args:              noSuchCommand,
-		RunE:              func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
+		Args: noSuchCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if showVersion {
+				return s.printVersion()
+			}
+			return cmd.Help()
+		},
 		SilenceErrors:     true,
 		SilenceUsage:      true,
 		DisableAutoGenTag: true,
@@ -93,12 +92,15 @@ func rootCommand(s *settings) *cobra.Command {
 	root.SetFlagErrorFunc(flagError)
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) { s.flags = cmd.Flags() }
 	s.define(root)
-	root.AddCommand(
-		setCommand(s), releaseCommand(s), replaceCommand(s), recoverCommand(s), moveCommand(s), retireCommand(s),
-		runCommand(s), statusCommand(s), checkCommand(s), sweepCommand(s), planCommand(s), rotateCommand(s), proxyCommand(s),
-		importCommand(s), exportCommand(s),
-		validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand(),
-	)
+	root.Flags().BoolVar(&showVersion, "version", false, "print the version")
+	root.SetUsageFunc(writeUsage)
+	addGroup(root, "See the state", statusCommand(s), checkCommand(s), planCommand(s), exportCommand(s))
+	addGroup(root, "Add and change integrations", importCommand(s), setCommand(s), rotateCommand(s), moveCommand(s), retireCommand(s))
+	addGroup(root, "Repair after an incident", releaseCommand(s), replaceCommand(s), recoverCommand(s))
+	addGroup(root, "Run as a service or on a schedule", runCommand(s), sweepCommand(s), proxyCommand(s))
+	const setUp = "Set up the agent"
+	addGroup(root, setUp, validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand())
+	root.SetCompletionCommandGroupID(setUp)
 	return root
 }
 

@@ -26,19 +26,24 @@ const (
 	recentRotation = 12 * time.Hour
 )
 
-const rotateHelp = `The engine generates a password, sets it in Oracle, verifies it and gives it to applications. The
-command does not show it. A single account's old password stops working at once, shortly before
-Vault serves the new one, and applications fail until they read again. A pair's old password works
-until the next rotation, so after a leak use replace.
+const rotateHelp = `Replaces the password of each selected integration. The engine generates the new password, sets it
+in Oracle, verifies it with a login, and then gives it to applications. The command never shows it.
+It asks for confirmation, so a script has to add --yes.
 
-The command asks for confirmation. Without a terminal it needs --yes.
+If the integration has one account, the old password stops working shortly before Vault serves the
+new one. Applications fail until they read the password again. If it has a pair of accounts, the old
+password works until the next rotation. After a leak, use replace, which ends both passwords.
 
-With one NAME, it prints each phase and then the status, and waits for 5 minutes or --timeout. The
-exit code is that of the status, but never 0 unless the password was rotated. Any other code leaves
-open whether it was. A script that must know adds --before now --output json, and reads result.
+With a single NAME, the command always rotates. It prints each phase, whether the password was
+rotated, and the status. It waits for up to 5m, or for the time in --timeout, but does not wait for
+a person to unlock the user. Exit code 0 means that the password was rotated and that the
+integration is ok. Any other code means either that the rotation failed or is unfinished, or that it
+succeeded and the integration has a problem. A script can tell these apart if it adds --before now
+and --output json: the field result is then "done" only after a rotation.
 
-The rest of this text applies to any other selection, and with --before. Integrations that were
-rotated in the last 12 hours, or after the time of --before, are then left unchanged.`
+With any other selection, or with --before, the command prints one result for each integration. It
+leaves out those that were rotated in the last 12h, or after the time in --before, so that a second
+run does only the remaining work. The time limit and the exit codes below apply to this form.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
@@ -59,7 +64,7 @@ func rotateCommand(s *settings) *cobra.Command {
 	})
 	cmd := &cobra.Command{
 		Use:   "rotate [NAME...]",
-		Short: "Rotate the passwords of the selected integrations now, and wait for the results",
+		Short: "Rotate passwords now, and wait for the results",
 		Long:  rotateHelp + operatorHelp,
 		Example: `  oracle-financials-agent rotate gl-prod
   oracle-financials-agent rotate --owner treasury --dry-run
@@ -86,7 +91,7 @@ func rotateCommand(s *settings) *cobra.Command {
 	}
 	selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
-	cmd.Flags().StringVar(&before, "before", "", "rotate passwords from before this `TIME`: now, or such as 2026-11-03T14:00Z")
+	cmd.Flags().StringVar(&before, "before", "", "rotate only passwords that were set before this `TIME`"+timeHelp)
 	return cmd
 }
 
@@ -117,28 +122,31 @@ func explainLostResponse(name once.Name, err error) error {
 	status := engine.FaultOf(err).Status
 	notRouted := status == http.StatusNotFound || status == http.StatusForbidden
 	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) && !notRouted {
-		return fmt.Errorf("it is not known whether the rotation started (%w): when Vault is available again, run %s status --mount %s %s",
-			err, program, name.Mount, name.Name)
+		return fmt.Errorf("it is not known whether the rotation started (%w): when Vault is available again, run %s",
+			err, estate.Command("status", name.Mount, name.Name))
 	}
 	return err
 }
 
 func describeOutcome(result once.Rotation) string {
+	s := result.Status
 	switch result.Outcome {
 	case once.Rotated:
-		return fmt.Sprintf("rotated; version %d is the current password", result.Status.Version)
+		return fmt.Sprintf("rotated; version %d is the current password", s.Version)
 	case once.NotRotated:
 		text := "not rotated, the old password stays current"
-		if result.Changed {
-			text = fmt.Sprintf("the rotation failed, and version %d is the current password", result.Status.Version)
+		switch {
+		case result.Changed:
+			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.Version)
+		case s.RotationError == "": // the engine may still be preparing the rotation
+			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
 		}
-		return strings.TrimSuffix(text+": "+result.Status.RotationError, ": ")
+		return strings.TrimSuffix(text+": "+s.RotationError, ": ")
 	case once.Unresolved:
 		return "it is not known which password is current: the status below says what to do"
 	case once.Running:
 	}
-	return fmt.Sprintf("not finished yet; the rotation continues in Vault, and this shows its result: %s status --mount %s %s",
-		program, result.Status.Mount, result.Status.Name)
+	return "not finished yet; the rotation continues in Vault, and this shows its result: " + estate.Command("status", s.Mount, s.Name)
 }
 
 // rotateCode returns the exit code for the rotation of one named integration.

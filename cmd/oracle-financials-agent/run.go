@@ -27,11 +27,13 @@ import (
 func runCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
-		Short: "Run as a daemon: start sweeps, send notifications, serve the status page and metrics",
-		Long: `Runs until it is stopped. In each interval it starts a sweep of every mount, reads the changes, and
-notifies the configured receivers. Over HTTP it serves the status page at /, and /metrics,
-/-/healthy, /-/ready and /api/v1/report. While Vault is unavailable the agent keeps running, shows
-the last known state, and reports the mount as down.
+		Short: "Run the daemon, which sends notifications and serves the status page and metrics",
+		Long: `Runs until it is stopped. Once in each interval, it starts the checks and rotations that are due,
+reads what has changed, and notifies the configured receivers. While Vault is unavailable, the agent
+keeps running, shows the last known state, and reports the mount as down.
+
+Its HTTP server has the status page at /, Prometheus metrics at /metrics, all data as JSON at
+/api/v1/report, and the probes /-/healthy and /-/ready.
 
 SIGHUP or a POST to /-/reload reloads the configuration. If the new configuration is invalid, the
 agent keeps the old one. SIGTERM and SIGINT stop the agent. Under systemd it reports when it is

@@ -15,9 +15,11 @@ func setCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "set [NAME...] FIELD=VALUE...",
 		Short: "Change fields of the selected integrations",
-		Long: `Patches each selected integration, like vault patch. The value null resets a field. The fields are
-owner, description, disabled, auto_rotate, policy, directory, signer, modules, probes, timeout,
-retry_attempts, paused_until, pause_reason, password_set_time, proxy_url, self_managed and
+		Long: `Changes fields of each selected integration, as vault patch does for one. The value null resets a
+field to its default.
+
+You can set owner, description, disabled, auto_rotate, policy, directory, signer, modules, probes,
+timeout, retry_attempts, paused_until, pause_reason, password_set_time, proxy_url, self_managed and
 accept_broad_privilege.` + operatorHelp,
 		Example: `  oracle-financials-agent set 'gl-*' owner=treasury
   oracle-financials-agent set --pod abcd-test.fa.us2.oraclecloud.com auto_rotate=true --dry-run

@@ -52,11 +52,12 @@ func configFlags() map[string]string {
 // define declares the flags that every command has.
 func (s *settings) define(root *cobra.Command) {
 	flags := root.PersistentFlags()
+	flags.BoolP("help", "h", false, "show this help")
 	flags.StringVar(&s.config, "config", "", "configuration `FILE` (default: only environment variables and flags)")
 	flags.StringArrayVar(&s.mounts, "mount", nil,
 		"`PATH` of a mount of the engine, instead of the configured mounts; can be repeated (default oracle-financials)")
 	flags.StringVarP(&s.output, "output", "o", string(output.Text), "`FORMAT` of the output: text, json or nagios")
-	flags.DurationVar(&s.timeout, "timeout", 0, "time limit of the command as a `DURATION`, such as 90s or 15m (default: see each command)")
+	flags.DurationVar(&s.timeout, "timeout", 0, "time limit of the command as a `DURATION`, such as 90s or 15m (each command has its own default)")
 	flags.StringVar(&s.address, "address", "", "Vault's `URL`, instead of VAULT_ADDR or BAO_ADDR")
 	flags.StringVar(&s.namespace, "namespace", "", "`NAMESPACE` of the mounts, instead of VAULT_NAMESPACE or BAO_NAMESPACE")
 	flags.String("log-level", "", "lowest `LEVEL` to log: trace, debug, info, warn or error (default info)")

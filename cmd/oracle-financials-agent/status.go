@@ -12,20 +12,33 @@ import (
 // statusTime is the default time limit of the status command.
 const statusTime = time.Minute
 
+// statusCodeHelp is the last part of the help text of each command whose exit code is a severity.
+const statusCodeHelp = `
+
+The exit code is the first of these that applies:
+  2  an integration is critical
+  3  Vault or a mount cannot be read, or the command or its configuration is invalid
+  1  an integration has a warning
+  3  the state of an integration is unknown
+  0  every integration is ok`
+
 func statusCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
 	cmd := &cobra.Command{
 		Use:   "status [NAME...]",
 		Short: "Show the last known state of each integration",
-		Long: `Shows the last known state of each integration, problems first, and how to fix each problem. The
-command does not contact Oracle; check does. Without a selection it shows every integration of
-every configured mount.
+		Long: `Shows the last known state of each integration, and how to repair each problem. The command does not
+contact Oracle. To test a credential now, use check.
+
+Without a selection, it prints a table of all integrations in the configured mounts, problems first.
+If you give names, it prints about ten lines for each: the user, the pod, the state and its cause,
+what to do, the expiry, the last and the next check, and any warnings. --output json has all fields.
 
 ` + selectionHelp + `
 
-The time limit is one minute, or the value of --timeout.`,
+The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 		Example: `  oracle-financials-agent status
-  oracle-financials-agent status gl-prod ap-prod
+  oracle-financials-agent status gl-prod
   oracle-financials-agent status 'gl-*' --owner treasury
   oracle-financials-agent status --output json | jq -r '.integrations[] | select(.severity != "ok").name'
   oracle-financials-agent status --output nagios gl-prod`,

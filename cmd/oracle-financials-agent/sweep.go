@@ -31,11 +31,11 @@ ended. Use it from cron, systemd timers and Kubernetes CronJobs. You can run it 
 like, because it skips everything that is not due. The engine also starts sweeps by itself. If
 one is running, the command waits for it.
 
-The output lists rotations, skipped integrations, and checks with a result other than ok. The exit
-code covers all integrations after the sweep, like the exit code of status.
+The output lists the rotations, the skipped integrations, and the checks that found a problem. The
+exit code describes all integrations after the sweep, including those that were not due.
 
-The time limit is 15 minutes, or the value of --timeout. Work that has started continues in Vault
-after it.`,
+The command stops waiting after 15m, or after the time in --timeout. Checks and rotations that have
+started then continue in Vault.` + statusCodeHelp,
 		Example: `  oracle-financials-agent sweep
   oracle-financials-agent sweep --dry-run
   */15 * * * *  oracle-financials-agent sweep --timeout 10m --config /etc/oracle-financials-agent/agent.yaml`,
@@ -49,10 +49,10 @@ after it.`,
 func planCommand(s *settings) *cobra.Command {
 	return &cobra.Command{
 		Use:   "plan",
-		Short: "Show what a sweep would do now, and why (same as sweep --dry-run)",
-		Long: `Shows every check and rotation that is due, the longest overdue first, and which integrations a
-sweep would skip and why. It changes nothing. The output and the exit code are those of
-sweep --dry-run.`,
+		Short: "Show which checks and rotations are due",
+		Long: `Lists the checks and rotations that are due, the longest overdue first. It also lists the
+integrations that a sweep would skip, with the reason. The command changes nothing, and does the
+same as sweep --dry-run.` + statusCodeHelp,
 		Example: `  oracle-financials-agent plan
   oracle-financials-agent plan --output json | jq '.mounts[].results[]'`,
 		Args: noArguments,

@@ -15,7 +15,9 @@ func validateCommand(s *settings) *cobra.Command {
 		Short: "Check the configuration, and list all its errors",
 		Long: `Reads the configuration file, the environment variables and the flags, and lists all errors. It
 also checks the files that the configuration names, so run it as the agent's user. The command
-does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
+does not connect to Vault.
+
+The exit code is 0 if the configuration is valid, and 3 if it is not.`,
 		Example: `  oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml`,
 		Args:    noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error {

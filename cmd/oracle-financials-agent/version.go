@@ -47,12 +47,14 @@ func versionCommand(s *settings) *cobra.Command {
 		Example: `  oracle-financials-agent version
   oracle-financials-agent version --output json`,
 		Args: noArguments,
-		RunE: func(*cobra.Command, []string) error {
-			format, err := s.format()
-			if err != nil {
-				return err
-			}
-			return finish(s.proc.out, func(w io.Writer) error { return buildVersion().Write(w, format) }, output.ExitOK)
-		},
+		RunE: func(*cobra.Command, []string) error { return s.printVersion() },
 	}
+}
+
+func (s *settings) printVersion() error {
+	format, err := s.format()
+	if err != nil {
+		return err
+	}
+	return finish(s.proc.out, func(w io.Writer) error { return buildVersion().Write(w, format) }, output.ExitOK)
 }
