@@ -15,6 +15,7 @@ type Token struct {
 	Reason   account.Reason   `json:"reason"`
 	Message  string           `json:"message"`
 	Action   string           `json:"action"` // the repair as a shell command, or ""
+	Warnings []string         `json:"warnings,omitempty"`
 
 	LastSuccess    *time.Time `json:"last_success_time"`
 	CertificateEnd *time.Time `json:"certificate_expiry_time"`

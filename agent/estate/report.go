@@ -43,6 +43,7 @@ type Directory struct {
 	State         account.DirectoryState `json:"state"`
 	Message       string                 `json:"message"`
 	Action        string                 `json:"action"` // the repair as a shell command, or ""
+	Warnings      []string               `json:"warnings,omitempty"`
 	Phase         account.Phase          `json:"rotation_phase"`
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`

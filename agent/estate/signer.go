@@ -19,6 +19,7 @@ type Signer struct {
 	StateSince   *time.Time          `json:"state_since"`
 	Message      string              `json:"message"`
 	Action       string              `json:"action"` // the repair as a shell command, or ""
+	Warnings     []string            `json:"warnings,omitempty"`
 	LastSuccess  *time.Time          `json:"last_success_time"`
 	RenewBefore  int64               `json:"renew_before"` // in seconds
 	Certificates []Certificate       `json:"certificates"` // the oldest first

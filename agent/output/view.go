@@ -3,6 +3,7 @@ package output
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -184,7 +185,7 @@ func standbyFields(s estate.Status) []field {
 	if other.OK() || other.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, other.Message, other.Action)...)
+	return append(fields, furtherAdvice(s, other.Message, other.Action, other.Warnings)...)
 }
 
 // tokenFields returns the lines about access by tokens. The result of the last token check is left out if the integration's own state
@@ -205,17 +206,22 @@ func tokenFields(s estate.Status) []field {
 	if token.Severity == account.SeverityOK || token.Reason == s.Reason {
 		return fields
 	}
-	return append(fields, furtherAdvice(s, token.Message, token.Action)...)
+	return append(fields, furtherAdvice(s, token.Message, token.Action, token.Warnings)...)
 }
 
-// furtherAdvice returns the message and action of a standby or token, without what the view already shows for s itself.
-func furtherAdvice(s estate.Status, message, action string) []field {
+// furtherAdvice returns the advice for a standby or token, without what the view already shows for s itself.
+func furtherAdvice(s estate.Status, message, action string, warnings []string) []field {
 	var fields []field
 	if !strings.Contains(s.Message, message) {
 		fields = append(fields, field{text: message})
 	}
 	if action != s.Action {
 		fields = append(fields, field{text: action, command: true})
+	}
+	for _, warning := range warnings {
+		if !slices.Contains(s.Warnings, warning) {
+			fields = append(fields, field{text: warning})
+		}
 	}
 	return fields
 }

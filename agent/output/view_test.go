@@ -75,6 +75,9 @@ func TestViewAgreesWithState(t *testing.T) {
 		"standby with the same action": {
 			warning, account.StateOK, `"action":"repair B","standby":{"state":"locked","severity":"critical","action":"repair B"}`, "repair B", "B: ok",
 		},
+		"token with further advice": {
+			warning, account.StateOK, `"token":{"state":"rejected","severity":"critical","warnings":["repair fin"]}`, "repair fin\n", "no password",
+		},
 		"token in trouble": {
 			warning, account.StateOK, `"token":{"state":"rejected","severity":"critical","action":"repair fin"}`, "repair fin\n", "no password",
 		},
