@@ -14,6 +14,9 @@ import (
 // controlTimeout limits the duration of one request. The control port normally responds immediately.
 const controlTimeout = 30 * time.Second
 
+// controlVariable is the environment variable that holds the default of --control for every command except serve.
+const controlVariable = "ORACLE_FINANCIALS_SIM_CONTROL"
+
 // A client sends requests to the control port of a running simulator.
 type client struct{ address string }
 

@@ -151,3 +151,15 @@ func TestWrongControlPortIsReported(t *testing.T) {
 		t.Errorf("got %+v", got)
 	}
 }
+
+func TestVariableNamesControlPortUnlessFlagDoes(t *testing.T) {
+	s := serve(t)
+	t.Setenv(controlVariable, s.control)
+	if got := runProgram(t, "", "user", "show", "INT_GL"); got.code != exitOK {
+		t.Errorf("with the variable: got %+v", got)
+	}
+	t.Setenv(controlVariable, strings.TrimPrefix(s.url, "https://"))
+	if got := runProgram(t, "", "user", "show", "INT_GL", "--control", s.control); got.code != exitOK {
+		t.Errorf("with the flag: got %+v", got)
+	}
+}

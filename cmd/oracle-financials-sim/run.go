@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 
@@ -79,7 +81,8 @@ func newRoot(ctx context.Context, s streams) *cobra.Command {
 	}
 	root.SetFlagErrorFunc(flagError)
 	var control client
-	root.PersistentFlags().StringVar(&control.address, "control", defaultControl, "`ADDRESS` of the simulator's control port")
+	address := cmp.Or(os.Getenv(controlVariable), defaultControl)
+	root.PersistentFlags().StringVar(&control.address, "control", address, "`ADDRESS` of the simulator's control port")
 	groups, verbs := make(map[string]*cobra.Command), make(map[string][]string)
 	for _, c := range commands() {
 		noun, verb, nested := strings.Cut(c.name, " ")
@@ -174,9 +177,10 @@ func printCommands(w io.Writer) {
 
 Usage: %s COMMAND [ARGUMENTS] [FLAGS]
 
-serve runs a pod. Every other command controls a running pod through its control port.
+serve runs a pod. Every other command controls a running pod through its control port,
+which --control or %s names.
 
-`, program)
+`, program, controlVariable)
 	for _, c := range commands() {
 		fmt.Fprintf(w, "  %-38s %s\n", strings.TrimSpace(c.name+" "+c.args), c.summary)
 	}

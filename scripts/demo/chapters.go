@@ -14,9 +14,9 @@ const opening = "Programs that talk to Oracle Fusion Financials log in as an int
 
 const closing = "Vault, the plugin and the simulator are stopped, and their files are deleted."
 
-const nextSteps = `make dev     keeps the same Vault and simulator running, and lists commands to try
-README.md    what the engine is for, and how to install it
-docs/move-off-passwords.md    how to replace passwords by tokens
+const nextSteps = `make dev                      keeps the same Vault and simulator running for you
+docs/tutorial.md              leads you from there to an e-mail about a locked user
+docs/move-off-passwords.md    shows how to replace passwords by tokens
 `
 
 // The paths that the demo uses most.
@@ -27,11 +27,13 @@ const (
 	reportCounts    = "vault read -field=counts -format=json " + stage.EngineName + "/report"
 )
 
+// simulator returns a command line that controls the simulator.
+func simulator(words string) string { return "oracle-financials-sim " + words }
+
 // facts holds the values of the running servers that the commands need.
 type facts struct {
 	url, domain, scope     string // the pod's URL, its identity domain's URL, and the scope of its tokens
 	oracleLine, oracleSaid string
-	oracle                 func(words string) string
 	version, command, sha  string // of the plugin
 	now                    time.Time
 }
@@ -43,7 +45,7 @@ func factsOf(s *stage.Stage, now time.Time) (facts, error) {
 	}
 	line, said := s.OracleStart()
 	return facts{
-		url: s.OracleURL(), domain: s.DomainURL(), scope: s.Scope(), oracleLine: line, oracleSaid: said, oracle: s.Oracle,
+		url: s.OracleURL(), domain: s.DomainURL(), scope: s.Scope(), oracleLine: line, oracleSaid: said,
 		version: s.PluginVersion(), command: s.PluginCommand(), sha: sha, now: now,
 	}, nil
 }
@@ -75,7 +77,7 @@ func start(f facts) chapter {
 		{
 			say: "In Oracle, an administrator creates the user. It needs access to General Ledger (GL) and Payables (AP). By " +
 				"mistake it also gets access to Receivables (AR). Passwords are read from files, so that no command line has one.",
-			run:  f.oracle("user add API_USER --access GL=granted,AP=granted,AR=granted --password-file " + stage.PasswordFile),
+			run:  simulator("user add API_USER --access GL=granted,AP=granted,AR=granted --password-file " + stage.PasswordFile),
 			show: []string{"name", "locked", "password_expiry_time", "access"}, want: []string{"name API_USER", "access AR granted"},
 		},
 		{
@@ -113,7 +115,7 @@ func wrongPassword(f facts) chapter {
 		{
 			say: "Oracle has counted one failed login. After about five in a row it locks the account for all applications, so " +
 				"the engine counts them too.",
-			run: f.oracle("logins API_USER"), clip: true, want: []string{"refused wrong_password"}, rows: 1,
+			run: simulator("logins API_USER"), clip: true, want: []string{"refused wrong_password"}, rows: 1,
 		},
 	}}
 }

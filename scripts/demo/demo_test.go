@@ -34,9 +34,9 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-func failingChapters(f facts) []chapter {
+func failingChapters(facts) []chapter {
 	return []chapter{{title: "A pod that is not there", steps: []step{
-		{run: f.oracle("user show NOBODY"), want: []string{"name NOBODY"}},
+		{run: simulator("user show NOBODY"), want: []string{"name NOBODY"}},
 	}}}
 }
 

@@ -23,7 +23,7 @@ func expiring(f facts) chapter {
 	return chapter{title: "80 days later: the password is about to expire", steps: []step{
 		{
 			say: "In Oracle a password usually expires after 90 days. The demo moves the simulator's clock forward by 80 days.",
-			run: f.oracle("clock advance 80d"),
+			run: simulator("clock advance 80d"),
 		},
 		{
 			say: "The engine uses the clock of this machine. So the demo changes the date on which the password was set to " +
@@ -46,14 +46,14 @@ func expiring(f facts) chapter {
 func expired(f facts) chapter {
 	status := []string{"state", "severity", "confidence", "message", "refused_logins", "held"}
 	return chapter{title: "11 more days: Oracle refuses the login", steps: []step{
-		{say: "Nobody acts, and 11 more days pass. In Oracle the password has now expired.", run: f.oracle("clock advance 11d")},
+		{say: "Nobody acts, and 11 more days pass. In Oracle the password has now expired.", run: simulator("clock advance 11d")},
 		{
 			say: "The demo changes the date in the engine in the same way. The state is still expiring, because the last login " +
 				"worked and Oracle has not rejected the password yet.",
 			run:  "vault patch " + integrationPath + " password_set_time=" + f.daysAgo(91),
 			want: []string{"state expiring"},
 		},
-		{say: "The demo clears the simulator's log, to count the logins from here on.", run: f.oracle("logs reset")},
+		{say: "The demo clears the simulator's log, to count the logins from here on.", run: simulator("logs reset")},
 		{
 			say: "A check logs in once, and Oracle rejects the login. Oracle answers 401 without a reason, whether the password is " +
 				"wrong or the account is locked, disabled or expired. The engine infers the likely cause from the password's age.",
@@ -70,7 +70,7 @@ func expired(f facts) chapter {
 		},
 		{
 			say: "There were three checks, but only one login. The lockout guard held the other two.",
-			run: f.oracle("logins API_USER"), clip: true, want: []string{"refused expired"}, rows: 1,
+			run: simulator("logins API_USER"), clip: true, want: []string{"refused expired"}, rows: 1,
 		},
 		{say: "The report counts it as expired.", run: reportCounts, want: []string{`"expired": 1`}},
 	}}
@@ -80,7 +80,7 @@ func newPassword(f facts) chapter {
 	return chapter{title: "An administrator sets a new password", steps: []step{
 		{
 			say:  "The administrator sets it in Oracle first, as the message said.",
-			run:  f.oracle("user password API_USER --password-file " + stage.NewPasswordFile),
+			run:  simulator("user password API_USER --password-file " + stage.NewPasswordFile),
 			show: []string{"name", "expired", "failed_in_a_row"}, want: []string{"expired false"},
 		},
 		{

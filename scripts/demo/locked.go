@@ -15,7 +15,7 @@ func locked(f facts) chapter {
 		{
 			say: "Oracle answers 401 without a reason, whether the password is wrong or the user is locked, expired or disabled. The " +
 				"identity domain of the pod has the details. An administrator creates a client for Vault there.",
-			run: f.oracle("client add VAULT --rights read_users --secret-file " + stage.ClientSecretFile),
+			run: simulator("client add VAULT --rights read_users --secret-file " + stage.ClientSecretFile),
 		},
 		{
 			say: "The administrator writes the client to Vault as a directory, with the users that the engine is allowed to look up.",
@@ -25,7 +25,7 @@ func locked(f facts) chapter {
 		},
 		{
 			say: "A second integration, for Payables, uses the directory.",
-			run: f.oracle("user add AP_USER --access AP=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},
+			run: simulator("user add AP_USER --access AP=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},
 		},
 		{
 			run: "vault write " + lockedIntegration + " server_url=" + f.url + " username=AP_USER password=@" + stage.PasswordFile +
@@ -34,7 +34,7 @@ func locked(f facts) chapter {
 		},
 		{
 			say: "In Oracle, an administrator locks that user.",
-			run: f.oracle("user lock AP_USER"), show: []string{"name", "locked"}, want: []string{"locked true"},
+			run: simulator("user lock AP_USER"), show: []string{"name", "locked"}, want: []string{"locked true"},
 		},
 		{
 			say: "The engine checks every hour by default. So that the demo need not wait that long, this policy checks every minute.",
@@ -54,7 +54,7 @@ func locked(f facts) chapter {
 		{
 			say: "An administrator unlocks the user. Oracle's API can reject logins for some time after that, so the engine waits " +
 				"for an hour before it logs in again.",
-			run: f.oracle("user unlock AP_USER"), show: []string{"name", "locked", "api_locked_until"}, want: []string{"locked false"},
+			run: simulator("user unlock AP_USER"), show: []string{"name", "locked", "api_locked_until"}, want: []string{"locked false"},
 		},
 		{
 			run: "vault write -f " + lockedCheck, show: verdict, want: []string{"reason unlocked_waiting", "refused_logins 0"},

@@ -10,7 +10,7 @@ func rotating(f facts) chapter {
 		{
 			say: "So far, people set the passwords. The engine can do it too, with a client that has the right to change passwords in " +
 				"the identity domain. The engine uses this client for one user only.",
-			run: f.oracle("client add ROTATOR --rights read_users,change_passwords --secret-file " + stage.ClientSecretFile),
+			run: simulator("client add ROTATOR --rights read_users,change_passwords --secret-file " + stage.ClientSecretFile),
 		},
 		{
 			run: "vault write " + stage.EngineName + "/directories/rotator type=identity_domain url=" + f.domain +
@@ -29,11 +29,11 @@ func rotating(f facts) chapter {
 		},
 		{
 			say: "Oracle's log shows who changed the password.",
-			run: f.oracle("password-changes API_USER"), clip: true, want: []string{"domain:ROTATOR"},
+			run: simulator("password-changes API_USER"), clip: true, want: []string{"domain:ROTATOR"},
 		},
 		{
 			say: "Next, the demo simulates a fault in which passwords are often lost. Oracle changes the password, but its response does not arrive.",
-			run: f.oracle("fault add lost_reply --domain --method PUT --path /admin/v1/UserPasswordChanger --count 1"), clip: true,
+			run: simulator("fault add lost_reply --domain --method PUT --path /admin/v1/UserPasswordChanger --count 1"), clip: true,
 		},
 		{
 			say: "The engine cannot know which password is current, so it keeps both. Applications still read the previous one.",

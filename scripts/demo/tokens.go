@@ -12,13 +12,13 @@ func tokens(f facts) chapter {
 	return chapter{title: "Tokens, which Oracle is reported to require by 31 March 2027", steps: []step{
 		{
 			say: "This chapter uses a third user, for Cash Management.",
-			run: f.oracle("user add CM_USER --access CM=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},
+			run: simulator("user add CM_USER --access CM=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},
 		},
 		{
 			say: "After that day, a pod may accept only access tokens. Its identity domain issues them to clients with a trusted key. The engine " +
 				"creates such a key, which nobody can read. Its certificate must be imported into Oracle once a year. An administrator can do " +
 				"that, or the engine with a client that has the right to do it, as in this demo.",
-			run: f.oracle("client add KEYS --rights read_users,manage_certificates --secret-file " + stage.ClientSecretFile),
+			run: simulator("client add KEYS --rights read_users,manage_certificates --secret-file " + stage.ClientSecretFile),
 		},
 		{
 			run: "vault write " + stage.EngineName + "/directories/keys type=identity_domain url=" + f.domain + " client_id=KEYS client_secret=@" +
@@ -46,7 +46,7 @@ func tokens(f facts) chapter {
 		},
 		{
 			say:  "Suppose that Oracle ends password logins.",
-			run:  f.oracle("switch set password_logins_ended=true"),
+			run:  simulator("switch set password_logins_ended=true"),
 			show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"},
 		},
 		{
@@ -59,10 +59,10 @@ func tokens(f facts) chapter {
 			run:  "vault read " + stage.EngineName + "/token/cm-prod",
 			show: []string{"username", "token_type", "expires_time", "rest_api_url"}, want: []string{"token_type Bearer", "username CM_USER"},
 		},
-		{run: f.oracle("bearer-requests CM_USER"), clip: true, want: []string{"accepted accepted GET"}},
+		{run: simulator("bearer-requests CM_USER"), clip: true, want: []string{"accepted accepted GET"}},
 		{
 			say:  "For the rest of the demo, Oracle accepts passwords again.",
-			run:  f.oracle("switch set password_logins_ended=false"),
+			run:  simulator("switch set password_logins_ended=false"),
 			show: []string{"password_logins_ended=false"}, want: []string{"password_logins_ended=false"},
 		},
 	}}

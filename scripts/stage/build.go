@@ -17,11 +17,12 @@ const (
 	simulatorName    = "oracle-financials-sim"
 	simulatorPackage = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-sim"
 	agentPackage     = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-agent"
+	podTestPackage   = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-podtest"
 	// pluginVersion is the version of a plugin that is built from the working tree.
 	pluginVersion = "v0.1.0-dev"
 )
 
-// installTools puts vault, the agent and the simulator into BinDir, and returns the original path of vault.
+// installTools puts vault, the agent, the pod test and the simulator into BinDir, and returns the original path of vault.
 func (s *Stage) installTools(ctx context.Context) (string, error) {
 	binary, err := vaultdev.Binary(ctx)
 	if err != nil {
@@ -31,9 +32,9 @@ func (s *Stage) installTools(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("link vault: %w", err)
 	}
 	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w",
-		"-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage)
+		"-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage, podTestPackage)
 	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the simulator and the agent: %w\n%s", err, strings.TrimSpace(string(out)))
+		return "", fmt.Errorf("build the programs: %w\n%s", err, strings.TrimSpace(string(out)))
 	}
 	return binary, nil
 }

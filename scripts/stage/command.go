@@ -23,8 +23,8 @@ type Result struct {
 	Stderr string
 }
 
-// Run runs vault, oracle-financials-agent or oracle-financials-sim in the working directory. It splits line at spaces and does
-// not interpret quotes. It returns an error only if the command could not be run, not for an exit code.
+// Run runs a program of BinDir in the working directory. It splits line at spaces and does not interpret quotes.
+// It returns an error only if the command could not be run, not for an exit code.
 func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
@@ -44,10 +44,32 @@ func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	return Result{Code: cmd.ProcessState.ExitCode(), Stdout: stdout.String(), Stderr: stderr.String()}, nil
 }
 
+// RunAll runs lines in their order, and returns an error for the first that does not exit with 0.
+func (s *Stage) RunAll(ctx context.Context, lines ...string) error {
+	for _, line := range lines {
+		result, err := s.Run(ctx, line)
+		if err != nil {
+			return err
+		}
+		if result.Code != 0 {
+			return fmt.Errorf("%s: exit code %d\n%s", line, result.Code, strings.TrimSpace(result.Stderr))
+		}
+	}
+	return nil
+}
+
+// Variables returns the environment variables, as NAME=value, that direct commands to this Vault and this simulator.
+func (s *Stage) Variables() []string {
+	return []string{
+		"VAULT_ADDR=" + s.VaultAddress(), "VAULT_TOKEN=" + s.RootToken(),
+		"ORACLE_FINANCIALS_SIM_CONTROL=" + strings.TrimPrefix(s.oracle.control, "http://"),
+	}
+}
+
 // environment returns the current environment, with the variables for this Vault in place of any others.
 func (s *Stage) environment() []string {
 	env := slices.DeleteFunc(os.Environ(), func(kv string) bool {
 		return strings.HasPrefix(kv, "VAULT_") || strings.HasPrefix(kv, "BAO_") || strings.HasPrefix(kv, "HOME=")
 	})
-	return append(env, "HOME="+s.dir, "VAULT_ADDR="+s.VaultAddress(), "VAULT_TOKEN="+s.RootToken())
+	return slices.Concat(env, s.Variables(), []string{"HOME=" + s.dir})
 }

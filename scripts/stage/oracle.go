@@ -22,8 +22,6 @@ const (
 	oracleStopLimit  = 5 * time.Second
 	// Application is the application in the identity domain that may request tokens for users. It has no certificate at first.
 	Application = "vault-signer"
-	// defaultControl is the control address that the simulator's commands use by default.
-	defaultControl = "http://127.0.0.1:8444"
 )
 
 var errOracleEnded = errors.New("the simulator ended before it served")
@@ -42,7 +40,7 @@ type oracle struct {
 	exited     chan struct{}
 }
 
-// startOracle starts the simulator on its default ports, for which its commands need no flag. If those are taken, it uses free ones.
+// startOracle starts the simulator on its default ports. If those are taken, it uses free ones.
 func startOracle(ctx context.Context, dir, binary, logPath string) (*oracle, error) {
 	files := "--application " + Application + " --ca-file " + CAFile + " --ready-file " + readyFile
 	o, err := tryOracle(ctx, dir, binary, logPath, "serve --domain 127.0.0.1:8445 "+files)
@@ -162,12 +160,3 @@ func (s *Stage) OracleStart() (line, said string) { return s.oracle.line, s.orac
 
 // OracleEnded returns a channel that is closed when the simulator exits.
 func (s *Stage) OracleEnded() <-chan struct{} { return s.oracle.exited }
-
-// Oracle returns a command line that controls the simulator. It adds --control if the control port is not the default.
-func (s *Stage) Oracle(words string) string {
-	line := simulatorName + " " + words
-	if s.oracle.control != defaultControl {
-		line += " --control " + strings.TrimPrefix(s.oracle.control, "http://")
-	}
-	return line
-}

@@ -126,7 +126,7 @@ func (s *Stage) Mount(ctx context.Context) error {
 // WorkDir returns the directory in which commands run.
 func (s *Stage) WorkDir() string { return s.work }
 
-// BinDir returns the directory with vault, the agent and the simulator, for use in a PATH.
+// BinDir returns the directory with vault, the agent, the pod test and the simulator, for use in a PATH.
 func (s *Stage) BinDir() string { return s.bin }
 
 // VaultAddress returns the address of Vault's API.

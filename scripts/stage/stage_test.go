@@ -45,7 +45,7 @@ func TestTwoStagesRunAtOnce(t *testing.T) {
 		}
 		defer s.Close()
 		urls = append(urls, s.OracleURL())
-		result, err := s.Run(t.Context(), s.Oracle("clock advance "+ahead.String()))
+		result, err := s.Run(t.Context(), "oracle-financials-sim clock advance "+ahead.String())
 		if err != nil || result.Code != 0 {
 			t.Fatalf("%+v, %v", result, err)
 		}
