@@ -215,7 +215,7 @@ demo: ## Show the engine at work: a real Vault, a simulated Oracle, a password t
 	scripts/tool.sh vault -- go run ./scripts/demo
 
 .PHONY: dev
-dev: ## Start Vault with the engine mounted and the simulator behind it, until interrupted
+dev: ## Start Vault with the engine, a simulated Oracle and a mail server for the tutorial, until interrupted
 	scripts/tool.sh vault -- go run ./scripts/dev
 
 .PHONY: clean

@@ -9,6 +9,7 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -30,11 +31,13 @@ func TestMain(m *testing.M) {
 // dev is a running dev command. Its output up to the line about Ctrl-C is in text.
 type dev struct {
 	*exec.Cmd
-	dir  string
-	text string
-	rest *bufio.Reader
+	dir     string
+	envFile string
+	text    string
+	rest    *bufio.Reader
 }
 
+// start runs a command that ends with the arguments for dev, to which it adds the flag -env.
 func start(t *testing.T, name string, args ...string) *dev {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "dev") // short, because the length of a socket's path is limited
@@ -44,7 +47,8 @@ func start(t *testing.T, name string, args ...string) *dev {
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	t.Cleanup(cancel)
-	d := &dev{Cmd: exec.CommandContext(ctx, name, args...), dir: dir}
+	d := &dev{dir: dir, envFile: filepath.Join(dir, "dev.env")}
+	d.Cmd = exec.CommandContext(ctx, name, append(args, "-env", d.envFile)...)
 	d.Env = append(os.Environ(), childVariable+"=1", "TMPDIR="+dir)
 	d.WaitDelay = 30 * time.Second // in case a child process keeps the output open
 	out, in := io.Pipe()
@@ -81,14 +85,13 @@ func (d *dev) end(t *testing.T) string {
 	for _, entry := range left {
 		t.Errorf("the file %s was left behind", entry.Name())
 	}
-	addresses := regexp.MustCompile(`https?://(\S+)`).FindAllStringSubmatch(d.text, -1)
-	for _, address := range addresses {
-		if strings.Contains(address[1], ":844") {
+	for _, address := range regexp.MustCompile(`[\w.]+:\d+`).FindAllString(d.text, -1) {
+		if strings.Contains(address, ":844") {
 			continue // the simulator's default ports, which another package's test may be using by now
 		}
-		if conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address[1]); err == nil {
+		if conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address); err == nil {
 			conn.Close()
-			t.Errorf("something still listens on %s", address[1])
+			t.Errorf("something still listens on %s", address)
 		}
 	}
 	return string(rest)
@@ -104,27 +107,20 @@ func stateCheck(line string) string {
 	return check + "\n" + check + "\ntest \"$(" + check + `)" = ` + state[1] + "\n"
 }
 
-// TestEveryCommandWorks runs the printed commands in their order.
+// TestEveryCommandWorks runs the commands to try in their order. e2e/guides runs the tutorial.
 func TestEveryCommandWorks(t *testing.T) {
 	t.Parallel()
 	d := start(t, os.Args[0])
 	var script strings.Builder
-	script.WriteString("set -eu\n")
-	commands := 0
-	for line := range strings.Lines(d.text) {
-		if strings.HasPrefix(line, "  ") {
-			script.WriteString(line)
-			script.WriteString(stateCheck(line))
-			commands++
-		}
-		if len(line) > 101 && !strings.Contains(line, "--control") { // this flag is added if the default ports are taken
+	script.WriteString("set -eu\n. " + d.envFile + "\ntest -s " + commandsFile + "\n")
+	for line := range strings.Lines(string(commands)) {
+		script.WriteString(line)
+		script.WriteString(stateCheck(line))
+		if len(line) > 101 {
 			t.Errorf("a line is too long: %q", line)
 		}
 	}
-	if commands < 16 {
-		t.Fatalf("only %d commands in:\n%s", commands, d.text)
-	}
-	// The page promises that its variables are among those printed. With set -u, a missing one is an error.
+	// The page promises that its variables are set. With set -u, a missing one is an error.
 	page, err := os.ReadFile("../../docs/move-off-passwords.md")
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +144,7 @@ func TestEveryCommandWorks(t *testing.T) {
 // `go run` exits on SIGTERM without passing the signal on.
 func TestEndsWithParentProcess(t *testing.T) {
 	t.Parallel()
-	d := start(t, "/bin/sh", "-c", `"$0" & wait`, os.Args[0])
+	d := start(t, "/bin/sh", "-c", `"$0" "$@" & wait`, os.Args[0])
 	if err := d.Process.Signal(syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}

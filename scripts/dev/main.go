@@ -1,21 +1,50 @@
-// Command dev starts the same servers as `make demo`: a real Vault with the engine mounted, and a simulated Oracle pod. It stores
-// one integration, prints commands to try, and waits until it is interrupted.
+// Command dev starts what docs/tutorial.md needs: a real Vault with the engine mounted, a simulated Oracle pod and a mail server. It
+// writes a file of shell variables, and shows the mail that arrives until it is interrupted.
 package main
 
 import (
 	"context"
+	_ "embed" // for the commands to try
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"os"
-	"strings"
+	"path/filepath"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
+// What the tutorial expects an Oracle administrator to have created.
+const (
+	tutorialUser    = "TEST_USER"
+	directoryClient = "0a1b2c"
+)
+
+// commandsFile is the name of the further commands to try in the working directory.
+const commandsFile = "commands.txt"
+
+//go:embed commands.txt
+var commands []byte
+
+const greeting = `
+Vault        %s, with the engine at %s/
+Oracle       %s, simulated
+Mail server  %s, which shows mail here and adds it to %s
+
+In a second terminal, enter this line. Then follow docs/tutorial.md from step 2.
+
+    source %s
+
+It changes to a temporary folder, where %s has more to try.
+Ctrl-C stops all servers and deletes their files.
+`
+
 func main() {
+	envFile := flag.String("env", "bin/dev.env", "the `file` to which the shell variables are written")
+	flag.Parse()
 	ctx, stop := stage.UntilInterrupted(context.Background())
-	err := run(ctx, os.Stdout)
+	err := run(ctx, os.Stdout, *envFile)
 	stop()
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -24,30 +53,37 @@ func main() {
 }
 
 // run serves until the context ends, and then returns nil.
-func run(ctx context.Context, out io.Writer) error {
-	fmt.Fprintln(out, "Building the programs, and starting Vault and the Oracle simulator ...")
-	if err := openAndServe(ctx, out); err != nil && !errors.Is(err, context.Canceled) {
+func run(ctx context.Context, out io.Writer, envFile string) error {
+	fmt.Fprintln(out, "Building the programs and starting the servers ...")
+	if err := serve(ctx, out, envFile); err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
-	fmt.Fprintln(out, "\nVault, the plugin and the simulator are stopped, and their files are deleted.")
+	fmt.Fprintln(out, "\nAll servers are stopped, and their files are deleted.")
 	return nil
 }
 
-func openAndServe(ctx context.Context, out io.Writer) (err error) {
+// serve starts the servers, prints the greeting and waits.
+func serve(ctx context.Context, out io.Writer, envFile string) (err error) {
 	s, err := stage.Open(ctx, "dev")
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
-	return serve(ctx, out, s)
-}
-
-// serve prepares the mount and waits.
-func serve(ctx context.Context, out io.Writer, s *stage.Stage) error {
 	if err := prepare(ctx, s); err != nil {
 		return err
 	}
-	guide(out, s)
+	smtpServer, stopMail, err := serveMail(ctx, out, filepath.Join(s.WorkDir(), inboxFile))
+	if err != nil {
+		return err
+	}
+	defer stopMail()
+	script := envScript(ctx, s, smtpServer)
+	if err := writeEnv(envFile, script); err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, removeEnv(envFile, script)) }()
+
+	fmt.Fprintf(out, greeting, s.VaultAddress(), stage.EngineName, s.OracleURL(), smtpServer, inboxFile, envFile, commandsFile)
 	select {
 	case <-ctx.Done():
 		return nil
@@ -58,24 +94,20 @@ func serve(ctx context.Context, out io.Writer, s *stage.Stage) error {
 	}
 }
 
-// prepare mounts the engine and stores the integration gl-prod, whose user has one privilege too many.
+// prepare mounts the engine, which stays empty, and creates the users and the client in Oracle. API_USER has one privilege too many.
 func prepare(ctx context.Context, s *stage.Stage) error {
 	if err := s.Mount(ctx); err != nil {
 		return err
 	}
-	for _, line := range []string{
-		s.Oracle("user add API_USER --access GL=granted,AP=granted,AR=granted --password-file " + stage.PasswordFile),
-		"vault write oracle-financials/config allowed_hosts=localhost",
-		"vault write oracle-financials/integrations/gl-prod server_url=" + s.OracleURL() + " username=API_USER password=@" +
-			stage.PasswordFile + " ca_cert=@" + stage.CAFile + " modules=GL,AP",
-	} {
-		result, err := s.Run(ctx, line)
-		if err != nil {
-			return err
-		}
-		if result.Code != 0 {
-			return fmt.Errorf("%s: exit code %d\n%s", line, result.Code, strings.TrimSpace(result.Stderr))
-		}
+	if err := os.WriteFile(filepath.Join(s.WorkDir(), commandsFile), commands, 0o600); err != nil {
+		return fmt.Errorf("write the commands to try: %w", err)
 	}
-	return nil
+	const simulator = "oracle-financials-sim "
+	return s.RunAll(ctx,
+		simulator+"user add "+tutorialUser+" --access GL=granted --password-file "+stage.PasswordFile,
+		simulator+"user add API_USER --access GL=granted,AP=granted,AR=granted --password-file "+stage.PasswordFile,
+		simulator+"client add "+directoryClient+" --roles user_administrator,security_administrator --secret-file "+stage.ClientSecretFile,
+		// A reader of the tutorial would otherwise have to wait for an hour after the unlock.
+		simulator+"switch set no_api_lock_lag=true",
+	)
 }

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/scripts/stage"
+)
+
+// pageAddress is the default address of the agent's status page.
+const pageAddress = "127.0.0.1:9720"
+
+// envScript returns the shell commands that prepare a terminal for docs/tutorial.md and docs/move-off-passwords.md.
+func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
+	variables := slices.Concat(s.Variables(), []string{
+		"POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost", "CA=" + stage.CAFile,
+		"ORACLE_USER=" + tutorialUser, "DIRECTORY_CLIENT=" + directoryClient,
+		"SMTP_SERVER=" + smtpServer, "SMTP_TLS=none", "SMTP_USER=", "MAIL_FROM=vault@example.com", "MAIL_TO=you@example.com",
+		"CLIENT_ID=" + stage.Application, "SCOPE=" + s.Scope(),
+	})
+	if taken(ctx, pageAddress) {
+		variables = append(variables, "ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0")
+	}
+	var script strings.Builder
+	script.WriteString("# make dev wrote this file, and deletes it when it ends.\n")
+	script.WriteString("unset VAULT_AGENT_ADDR VAULT_NAMESPACE\n") // they would direct commands to another Vault
+	for _, variable := range variables {
+		name, value, _ := strings.Cut(variable, "=")
+		fmt.Fprintf(&script, "export %s=%s\n", name, quote(value))
+	}
+	fmt.Fprintf(&script, "export PATH=%s:\"$PATH\"\ncd %s\n", quote(s.BinDir()), quote(s.WorkDir()))
+	return script.String()
+}
+
+// quote returns text as one word of a shell.
+func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
+
+// taken reports whether a server cannot listen on the address.
+func taken(ctx context.Context, address string) bool {
+	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
+	return err != nil || listener.Close() != nil
+}
+
+// writeEnv writes the script to a file that only its owner can read, because it contains Vault's root token.
+func writeEnv(path, script string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o750); err != nil {
+		return fmt.Errorf("write the variables: %w", err)
+	}
+	if err := os.WriteFile(path, []byte(script), 0o600); err != nil {
+		return fmt.Errorf("write the variables: %w", err)
+	}
+	return nil
+}
+
+// removeEnv removes the file, unless a later run has replaced or removed it.
+func removeEnv(path, script string) error {
+	if content, _ := os.ReadFile(path); string(content) != script {
+		return nil
+	}
+	return os.Remove(path)
+}
