@@ -19,17 +19,17 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
 
-const tokensPage = "docs/move-off-passwords.md"
+const (
+	installPage = "docs/install.md"
+	tokensPage  = "docs/move-off-passwords.md"
+)
 
 // TestGuidesInOrder runs every command of the guides. Each page builds on the earlier ones. With -v it prints the session.
 func TestGuidesInOrder(t *testing.T) {
 	t.Parallel()
 	r := newReader(t, vaultdev.StartDev)
-	_, readme := cut(t, readSteps(t, "README.md", installer), "Install it")
-	r.wantIn(r.follow(readme), r.password)
-
-	policies, setup := cut(t, r.steps("docs/setup.md"), "1.")
-	setup, uninstall := cut(t, setup, "Uninstall")
+	r.install()
+	policies, setup := cut(t, r.steps("docs/setup.md"), "Allow your pods")
 	r.follow(asInstaller(policies))
 	r.wantIn(r.follow(setup), r.password)
 	r.follow(r.steps("docs/oracle-administrator.md"))
@@ -49,7 +49,12 @@ func TestGuidesInOrder(t *testing.T) {
 	r.endPasswordLogins()
 	r.checkRunbookPermissions()
 	r.checkRolesStayApart()
-	r.follow(asInstaller(uninstall))
+	r.follow(section(t, readSteps(t, installPage, installer), "Uninstall"))
+}
+
+// install registers and mounts the plugin. The programs are on the reader's PATH already.
+func (r *reader) install() {
+	r.follow(section(r.t, readSteps(r.t, installPage, installer), "Register the plugin"))
 }
 
 // steps returns the steps of a guide. Those that name no role run without a Vault token.

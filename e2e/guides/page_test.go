@@ -51,6 +51,13 @@ func cut(t *testing.T, steps []step, prefix string) (before, from []step) {
 	return steps[:at], steps[at:]
 }
 
+// section returns the steps under a heading.
+func section(t *testing.T, steps []step, heading string) []step {
+	t.Helper()
+	_, from := cut(t, steps, heading)
+	return slices.DeleteFunc(slices.Clone(from), func(s step) bool { return s.heading != heading })
+}
+
 // asInstaller gives the root token to the steps that name no role, and returns the steps.
 func asInstaller(steps []step) []step {
 	for i := range steps {

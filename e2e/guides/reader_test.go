@@ -68,7 +68,7 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 		"https://"+podHost, r.oracle.URL(), podHost, "localhost",
 		"https://"+domainHost, strings.Replace(r.oracle.DomainURL(), "localhost", "127.0.0.1", 1), domainHost, "127.0.0.1",
 		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", r.oracle.Pod().Domain.FusionScope(),
-		"/etc/vault/plugins", r.vault.PluginDir(), "export CA=", "export CA=ca.pem", "make build\n", "",
+		"export CA=", "export CA=ca.pem",
 	)
 	return r
 }
@@ -85,7 +85,9 @@ func (r *reader) startOracle() {
 			{ID: "1b2c3d", Secret: r.password, Rights: []oraclesim.Right{oraclesim.RightReadUsers, oraclesim.RightManageCertificates}},
 		},
 	}
-	for name, admin := range map[string]bool{"API_USER": false, "API_USER_B": false, "INT_AP": false, "INT_AR": true, "VAULT_ADMIN": true} {
+	for name, admin := range map[string]bool{
+		tutorialUser: false, "API_USER": false, "API_USER_B": false, "INT_AP": false, "INT_AR": true, "VAULT_ADMIN": true,
+	} {
 		config.Users = append(config.Users, oraclesim.User{Name: name, Password: r.password, IdentityAdmin: admin})
 	}
 	var err error
@@ -135,11 +137,15 @@ func (r *reader) as(role string) e2etest.Mount {
 func (r *reader) shell(ctx context.Context, role, commands string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", r.exports+commands)
 	cmd.Dir, cmd.Stdin, cmd.WaitDelay = r.dir, strings.NewReader(r.password+"\n"), time.Second
-	cmd.Env = []string{
+	cmd.Env = r.environment(role)
+	return cmd
+}
+
+func (r *reader) environment(role string) []string {
+	return []string{
 		"HOME=" + r.dir, "PATH=" + filepath.Join(r.dir, "bin") + ":" + os.Getenv("PATH"),
 		"VAULT_ADDR=" + r.vault.Address(), "VAULT_TOKEN=" + r.token(role),
 	}
-	return cmd
 }
 
 // run returns the output of the commands, all of which must succeed.
@@ -161,15 +167,22 @@ var (
 	export   = regexp.MustCompile(`(?m)^export .*\n`)
 )
 
+// withValues returns the commands with this test's values in place of the example values.
+func (r *reader) withValues(commands string) string {
+	r.t.Helper()
+	commands = r.values.Replace(commands)
+	if strings.Contains(strings.ReplaceAll(commands, "DNS:"+podHost, ""), "oraclecloud.com") {
+		r.t.Fatalf("the simulator does not replace a host in:\n%s", commands)
+	}
+	return commands
+}
+
 // follow runs the steps with this test's values, and returns their output.
 func (r *reader) follow(steps []step) string {
 	r.t.Helper()
 	var output strings.Builder
 	for _, s := range steps {
-		commands := newEntry.ReplaceAllString(r.values.Replace(s.commands), "$0 ca_cert=@ca.pem")
-		if strings.Contains(strings.ReplaceAll(commands, "DNS:"+podHost, ""), "oraclecloud.com") {
-			r.t.Fatalf("the simulator does not replace a host in:\n%s", commands)
-		}
+		commands := newEntry.ReplaceAllString(r.withValues(s.commands), "$0 ca_cert=@ca.pem")
 		if strings.HasPrefix(commands, "oracle-financials-agent proxy ") {
 			r.startProxy(s.role, commands)
 			continue
