@@ -8,6 +8,7 @@ import (
 
 	"github.com/ryanuber/go-glob"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -35,6 +36,7 @@ type Directory struct {
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
 	AllowedIntegrations   []string    // patterns; an empty list allows all
+	Mount                 shell.Mount // for commands in advice
 }
 
 // Account returns the ID of the directory's own user, to whom the lockout guard applies as well.
@@ -159,8 +161,7 @@ type DirectoryStatus struct {
 	State       DirectoryState
 	LastSuccess time.Time
 	HeldSince   time.Time
-	Message     string
-	more        string // appended to Message while the lockout guard blocks logins
+	Advice
 }
 
 // DirectoryStatusOf returns the status of a directory.
@@ -173,19 +174,13 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	if hold.Held {
 		status.State, status.HeldSince = DirectoryHeld, hold.Since
 	}
-	if Allow(l, p, ByPerson, now).Denial == DenyInARow {
-		status.more = " No login is allowed: " + inARow("directories/"+d.Name+"/reconcile") + "."
-	}
 	if d.Rotating {
 		status.State, status.HeldSince = DirectoryHeld, d.RotatingSince
 	}
-	status.Message = directoryMessage(d, h, status, hold.Until)
-	switch refused := status.State == DirectoryHeld || status.State == DirectoryRejected; {
-	case status.State == DirectoryOK:
-		status.Message = strings.TrimSpace(status.Message + " " + d.Password.DirectoryWarning(d.Name, now))
-	case refused && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded:
-		status.Message += " If Oracle has ended password logins, no password helps: " +
-			"remove this directory from its integrations, or replace it by one of type identity_domain."
+	found := diagnoseDirectory(d, h, status.State, hold, now)
+	if Allow(l, p, ByPerson, now).Denial == DenyInARow {
+		found = found.do(inARowStep, d.target().releaseFromZero())
 	}
+	status.Advice = found.advice()
 	return status
 }

@@ -226,13 +226,13 @@ func TestDirectoryStatusOf(t *testing.T) {
 		state     account.DirectoryState
 		says      string
 	}{
-		"never asked": {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
+		"never asked": {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
 		"asked of another secret": {
 			fusion,
 			account.Health{LoginRevision: 0, State: account.DirectoryOK},
 			account.Ledger{},
 			byDefault,
-			account.DirectoryUnchecked, "Not queried yet",
+			account.DirectoryUnchecked, "not been queried yet",
 		},
 		"answers": {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
 		"refused, and held": {

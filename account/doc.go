@@ -16,8 +16,9 @@
 //	ping             a request without a password, to see whether a pod answers           Decision.Ping
 //	verification     a login that tests a password, and its result                        Verification
 //	record           the results of an integration's checks                               Record
-//	verdict          the state of an integration, with its reason and message             Judge
+//	verdict          the state of an integration, with its reason and advice              Judge
 //	reason           the machine-readable cause of a state                                Reason
+//	advice           a message, the command that repairs the state, and warnings          Advice
 //	reported state   the last stored verdict; each change of it is a history event        ReportedState
 //	snapshot         all inputs of a decision about an integration                        Snapshot
 //	access           whether applications use a password, tokens or both                  Access
@@ -50,8 +51,9 @@
 // # Where to make a change
 //
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
-//	a reason or its message           a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
+//	a reason                          a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
 //	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
+//	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
 //	when a login is allowed           guard.go; unlock_lag.go for the time after a lock
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations

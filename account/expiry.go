@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -50,7 +51,8 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	p := s.Policy
 	switch {
 	case s.Integration.NoAutoRotate && s.Integration.Rotation.Method != MethodNone && !s.Integration.NoPassword:
-		return "no schedule rotates this password: when all applications read it from Vault, patch auto_rotate=true"
+		return "no schedule rotates this password: when all applications read it from Vault, run `" +
+			s.Mount.Patch(s.target().entry, "auto_rotate=true") + "`"
 	case p.RotationKey() == "" || p.DisableAutomatedRotation || s.Integration.NoPassword:
 		return ""
 	case s.Integration.Rotation.Method == MethodNone:
@@ -98,26 +100,36 @@ func (p Policy) Age(set time.Time) PasswordAge {
 	return PasswordAge{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
 }
 
-// DirectoryWarning returns a warning if the named directory's own password expires soon, or "" otherwise.
-func (a PasswordAge) DirectoryWarning(directory string, now time.Time) string {
+// directoryExpiring returns a diagnosis if the named directory's own password expires soon, and an empty one otherwise.
+func (a PasswordAge) directoryExpiring(mount shell.Mount, directory string, now time.Time) diagnosis {
 	if a.WarnFrom.IsZero() || now.Before(a.WarnFrom) {
-		return ""
+		return diagnosis{}
 	}
-	return fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it: "+
-		"write directories/%[1]s/rotate, or give the directory a policy that rotates it.",
-		directory, clock.Stamp(a.Expiry))
+	return because(fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it.",
+		directory, clock.Stamp(a.Expiry))).
+		do("Rotate it, or give the directory a policy that rotates it.", mount.Write("directories/"+directory+"/rotate"))
 }
 
 // ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
 func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
-	warnings := slices.Clone(s.Violations)
+	d := s.configurationTrouble(now)
+	if d.action != "" { // the step belongs to the first cause
+		d.causes[0] += " " + orRun("To rotate it", d.action)
+	}
+	return d.causes
+}
+
+// configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
+func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
+	var d diagnosis
+	if !s.Integration.NoPassword {
+		d = s.DirectoryPassword.directoryExpiring(s.Mount, s.Integration.Directory, now)
+	}
+	d.causes = append(d.causes, s.Violations...)
 	if s.Token != nil && s.Token.StandbyNotServed != nil {
-		warnings = append(warnings, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
+		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
 	}
-	if warning := s.DirectoryPassword.DirectoryWarning(s.Integration.Directory, now); warning != "" && !s.Integration.NoPassword {
-		warnings = append(warnings, warning)
-	}
-	return warnings
+	return d
 }
 
 // ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be

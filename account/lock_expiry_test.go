@@ -83,7 +83,7 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithView(lockEndingAfter(2 * time.Hour))(&s)
 	v := account.Judge(s, end.Add(-time.Hour))
-	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(v.Message, "the lock ends on 2026-03-02T08:00:00Z") {
+	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(strings.Join(v.Warnings, " "), "the lock ends on 2026-03-02T08:00:00Z") {
 		t.Errorf("before the end: %+v", v)
 	}
 	v = account.Judge(s, end)

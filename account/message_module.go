@@ -24,23 +24,53 @@ func modulesIn(r Record, result oracle.ModuleResult) string {
 
 func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
 
-// MissingPrivileges lists the modules that answer 403, each with its resource and privilege, followed by the repair. It returns "" if
-// there are none.
-func MissingPrivileges(findings []oracle.Finding) string {
+// privilegeAdvice is the repair for a module that answers 403.
+const privilegeAdvice = "grant the privilege, set probes to a resource that the user may read, or deselect the module"
+
+// forbiddenModules lists the modules that answer 403, each with its resource and privilege.
+func forbiddenModules(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.NoPrivilege {
 			missing = append(missing, moduleName(f.Module)+", "+resourceText(f.Probe))
 		}
 	}
-	if len(missing) == 0 {
-		return ""
-	}
-	return strings.Join(missing, "; ") + ": grant the privilege, set probes to a resource that the user may read, or deselect the module"
+	return strings.Join(missing, "; ")
 }
 
-// ModuleErrors describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
-func ModuleErrors(findings []oracle.Finding) string {
+// MissingPrivileges lists the modules that answer 403, followed by the repair. It returns "" if there are none.
+func MissingPrivileges(findings []oracle.Finding) string {
+	if missing := forbiddenModules(findings); missing != "" {
+		return missing + ": " + privilegeAdvice
+	}
+	return ""
+}
+
+func (t messageInput) moduleForbidden() diagnosis {
+	return because(fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, forbiddenModules(t.record.Modules))).
+		do(sentence(privilegeAdvice), t.checkCommand())
+}
+
+func (t messageInput) allModulesForbidden() diagnosis {
+	return because(fmt.Sprintf("The login works, but every selected module answers 403: %s has no privilege for %s.",
+		t.Integration.Username, forbiddenModules(t.record.Modules))).
+		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice + ".")
+}
+
+func (t messageInput) moduleMissing() diagnosis {
+	return because(fmt.Sprintf("The login works, but this pod has no REST resource for %s.", modulesIn(t.record, oracle.Missing))).
+		do("Deselect the module, or set probes to a resource that the pod has.", "")
+}
+
+func (t messageInput) moduleError() diagnosis {
+	return because("The login works, but "+failedModules(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+}
+
+// moduleErrorAdvice is the next step for a module that gave no usable answer.
+const moduleErrorAdvice = "the next check tries again, and if the resource stays slow or forbidden, set probes to another one"
+
+// failedModules describes the modules that gave no usable answer.
+func failedModules(findings []oracle.Finding) string {
 	var failed []string
 	for _, f := range findings {
 		if f.Result == oracle.ModuleInError {
@@ -48,10 +78,15 @@ func ModuleErrors(findings []oracle.Finding) string {
 			failed = append(failed, fmt.Sprintf("%s gave no usable answer (%s)", moduleName(f.Module), CauseText(cause)))
 		}
 	}
-	if len(failed) == 0 {
-		return ""
+	return strings.Join(failed, ", and ")
+}
+
+// ModuleErrors describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
+func ModuleErrors(findings []oracle.Finding) string {
+	if failed := failedModules(findings); failed != "" {
+		return failed + ": " + moduleErrorAdvice
 	}
-	return strings.Join(failed, ", and ") + ": the next check tries again, and if the resource stays slow or forbidden, set probes to another one"
+	return ""
 }
 
 // CauseText describes the answer that ended a survey. It names the resource if another one might have answered.

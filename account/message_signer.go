@@ -2,64 +2,107 @@ package account
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// SignerMessage returns the status message of the named signer, including the next step.
-func SignerMessage(name string, s Signer, now time.Time) string {
-	next, waits := s.Key(KeyNext)
-	_, trusted := s.Key(KeyCurrent)
-	switch {
-	case s.Disabled:
+// signerInput holds the facts from which the advice for a signer is built.
+type signerInput struct {
+	Signer
+	mount shell.Mount
+	name  string
+	now   time.Time
+}
+
+// SignerAdvice returns the advice in the status of the named signer.
+func SignerAdvice(mount shell.Mount, name string, s Signer, now time.Time) Advice {
+	return signerInput{Signer: s, mount: mount, name: name, now: now}.diagnose().advice()
+}
+
+func (s signerInput) checkCommand() string { return s.mount.Write("signers/" + s.name + "/check") }
+
+// certificateCommand returns the command that shows the certificate, and the steps to import it.
+func (s signerInput) certificateCommand() string {
+	return s.mount.Read("signers/" + s.name + "/certificate")
+}
+
+// importStep goes with certificateCommand.
+const importStep = "Read the next certificate, and follow its steps to import it."
+
+func (s signerInput) diagnose() diagnosis {
+	if s.Disabled {
 		s.Disabled = false
-		return signerDisabledMessage(name) + " Apart from that: " + SignerMessage(name, s, now)
-	case !trusted && !s.Configured():
-		return fmt.Sprintf("The identity domain must trust its certificate: follow the steps in signers/%s/certificate, then write client_id and scope.", name)
-	case !trusted && s.Directory != "" && next.DirectoryError != "":
-		return "The identity domain does not trust it yet." + nextText(name, s, next, waits, now)
+		other := s.diagnose()
+		return s.disabled().note("Apart from that: " + other.causes[0])
+	}
+	if _, trusted := s.Key(KeyCurrent); !trusted {
+		return s.untrusted()
+	}
+	d := s.ofState()
+	next := s.renewal()
+	if s.State() == SignerOK {
+		d = next.after(d.causes[0])
+	} else {
+		d = d.note(next.causes...).note(next.step)
+	}
+	return d.note(s.retiredNotes()...)
+}
+
+func (s signerInput) disabled() diagnosis {
+	return because(fmt.Sprintf("The signer %s is disabled, so applications get no tokens.", s.name)).
+		do("When that is safe, an administrator can enable it again.", s.mount.Patch("signers/"+s.name, "disabled=false"))
+}
+
+// untrusted returns the diagnosis for a signer that has no trusted key.
+func (s signerInput) untrusted() diagnosis {
+	next, _ := s.Key(KeyNext)
+	switch {
+	case !s.Configured():
+		return because("The identity domain must trust its certificate.").
+			do("Read the certificate and follow its steps, then write client_id and scope.", s.certificateCommand())
+	case s.Directory != "" && next.DirectoryError != "":
+		return s.renewal().after("The identity domain does not trust it yet.")
 	case s.Health.NeedsUser && s.State() != SignerOK:
-		return "It cannot be tested, because " + NoTrialUser(name) + "."
-	case !trusted && s.Health.State == SignerUnreachable:
-		return unreachableText(s.Health)
-	case !trusted && next.Tried.IsZero():
-		return fmt.Sprintf("The identity domain has not been queried yet: write signers/%s/check.", name)
-	case !trusted:
-		return fmt.Sprintf("The identity domain refused it on %s: %s. The engine tries again every hour. "+
-			"To try now, write signers/%s/check.",
-			clock.Stamp(next.Tried), refusalText(name, s), name)
+		return s.untestable()
+	case s.Health.State == SignerUnreachable:
+		return s.unreachable()
+	case next.Tried.IsZero():
+		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
 	}
-	return stateText(name, s) + nextText(name, s, next, waits, now) + retiredText(s)
+	return s.refusal("The identity domain refused it on " + clock.Stamp(next.Tried))
 }
 
-func signerDisabledMessage(name string) string {
-	return fmt.Sprintf("The signer %s is disabled, so applications get no tokens. "+
-		"To undo that, an administrator has to patch signers/%[1]s disabled=false.",
-		name)
+// ofState returns the diagnosis for the state of a signer that has a trusted key.
+func (s signerInput) ofState() diagnosis {
+	switch state := s.State(); {
+	case state == SignerOK:
+		return because(fmt.Sprintf("The signer works; its certificate expires on %s, and the engine creates the next one %s before.",
+			clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore)))
+	case s.Health.NeedsUser:
+		return s.untestable()
+	case state == SignerRefused:
+		return s.refusal("The identity domain has issued no tokens since " + clock.Stamp(s.Health.Since))
+	case state == SignerUnreachable:
+		return s.unreachable()
+	}
+	return because("The signer was changed, and the identity domain has not been queried since.").do("Check the signer.", s.checkCommand())
 }
 
-func stateText(name string, s Signer) string {
-	switch s.State() {
-	case SignerRefused:
-		return fmt.Sprintf("The identity domain has issued no tokens since %s: %s.", clock.Stamp(s.Health.Since), refusalText(name, s))
-	case SignerUnreachable:
-		return unreachableText(s.Health)
-	case SignerUnproven:
-		return fmt.Sprintf("It was changed, and the identity domain has not been queried since: write signers/%s/check.", name)
-	case SignerOK:
-	}
-	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.",
-		clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore))
+func (s signerInput) untestable() diagnosis {
+	return because("It cannot be tested, because " + NoTrialUser(s.name) + ".")
 }
 
-func unreachableText(h SignerHealth) string {
-	text := "The identity domain has not answered since %s (%s): check url, ca_cert and the network between Vault and it."
-	if h.Throttled {
-		text = "The identity domain has throttled all token requests since %s (%s): find the other clients that use up its rate limit."
+func (s signerInput) unreachable() diagnosis {
+	cause, step := "has not answered", "Check url, ca_cert and the network between Vault and it."
+	if s.Health.Throttled {
+		cause, step = "has throttled all token requests", "Find the other clients that use up its rate limit."
 	}
-	return fmt.Sprintf(text, clock.Stamp(h.Since), h.Detail) + " Issued tokens stay valid until they expire."
+	return because(fmt.Sprintf("The identity domain %s since %s (%s).", cause, clock.Stamp(s.Health.Since), s.Health.Detail)).
+		do(step, s.checkCommand()).note("Issued tokens stay valid until they expire.")
 }
 
 // NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
@@ -79,12 +122,12 @@ func (r KeyResult) Warning(phase KeyPhase) string {
 
 // DirectoryFailure formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
 func DirectoryFailure(directory string, answer oracle.Answer) string {
-	advice := "read directories/" + directory + " for the next step"
+	advice := "look at the state of the directory " + directory
 	switch {
 	case answer.Outcome.MayLackPrivilege():
 		advice = "allow its client to manage certificates, with the app role Identity Domain Administrator"
 	case answer.Outcome == oracle.Refused:
-		advice = "the domain refuses its client's login, so write the current client_secret to directories/" + directory
+		advice = "the domain refuses its client's login, so store the current client_secret in the directory " + directory
 	case answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Timeout:
 		advice = "wait for the next hourly attempt"
 	case answer.Delivery == oracle.Answered:
@@ -93,90 +136,86 @@ func DirectoryFailure(directory string, answer oracle.Answer) string {
 	return fmt.Sprintf("(%s): %s", AnswerText(answer), advice)
 }
 
-// refusalText describes the domain's refusal and the settings to check in Oracle's console.
-func refusalText(name string, s Signer) string {
-	said := ""
-	if s.Health.Detail != "" {
-		said = " (" + s.Health.Detail + ")"
-	}
+// refusal returns the diagnosis for the domain's refusal, with the settings to check in Oracle's console. Its cause starts with opening.
+func (s signerInput) refusal(opening string) diagnosis {
 	key, found := s.Key(KeyNext) // pick the same key as signers/NAME/certificate
 	if !found {
 		key, _ = s.Key(KeyCurrent)
 	}
-	certificate := fmt.Sprintf("the certificate %s (signers/%s/certificate shows it)", key.Alias, name)
+	user := strings.TrimSpace("the user " + s.Health.Named)
+	cause, step := "it gives no reason", ""
 	switch s.Health.Refusal {
 	case oracle.ClientRefused:
-		return "it refuses the application" + said +
-			"; check that client_id is right, that the application is active, and that " + certificate +
-			" is imported under its alias both in the application and in the trusted partner certificates"
+		cause = "it refuses the application"
+		step = "Check that client_id is right, that the application is active, and that the certificate " + key.Alias +
+			" is imported under its alias both in the application and in the trusted partner certificates."
 	case oracle.AssertionRefused:
-		return "it does not trust the assertion" + said + "; check that " + certificate +
-			" is among the trusted partner certificates under its alias, that " + trialUserText(s) +
-			" exists in this domain and is active, and that audience and Vault's clock are right"
+		cause = "it does not trust the assertion"
+		step = "Check that the certificate " + key.Alias + " is among the trusted partner certificates under its alias, that " + user +
+			" exists in this domain and is active, and that audience and Vault's clock are right."
 	case oracle.ScopeRefused:
-		return "it does not know the scope" + said + "; copy it again from Oracle Applications Cloud (Fusion) in this domain"
+		cause, step = "it does not know the scope", "Copy the scope again from Oracle Applications Cloud (Fusion) in this domain."
 	case oracle.OtherRefusal:
-		return "it gives no reason" + said + "; check that " + certificate +
-			" is imported under its alias in both places, that the application and " + trialUserText(s) +
-			" are active, and that client_id, scope and Vault's clock are right"
+		step = "Check that the certificate " + key.Alias + " is imported under its alias in both places, that the application and " + user +
+			" are active, and that client_id, scope and Vault's clock are right."
 	case oracle.NotRefused:
 	}
-	return "it gave no reason" + said
-}
-
-func trialUserText(s Signer) string {
-	if s.Health.Named == "" {
-		return "the user"
+	if s.Health.Detail != "" {
+		cause += " (" + s.Health.Detail + ")"
 	}
-	return "the user " + s.Health.Named
+	d := because(opening+": "+cause+".").do(step, s.checkCommand())
+	if s.Health.Refusal == oracle.ScopeRefused {
+		return d
+	}
+	return d.note(orRun("To see the certificate", s.certificateCommand()))
 }
 
-func nextText(name string, s Signer, next SigningKey, waits bool, now time.Time) string {
+// renewal returns the diagnosis for the signer's next key, or an empty one if it has none.
+func (s signerInput) renewal() diagnosis {
+	next, waits := s.Key(KeyNext)
+	is := func(rest string) diagnosis { return because("The next certificate, " + next.Alias + ", " + rest + ".") }
 	switch {
 	case !waits:
-		return ""
+		return diagnosis{}
 	case s.Directory != "" && s.domainFull() && !next.Imported:
-		return fmt.Sprintf(" The next certificate, %s, is imported once an old one is removed, "+
-			"because a signer keeps at most %d in the domain.",
-			next.Alias, maxCertificates)
+		return is(fmt.Sprintf("is imported once an old one is removed, because a signer keeps at most %d in the domain", maxCertificates))
 	case s.Directory != "" && next.DirectoryError != "":
-		return fmt.Sprintf(" The next certificate, %s, could not be imported by the directory %s %s, "+
-			"or import it by hand as signers/%s/certificate describes.",
-			next.Alias, s.Directory, next.DirectoryError, name)
-	case next.Imported && s.Directory != "":
-		return fmt.Sprintf(" The next certificate, %s, was imported by the directory %s.", next.Alias, s.Directory) + trialText(name, s, next)
+		return is("could not be imported by the directory "+s.Directory+" "+next.DirectoryError).
+			do("To import it by hand, read it and follow its steps.", s.certificateCommand())
+	case s.Directory != "" && next.Imported:
+		return is("was imported by the directory " + s.Directory).note(s.trialNote(next))
 	case s.Directory != "":
-		return fmt.Sprintf(" The next certificate, %s, is being imported by the directory %s.", next.Alias, s.Directory)
+		return is("is being imported by the directory " + s.Directory)
 	}
-	left := max(0, DaysUntil(s.CertificateEnds(), now))
-	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.",
-		next.Alias, left, name) + trialText(name, s, next)
+	step := fmt.Sprintf("Read the next certificate, %s, and follow its steps to import it within %d days.",
+		next.Alias, max(0, DaysUntil(s.CertificateEnds(), s.now)))
+	return diagnosis{}.do(step, s.certificateCommand()).note(s.trialNote(next))
 }
 
-// trialText returns a sentence that explains why the signer's new key is not in use yet, or "".
-func trialText(name string, s Signer, next SigningKey) string {
+// trialNote returns a sentence that explains why the signer's new key is not in use yet, or "".
+func (s signerInput) trialNote(next SigningKey) string {
 	switch {
 	case s.Health.NeedsUser:
-		return " To test it, " + NoTrialUser(name) + "."
+		return "To test it, " + NoTrialUser(s.name) + "."
 	case next.TrialError != "":
-		return fmt.Sprintf(" Its last trial got no token (%s).", next.TrialError)
+		return fmt.Sprintf("Its last trial got no token (%s).", next.TrialError)
 	}
 	return ""
 }
 
-// retiredText asks the operator to remove the certificates of retired keys.
-func retiredText(s Signer) string {
-	text := ""
+// retiredNotes ask the operator to remove the certificates of retired keys.
+func (s signerInput) retiredNotes() []string {
+	var notes []string
 	for _, k := range s.Keys {
 		switch {
 		case k.Phase != KeyRetired:
 		case s.Directory != "" && k.DirectoryError != "":
-			text += fmt.Sprintf(" The old certificate %s could not be removed by the directory %s %s, "+
-				"or remove it in Oracle's console, in both places.",
-				k.Alias, s.Directory, k.DirectoryError)
+			notes = append(notes, fmt.Sprintf("The old certificate %s could not be removed by the directory %s %s, "+
+				"or remove it in Oracle's console, in both places.", k.Alias, s.Directory, k.DirectoryError))
 		case s.Directory == "":
-			text += fmt.Sprintf(" After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.", clock.Stamp(k.Over), k.Alias)
+			notes = append(notes, fmt.Sprintf("After %s, nothing needs the certificate %s: remove it in Oracle's console, in both places.",
+				clock.Stamp(k.Over), k.Alias))
 		}
 	}
-	return text
+	return notes
 }

@@ -11,11 +11,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A messageCase describes an account, the phrases that its status message must contain, and one that it must not.
+// A messageCase describes an account, the phrases that its advice must contain, and one that it must not.
 type messageCase struct {
 	changes []accounttest.Change
 	says    []string
 	not     string
+}
+
+// adviceText returns all of a verdict's advice as one text, with the action in angle brackets, and checks the form of its parts.
+func adviceText(t *testing.T, v account.Verdict) string {
+	t.Helper()
+	checkAdvice(t, v)
+	return strings.Join(append([]string{v.Message, "<" + v.Action + ">"}, v.Warnings...), " ")
 }
 
 func checkMessages(t *testing.T, tests map[string]messageCase) {
@@ -25,7 +32,7 @@ func checkMessages(t *testing.T, tests map[string]messageCase) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		got := account.Judge(s, accounttest.Start.Add(accounttest.Shortly)).Message
+		got := adviceText(t, account.Judge(s.At("erp"), accounttest.Start.Add(accounttest.Shortly)))
 		for _, says := range tt.says {
 			if !strings.Contains(got, says) {
 				t.Errorf("%s: %q does not say %q", name, got, says)
@@ -46,14 +53,13 @@ func TestMessagesNameNextStep(t *testing.T) {
 			v.LockReason, v.LockedSince = why, accounttest.Start.Add(time.Minute)
 		}))
 	}
-	const spends = "The engine does not log in again"
 	checkMessages(t, map[string]messageCase{
 		"locked after failed logins": {
 			[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)},
 			[]string{
 				"The directory idm reported on 2026-03-02T08:00:00Z",
 				"API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)",
-				"unlock", "1h later",
+				"unlock", "1h later", "<vault write erp/reconcile/gl action=release>",
 			},
 			"",
 		},
@@ -67,10 +73,10 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"inactive":          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
-			[]string{"must change the password", "integrations/gl"},
+			[]string{"must change the password", "erp/integrations/gl password=-)>"},
 			"",
 		},
-		"expired": {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "integrations/gl"}, ""},
+		"expired": {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "erp/integrations/gl password=-)>"}, ""},
 		"unlocked": {
 			[]accounttest.Change{
 				withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
@@ -85,42 +91,39 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"set elsewhere": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
-			[]string{"was set on 2026-03-02T07:00:00Z", "Write the new one to integrations/gl"},
+			[]string{"set another password on 2026-03-02T07:00:00Z", "erp/integrations/gl password=-)>"},
 			"",
 		},
 		"refused": {
 			[]accounttest.Change{withRefusals(1)},
-			[]string{"gave no reason", "a sign-on policy may ask for a second factor (MFA)"},
-			"points to such a policy",
+			[]string{"gave no reason", "a second factor (MFA)", "erp/reconcile/gl action=adopt password=-)>", "action=release`"},
+			"points to a sign-on policy",
 		},
 		"refused, and not counted": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
-			[]string{"The directory idm shows no problem and counted no failed login, which points to such a policy."},
+			[]string{"The directory idm counted no failed login, which points to a sign-on policy"},
 			"",
 		},
 		"wrong password": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))},
-			[]string{
-				"so the password is probably wrong", "possible that a sign-on policy asks for a second factor (MFA)",
-				"before 2026-03-03T07:00:00Z", "Failed logins left before the account locks: 4",
-			},
+			[]string{"so the password is probably wrong", "erp/integrations/gl password=-)>", "a second factor (MFA)", "action=release`"},
 			"",
 		},
 		"wrong password, spent": {
 			[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Counted(2))},
-			[]string{spends + " by itself", "Failed logins left before the account locks: 3"},
+			[]string{"erp/integrations/gl password=-)>", "action=release`"},
 			"",
 		},
 		"refused past its age": {
 			[]accounttest.Change{withRefusals(2), aged},
-			[]string{"by its age the password expired", "If the stored one is right again, write reconcile/gl action=release"},
+			[]string{"by its age the password expired", "`vault write erp/reconcile/gl action=release`"},
 			"",
 		},
 		"the standby, past its age": {
 			[]accounttest.Change{withRefusals(2), aged, asStandby},
 			[]string{
-				"If the stored one is right again, write reconcile/gl account=standby action=release",
-				"write it to integrations/gl as standby_password.",
+				"`vault write erp/reconcile/gl account=standby action=release`",
+				"erp/integrations/gl standby_password=-)>",
 			},
 			"",
 		},
@@ -148,13 +151,13 @@ func TestMessagesNameNextStep(t *testing.T) {
 				withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)),
 				accounttest.WithView(accounttest.Uncounted(oracle.Yes)),
 			},
-			[]string{"action=release", spends + " by itself"},
+			[]string{"action=release"},
 			"logs in at",
 		},
-		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check does it, or write check/gl"}, ""},
+		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check", "<vault write -f erp/check/gl>"}, ""},
 		"never verified, held": {
 			[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword},
-			[]string{"The next scheduled check does it"},
+			[]string{"The next scheduled check"},
 			"",
 		},
 		"never verified, spent": {
@@ -166,7 +169,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]accounttest.Change{
 				withRefusals(2), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout),
 			},
-			[]string{"did not answer in time", "write reconcile/gl action=release"},
+			[]string{"did not answer in time", "<vault write erp/reconcile/gl action=release>"},
 			"",
 		},
 		"not reached, and held": {
@@ -180,19 +183,19 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]accounttest.Change{
 				accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.Counted(4)),
 			},
-			[]string{"did not answer in time", "No login is allowed now", "sign in once with the right password"},
+			[]string{"did not answer in time", "One more failed login locks the account", "sign in once with the right password"},
 			"",
 		},
 		"limited, last attempt": {
 			[]accounttest.Change{
 				withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(accounttest.Counted(4)),
 			},
-			[]string{"has no privilege", "No login is allowed now"},
+			[]string{"has no privilege", "One more failed login locks the account"},
 			"",
 		},
 		"never verified, last attempt": {
 			[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(4))},
-			[]string{"one more failed login locks the account", "remove it from the integration"},
+			[]string{"One more failed login locks the account", "remove it from the integration"},
 			"scheduled",
 		},
 		"never verified, no such user": {
@@ -271,59 +274,59 @@ func TestRotationMessages(t *testing.T) {
 		"not settled": {
 			[]accounttest.Change{unresolved},
 			[]string{
-				"after a rotation of API_GL that began on 2026-03-02T07:00:00Z",
-				"neither the new password nor the one before works", "The engine keeps every one that may be",
-				"reconcile/gl action=use_pending", "use_current", "action=adopt", "Each of these logs in once",
+				"password of API_GL is valid after the rotation that began on 2026-03-02T07:00:00Z",
+				"Neither the new password nor the one before works",
+				"erp/reconcile/gl action=use_pending`", "use_current", "action=adopt password=-)>",
 			},
 			"use_previous",
 		},
 		"not settled, and one before that": {
 			[]accounttest.Change{unresolved, previous},
-			[]string{"use_previous (the one that worked before that), or set one by hand"},
+			[]string{"action=use_previous"},
 			"",
 		},
-		"not settled, the budget is spent": {[]accounttest.Change{unresolved, withRefusals(2)}, []string{"login_failure_budget is used up"}, "neither"},
+		"not settled, the budget is spent": {[]accounttest.Change{unresolved, withRefusals(2)}, []string{"login_failure_budget is used up"}, "Neither"},
 		"not settled, spent without a 401": {
 			[]accounttest.Change{unresolved, accounttest.WithLedger(accounttest.LostTwice)},
 			[]string{"login_failure_budget is used up"},
-			"neither",
+			"Neither",
 		},
 		"not settled, and locked": {
 			[]accounttest.Change{unresolved, accounttest.WithView(accounttest.LockedView())},
 			[]string{"the account is locked"},
-			"neither",
+			"Neither",
 		},
 		"not settled, one more would lock": {
 			[]accounttest.Change{unresolved, accounttest.WithView(accounttest.Counted(4))},
-			[]string{"one more failed login locks"},
-			"neither",
+			[]string{"One more failed login locks"},
+			"Neither",
 		},
-		"not settled, and unlocked recently": {[]accounttest.Change{unresolved, unlockedNow}, []string{"no login is allowed now"}, "neither"},
+		"not settled, and unlocked recently": {[]accounttest.Change{unresolved, unlockedNow}, []string{"No login is allowed now"}, "Neither"},
 		"not settled, of a pair": {
 			[]accounttest.Change{pairInPhase(account.PhaseUnresolved), previous},
-			[]string{"after a rotation of API_GL_2 that began", "reconcile/gl account=standby action=use_pending"},
+			[]string{"password of API_GL_2", "reconcile/gl account=standby action=use_pending"},
 			"use_previous",
 		},
 		"not settled, of a pair, and more": {
 			[]accounttest.Change{pairInPhase(account.PhaseUnresolved), standbyHasPrevious},
-			[]string{"use_previous (the one that worked before that), or set one by hand"},
+			[]string{"action=use_previous"},
 			"",
 		},
 		"not verified": {
 			[]accounttest.Change{unverified},
 			[]string{
-				"Oracle reported that it set a new password for API_GL", "applications still read the one before",
-				"The engine tries it now", "reconcile/gl action=release",
+				"Oracle reported that it set a new password for API_GL", "Applications still read the one before",
+				"The engine logs in shortly", "<vault write erp/reconcile/gl action=release>",
 			},
 			"account=",
 		},
-		"not verified, and served":   {[]accounttest.Change{unverified, served}, []string{"applications already read the new one"}, "the one before"},
-		"not verified, refused once": {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine tries it at 2026-03-02T09:30:00Z"}, ""},
+		"not verified, and served":   {[]accounttest.Change{unverified, served}, []string{"Applications already read the new one"}, "the one before"},
+		"not verified, refused once": {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine logs in at 2026-03-02T09:30:00Z"}, ""},
 		"not verified, the budget is spent": {
 			[]accounttest.Change{
 				unverified, accounttest.WithLedger(accounttest.HeldTwice), accounttest.WithLogin(account.LoginAccepted),
 			},
-			[]string{"The engine does not log in by itself", "action=release to try now"},
+			[]string{"The engine does not log in by itself", "action=release>"},
 			"",
 		},
 		"not verified, of a pair": {
@@ -333,22 +336,21 @@ func TestRotationMessages(t *testing.T) {
 		},
 		"the standby has a problem": {
 			[]accounttest.Change{accounttest.BesideStandby(refused)},
-			[]string{"The login works, but the standby account of the pair has a problem", "read standby in status/gl"},
+			[]string{"a problem of the standby account API_GL_2", "account=standby action=adopt password=-)>"},
 			"",
 		},
 		"stopped": {
 			stoppedBy(account.DirectorySilent, ""),
 			[]string{
 				"The login works, but the engine stopped rotating after 10 failed rotations in a row",
-				"the directory idm did not answer: read directories/idm. Solve that, then write rotate/gl.",
+				"the directory idm did not answer. Solve that", "<vault write -f erp/rotate/gl>",
 			},
 			"",
 		},
 		"stopped, with Oracle's words": {
 			stoppedBy(account.PolicyRefused, "HTTP 400: too short."),
 			[]string{
-				"adjust password_policy or password_length in the policy (HTTP 400: too short). " +
-					"Solve that, then write rotate/gl.",
+				"adjust password_policy or password_length in the policy (HTTP 400: too short). Solve that",
 			},
 			"..",
 		},
@@ -357,20 +359,20 @@ func TestRotationMessages(t *testing.T) {
 			[]string{"the pod did not answer the query about the user"},
 			"directories/",
 		},
-		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"write the right password to integrations/gl"}, "use_"},
+		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"enter the valid password"}, "use_"},
 		"refused, and one is kept": {
 			[]accounttest.Change{refused, kept},
-			[]string{"reconcile/gl", "action=use_pending (the last one that was sent to Oracle)."},
+			[]string{"erp/reconcile/gl action=use_pending`"},
 			"use_previous",
 		},
 		"refused, and one before": {
 			[]accounttest.Change{refused, previous},
-			[]string{"reconcile/gl", "action=use_previous (the last other one that worked)."},
+			[]string{"erp/reconcile/gl action=use_previous`"},
 			"use_pending",
 		},
 		"refused, one kept and one before": {
 			[]accounttest.Change{refused, kept, previous},
-			[]string{"action=use_pending (the last one that was sent to Oracle), or action=use_previous"},
+			[]string{"action=use_pending", "action=use_previous"},
 			"",
 		},
 		"it logs in, and one is kept": {[]accounttest.Change{kept, previous}, []string{"The login works, and every selected module answers."}, "use_"},
@@ -389,19 +391,19 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		changes []accounttest.Change
 		says    string
 	}{
-		"a person":                        {nil, "Set a new one for API_GL in Fusion, then write it to integrations/gl."},
-		"the engine, in time":             {[]accounttest.Change{monthly}, "The engine rotates it at 2026-05-"},
-		"the engine, but not by schedule": {[]accounttest.Change{way}, "Write rotate/gl, or set rotate_before_expiry in the policy."},
+		"a person":                        {nil, "erp/integrations/gl password=-)>"},
+		"the engine, in time":             {[]accounttest.Change{monthly}, "so there is nothing to do. <>"},
+		"the engine, but not by schedule": {[]accounttest.Change{way}, "set rotate_before_expiry in the policy. <vault write -f erp/rotate/gl>"},
 		"the engine, but only after it": {
 			[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }},
-			"Write rotate/gl, or set",
+			"<vault write -f erp/rotate/gl>",
 		},
 		"the engine, but not while stopped": {
 			[]accounttest.Change{
 				monthly, afterTenFailures,
 				func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") },
 			},
-			"Solve that, then write rotate/gl",
+			"Solve that, then rotate the password. <vault write -f erp/rotate/gl>",
 		},
 	}
 	for name, tt := range tests {
@@ -409,9 +411,9 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		for _, alter := range tt.changes {
 			alter(&s)
 		}
-		v := account.Judge(s, accounttest.Start.Add(80*account.Day))
-		if v.Reason != account.ReasonExpiring || !strings.Contains(v.Message, tt.says) {
-			t.Errorf("%s: %s: %q", name, v.Reason, v.Message)
+		v := account.Judge(s.At("erp"), accounttest.Start.Add(80*account.Day))
+		if got := adviceText(t, v); v.Reason != account.ReasonExpiring || !strings.Contains(got, tt.says) {
+			t.Errorf("%s: %s: %q", name, v.Reason, got)
 		}
 	}
 }
@@ -420,7 +422,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 var expectedAdvice = map[account.Failure]string{
 	account.NoWay: "self_managed", account.NeverLoggedIn: "run a check first", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "read the status", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
-	account.DirectorySilent: "read directories/idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
+	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
 	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "correct username", account.PolicyRefused: "password_length",
 	account.OutcomeUnknown: "read the status", account.SharedAccount: "its own user",
 }

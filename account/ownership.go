@@ -80,7 +80,7 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 		s.Integration.Rotation.Phase != PhaseIdle || s.ReplacesExpired(now) {
 		return ""
 	}
-	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword)
+	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"
 }
 
 // NeedsLookup reports whether to look up the integration's accounts after a start. That is not needed if the domain has been asked since,

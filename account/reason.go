@@ -3,8 +3,6 @@ package account
 import (
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -138,27 +136,18 @@ const (
 	ReasonCertificateExpired  Reason = "certificate_expired"  // the signer's certificate has expired
 )
 
-// A reasonRow defines the state, severity and message of a reason.
+// A reasonRow defines the state, severity and advice of a reason.
 type reasonRow struct {
 	reason   Reason
 	state    State
 	severity Severity
-	text     func(messageInput) string // describes the situation and the next step
-}
-
-// messageInput holds the facts from which a status message is built.
-type messageInput struct {
-	Snapshot
-	record  Record
-	verdict Verdict
-	now     time.Time
-	byToken bool // the message is about token access
+	diagnose func(messageInput) diagnosis
 }
 
 // reasonRows lists all reasons. A new reason needs a documented constant above, a row here and a rule in verdict.go.
 var reasonRows []reasonRow
 
-// reasonRows is set in init to avoid an initialization cycle: some of its message functions indirectly read reasonRows.
+// reasonRows is set in init to avoid an initialization cycle: some of its functions indirectly read reasonRows.
 func init() {
 	reasonRows = slices.Concat(loginReasons(), podReasons(), accountReasons(), tokenReasons())
 }
@@ -166,143 +155,88 @@ func init() {
 // loginReasons returns the reasons that follow from the last login and the password's age.
 func loginReasons() []reasonRow {
 	return []reasonRow{
-		{ReasonLoggedIn, StateOK, SeverityOK, plain("The login works, and every selected module answers.")},
-		{
-			ReasonNoRows, StateOK, SeverityOK,
-			plain("The login works, but no selected module returns a row. " +
-				"If applications miss data, give the user data access (data security) in Fusion."),
-		},
-		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, func(t messageInput) string {
-			if t.byToken {
-				return fmt.Sprintf("Access by tokens has not been verified yet. "+
-					"The next scheduled check does it, or write check/%s to do it now.",
-					t.Integration.Name)
-			}
-			return neverChecked(t.Snapshot, t.now)
-		}},
-		{ReasonExpiring, StateExpiring, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but by its age the password expires on %s. %s", clock.Stamp(t.verdict.Expiry), renewText(t.Snapshot, t.now))
-		}},
-		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The login still works, although by its age the password expired on %s, "+
-				"and Oracle may replace it any day. "+
-				"%sSet a new one for %s in Fusion now, then write it to %s, "+
-				"or correct password_set_time or the policy's password_max_age.",
-				clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
-		}},
-		{ReasonPastMaxAge, StateExpiring, SeverityWarning, messageInput.pastMaxAgeText},
-		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. "+
-				"%sSet a new one for %s in Fusion, then write it to %s. "+
-				"If the stored one is right again, write reconcile/%s action=release.%s",
-				refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username,
-				passwordPath(t.Snapshot), reconcileArgs(t.Snapshot), holdText(t.Snapshot, t.now))
-		}},
-		{ReasonRefused, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. "+
-				"The password may be wrong, the account %s may be locked, expired or disabled, "+
-				"or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. "+
-				"If you only had to unlock the account, write reconcile/%s action=release (%s). "+
-				"%sIf you know it, write the right password to %s.%s",
-				refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnText(t.Snapshot), reconcileArgs(t.Snapshot),
-				lagText, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdText(t.Snapshot, t.now))
-		}},
+		{ReasonLoggedIn, StateOK, SeverityOK, plain("The login works, and every selected module answers.", "")},
+		{ReasonNoRows, StateOK, SeverityOK, plain("The login works, but no selected module returns a row.",
+			"If applications miss data, give the user data access (data security) in Fusion.")},
+		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, messageInput.neverChecked},
+		{ReasonExpiring, StateExpiring, SeverityWarning, messageInput.expiring},
+		{ReasonPastExpiry, StateExpiring, SeverityCritical, messageInput.pastExpiry},
+		{ReasonPastMaxAge, StateExpiring, SeverityWarning, messageInput.pastMaxAge},
+		{ReasonRefusedPastAge, StateExpired, SeverityCritical, messageInput.refusedPastAge},
+		{ReasonRefused, StateRejected, SeverityCritical, messageInput.refused},
 	}
 }
 
 // podReasons returns the reasons for a module or a pod that gives no usable answer.
 func podReasons() []reasonRow {
 	return []reasonRow{
-		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, MissingPrivileges(t.record.Modules))
+		{ReasonModuleForbidden, StateLimited, SeverityWarning, messageInput.moduleForbidden},
+		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, messageInput.allModulesForbidden},
+		{ReasonModuleMissing, StateLimited, SeverityWarning, messageInput.moduleMissing},
+		{ReasonModuleError, StateLimited, SeverityWarning, messageInput.moduleError},
+		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain(
+			"The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.",
+			"Correct allowed_hosts in the mount's config, or server_url.")},
+		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t messageInput) diagnosis {
+			return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
+				do("When the pod is up, release the hold, which logs in once.", t.target().release())
 		}},
-		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but every selected module answers 403. %s has no privilege for %s. %s.",
-				t.Integration.Username, MissingPrivileges(t.record.Modules), LocationAdvice)
-		}},
-		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but this pod has no REST resource for %s: "+
-				"deselect the module, or set probes to a resource that the pod has.",
-				modulesIn(t.record, oracle.Missing))
-		}},
-		{ReasonModuleError, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but %s.", ModuleErrors(t.record.Modules))
-		}},
-		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{
-			ReasonHostNotAllowed, StateUnreachable, SeverityWarning,
-			plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: " +
-				"correct allowed_hosts in config, or server_url."),
-		},
-		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, "+
-				"so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.",
-				reconcileArgs(t.Snapshot))
-		}},
-		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonTimeout, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonThrottled, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonUnavailable, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonFirewall, StateUnreachable, SeverityCritical, messageInput.notAsked},
-		{ReasonBlocked, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonTimeout, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonThrottled, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonUnavailable, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonFirewall, StateUnreachable, SeverityCritical, messageInput.noAnswer},
+		{ReasonBlocked, StateUnreachable, SeverityCritical, messageInput.noAnswer},
 	}
 }
 
 // accountReasons returns the reasons that follow from the state in Vault, a directory's report or a rotation.
 func accountReasons() []reasonRow {
 	return []reasonRow{
-		{ReasonStorageFailing, StateUnchecked, SeverityWarning, plain(storageText)},
-		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) string {
-			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.",
-				clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
+		{ReasonStorageFailing, StateUnchecked, SeverityWarning, storageFailing},
+		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("Paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)).
+				do("Checks resume then, or when you end the pause.", t.Mount.Patch(t.target().entry, "paused_until=null"))
 		}},
-		{ReasonDisabled, StateDisabled, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The integration is disabled in Vault, so applications get no credential. "+
-				"To undo that, patch integrations/%s disabled=false.",
-				t.Integration.Name)
+		{ReasonDisabled, StateDisabled, SeverityCritical, func(t messageInput) diagnosis {
+			return because("The integration is disabled in Vault, so applications get no credential.").
+				do("When that is safe, enable it again.", t.Mount.Patch(t.target().entry, "disabled=false"))
 		}},
-		{ReasonLocked, StateLocked, SeverityCritical, messageInput.observedMessage},
-		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.observedMessage},
-		{ReasonMustChange, StateMustChange, SeverityCritical, messageInput.observedMessage},
-		{ReasonExpired, StateExpired, SeverityCritical, messageInput.observedMessage},
-		{ReasonUnlockedWaiting, StateRejected, SeverityCritical, messageInput.observedMessage},
-		{ReasonNoSuchUser, StateRejected, SeverityCritical, messageInput.observedMessage},
-		{ReasonSetElsewhere, StateRejected, SeverityCritical, messageInput.observedMessage},
-		{ReasonWrongPassword, StateRejected, SeverityCritical, messageInput.observedMessage},
-		{ReasonForeignFailures, StateOK, SeverityWarning, messageInput.observedMessage},
-		{ReasonUnresolved, StateUnresolved, SeverityCritical, messageInput.rotationMessage},
-		{ReasonUnverified, StateUnverified, SeverityWarning, messageInput.rotationMessage},
-		{ReasonUnsettled, StateUnverified, SeverityCritical, messageInput.rotationMessage},
-		{ReasonUnconfirmed, StateUnverified, SeverityWarning, messageInput.rotationMessage},
-		{ReasonRotationStopped, StateOK, SeverityWarning, messageInput.rotationMessage},
-		{ReasonStandby, StateOK, SeverityWarning, messageInput.rotationMessage},
-		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
-		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, "+
-				"so the engine neither checks nor rotates. "+
-				"Write reconcile/%s action=release, which logs in with the stored password.",
-				len(t.Ledger.Charges), reconcileArgs(t.Snapshot))
+		{ReasonLocked, StateLocked, SeverityCritical, messageInput.locked},
+		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.inactive},
+		{ReasonMustChange, StateMustChange, SeverityCritical, messageInput.mustChange},
+		{ReasonExpired, StateExpired, SeverityCritical, messageInput.reportedExpired},
+		{ReasonUnlockedWaiting, StateRejected, SeverityCritical, messageInput.unlocked},
+		{ReasonNoSuchUser, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
+			return t.noSuchUser().after(fmt.Sprintf("Oracle refused the login on %s.", refusedOn(t.Snapshot, t.record)))
+		}},
+		{ReasonSetElsewhere, StateRejected, SeverityCritical, messageInput.setBySomebodyElse},
+		{ReasonWrongPassword, StateRejected, SeverityCritical, messageInput.wrongPassword},
+		{ReasonForeignFailures, StateOK, SeverityWarning, messageInput.foreignLogins},
+		{ReasonUnresolved, StateUnresolved, SeverityCritical, messageInput.unresolved},
+		{ReasonUnverified, StateUnverified, SeverityWarning, messageInput.unverified},
+		{ReasonUnsettled, StateUnverified, SeverityCritical, messageInput.unsettled},
+		{ReasonUnconfirmed, StateUnverified, SeverityWarning, messageInput.unconfirmed},
+		{ReasonRotationStopped, StateOK, SeverityWarning, func(t messageInput) diagnosis {
+			return t.retried(because(fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row.",
+				t.Integration.Rotation.Retry.Failures)))
+		}},
+		{ReasonStandby, StateOK, SeverityWarning, messageInput.standbyTrouble},
+		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) diagnosis { return t.configurationTrouble(t.now) }},
+		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, "+
+				"so the engine neither checks nor rotates.", len(t.Ledger.Charges))).
+				do("Release the hold, which logs in with the stored password.", t.target().release())
 		}},
 	}
 }
 
-func plain(text string) func(messageInput) string { return func(messageInput) string { return text } }
-
-func (t messageInput) observedMessage() string {
-	if t.byToken {
-		return t.blockedUserText()
-	}
-	return observedText(t.Snapshot, t.record, t.verdict.Reason, t.now)
-}
-
-func (t messageInput) rotationMessage() string {
-	return rotationText(t.Snapshot, t.verdict.Reason, t.now)
-}
-
-func (t messageInput) notAsked() string {
-	return notAsked(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail) + waitsText(t.Snapshot, t.now)
+// plain returns a diagnosis that needs no facts, and for which no command helps.
+func plain(cause, step string) func(messageInput) diagnosis {
+	return func(messageInput) diagnosis { return because(cause).do(step, "") }
 }
 
 // Reasons lists every reason.
@@ -320,7 +254,7 @@ func (r Reason) row() reasonRow {
 			return row
 		}
 	}
-	return reasonRow{text: func(messageInput) string { return "" }}
+	return reasonRow{diagnose: plain("", "")}
 }
 
 // ShownAs returns the state and the usual severity that the status shows for r. Verdict.Raised can make the severity critical.

@@ -2,7 +2,6 @@ package account
 
 import (
 	"fmt"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -10,80 +9,83 @@ import (
 
 func tokenReasons() []reasonRow {
 	return []reasonRow{
-		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.endedText},
-		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t messageInput) string {
-			return "The login works by password, but not by token: " + TokenVerdict(t.Snapshot, t.now).Message
+		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.passwordsEnded},
+		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t messageInput) diagnosis {
+			token := inputFor(t.Snapshot, judgeToken(t.Snapshot, t.now).classified(), t.now)
+			return token.ofReason().after("The login works by password, but not by token.")
 		}},
-		{ReasonPasswordTrouble, StateOK, SeverityWarning, func(t messageInput) string {
-			v := passwordVerdict(t.Snapshot, t.now)
-			v.Expiry = t.Expiry()
-			return fmt.Sprintf("Tokens work. The password does not, but nobody has read it for 35 days: remove it with %s, or repair it. %s",
-				removalCommand(t.Snapshot), v.Reason.row().text(messageInput{t.Snapshot, t.record, v, t.now, false}))
+		{ReasonPasswordTrouble, StateOK, SeverityWarning, messageInput.unusedPassword},
+		{ReasonTokenRefused, StateRejected, SeverityCritical, messageInput.tokenRefused},
+		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users.",
+				t.Integration.Username, t.record.CauseDetail)).
+				do("Check that the user is in that domain with the same spelling, active and not locked.", t.checkCommand()).
+				note("The engine tries again an hour after each refusal.")
 		}},
-		{ReasonTokenRefused, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. "+
-				"Check that the signer %s has the domain and the scope of this pod, "+
-				"and that the user is active in Fusion with the same spelling.%s",
-				t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryText(t.Snapshot, t.now))
+		{ReasonNotSigned, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
 		}},
-		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users. "+
-				"Check that the user is in that domain with the same spelling, active and not locked. "+
-				"The engine tries again an hour after each refusal.",
-				t.Integration.Username, t.record.CauseDetail)
+		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t messageInput) diagnosis { return t.signer().disabled() }},
+		{ReasonSigner, StateUnreachable, SeverityCritical, func(t messageInput) diagnosis {
+			d := t.signer().diagnose()
+			d.notes = nil // the signer's own status has them
+			return d.after(fmt.Sprintf("The signer %s gets no tokens for any of its integrations.", t.Token.Name))
 		}},
-		{ReasonNotSigned, StateRejected, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed)
+		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
+				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
 		}},
-		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t messageInput) string { return signerDisabledMessage(t.Token.Name) }},
-		{ReasonSigner, StateUnreachable, SeverityCritical, messageInput.signerText},
-		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The certificate of the signer %s expires on %s, "+
-				"and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.",
-				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
-		}},
-		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens: "+
-				"import the next one as signers/%s/certificate describes.",
-				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
+		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t messageInput) diagnosis {
+			return because(fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens.",
+				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
 		}},
 	}
 }
 
-// blockedUserText returns the message for a user of tokens whom the directory shows as locked or inactive.
-func (t messageInput) blockedUserText() string {
-	status, observed, _ := t.UserStatus()
-	problem := "not active"
-	if t.verdict.Reason == ReasonLocked {
-		problem = "locked" + lockText(t.Snapshot, status)
+// signer returns the facts about the integration's signer.
+func (t messageInput) signer() signerInput {
+	return signerInput{Signer: t.Token.Signer, mount: t.Mount, name: t.Token.Name, now: t.now}
+}
+
+// unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
+func (t messageInput) unusedPassword() diagnosis {
+	v := passwordVerdict(t.Snapshot, t.now)
+	v.Expiry = t.Expiry()
+	password := inputFor(t.Snapshot, v, t.now).ofReason()
+	d := diagnosis{causes: password.causes}.after("Tokens work; the password does not, but nobody has read it for 35 days.").
+		do("Remove the password, or repair it.", removalCommand(t.Snapshot))
+	if password.action == "" {
+		return d.note(password.step)
 	}
-	return fmt.Sprintf("The directory %s reported on %s that %s is %s. The identity domain may refuse new tokens for such a user. "+
-		"Activate or unlock the user in Fusion's Security Console, then write check/%s.",
-		t.Integration.Directory, clock.Stamp(observed), t.Integration.Username, problem, t.Integration.Name)
+	return d.note(orRun("The password can be repaired too. "+password.step+" For that", password.action))
 }
 
-// signerText returns a message that points to the signer's status, because the problem affects every integration with that signer.
-func (t messageInput) signerText() string {
-	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. "+
-		"All integrations with this signer have the same problem.",
-		t.Token.Name, t.Token.Name)
-}
-
-// endedText returns the message for a user whose token works but whose password is refused. Before password_end_date, the message says that
-// a changed password is more likely than the end of password logins.
-func (t messageInput) endedText() string {
-	name := t.Integration.Name
-	move := fmt.Sprintf("et applications read token/%s, then remove the password with %s.", name, removalCommand(t.Snapshot))
-	repair := fmt.Sprintf("%sWrite the right password to %s.", rotateAdvice(t.Snapshot), passwordPath(t.Snapshot))
-	advice := "Oracle has probably ended password logins here. L" + move + " If other users still log in by password, this one has changed. " + repair
-	if (t.now.Before(t.PasswordsEnd) || t.PasswordsEnd.IsZero()) && !t.newPasswordRefused() {
-		advice = "probably somebody set another password. " + repair + " If Oracle has ended password logins here, l" + move
+// passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
+// password is more likely than the end of password logins.
+func (t messageInput) passwordsEnded() diagnosis {
+	cause := fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works, so ",
+		t.Integration.Username, refusedOn(t.Snapshot, t.record))
+	d := t.replaced(because(cause+"probably somebody set another password.").note(t.moveNote()), "Store the right password.", t.target().store())
+	if !t.PasswordsEnd.IsZero() && !t.now.Before(t.PasswordsEnd) || t.newPasswordRefused() {
+		repair := t.target().storeFile()
+		if t.directoryCanReplace() {
+			repair = t.rotateCommand()
+		}
+		d = because(cause+"Oracle has probably ended password logins here.").
+			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
+			note(orRun("If other users still log in by password, which shows that only this one has changed", repair))
 	}
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
-		advice += fmt.Sprintf(" A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due))
+		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
-	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s",
-		t.Integration.Username, refusedOn(t.Snapshot, t.record), advice)
+	return d.note(t.keptNote(false))
+}
+
+func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }
+
+// moveNote returns the advice to use tokens in place of the password.
+func (s Snapshot) moveNote() string {
+	return orRun("If Oracle has ended password logins, let applications read "+s.tokenPath()+"; when they do", removalCommand(s))
 }
 
 // newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
@@ -92,40 +94,43 @@ func (s Snapshot) newPasswordRefused() bool {
 	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
 }
 
-// tokenAdvice returns the advice to switch to tokens if they work and Oracle refused even a new password, whatever the apparent cause.
-func tokenAdvice(s Snapshot, v Verdict) string {
-	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
+// tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
+func (t messageInput) tokenNote() string {
+	v := t.verdict
+	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !t.newPasswordRefused() ||
+		t.TokenRecord().Login != LoginAccepted {
 		return ""
 	}
-	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, "+
-		"then remove the password with %s.",
-		s.Integration.Name, removalCommand(s))
+	return t.moveNote()
 }
 
 // removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
 // detaches it too, because that kind of directory depends on password logins.
 func removalCommand(s Snapshot) string {
-	command := fmt.Sprintf("vault patch %sintegrations/%s password=null", s.Mount, s.Integration.Name)
+	fields := []string{"password=null"}
 	if s.Standby != nil {
-		command += " standby_username=null standby_password=null"
+		fields = append(fields, "standby_username=null", "standby_password=null")
 	}
 	if s.Integration.DirectoryKind == oracle.FusionDirectory {
-		command += " directory=null"
+		fields = append(fields, "directory=null")
 	}
-	return command
+	return s.Mount.Patch(s.target().entry, fields...)
 }
 
-// tokenRetryText returns advice on when and how token checks resume after the pod refused a token.
-func tokenRetryText(s Snapshot, now time.Time) string {
-	const held = " The engine stopped testing tokens, because refused ones may count towards a lock"
-	name := s.Integration.Name
-	switch denial := AllowToken(s.Ledger, now).Denial; {
+// tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
+func (t messageInput) tokenRefused() diagnosis {
+	d := because(fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s.",
+		t.Integration.Username, clock.Stamp(t.record.LastCheck)))
+	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
+		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
+	const held = "The engine stopped testing tokens, because refused ones may count towards a lock"
+	switch denial := AllowToken(t.Ledger, t.now).Denial; {
 	case denial == DenyInARow:
-		return fmt.Sprintf("%s, and the last %d failed. When the cause is fixed, write reconcile/%s action=release count_reset=true.", held, maxInARow, name)
+		return d.do(step, t.target().releaseFromZero()).note(held + ", so release the hold only when the cause is fixed.")
 	case denial == DenyLastAttempt:
-		return fmt.Sprintf("%s: %s.", held, Denied(Decision{Denial: denial}))
-	case s.TokenYields():
-		return fmt.Sprintf(" The engine tries again after the next login by password. To try now, write reconcile/%s action=release.", name)
+		return d.do(step, t.checkCommand()).note(held+".", lastAttemptStep)
+	case t.TokenYields():
+		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}
-	return fmt.Sprintf(" The engine tries again after an hour, then at longer intervals. To try now, write check/%s.", name)
+	return d.do(step, t.checkCommand()).note("The engine tries again after an hour, then at longer intervals.")
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -28,7 +29,7 @@ type Snapshot struct {
 	DirectoryPassword PasswordAge // the age of a fusion directory's own password
 	// PodLogin is when any integration last logged in to this pod by password.
 	PodLogin time.Time
-	Mount    string // the mount's path with its slash, for commands in messages
+	Mount    shell.Mount // for commands in advice; see At
 }
 
 // Usage is when applications last asked for the password and for a token.

@@ -9,11 +9,12 @@ import (
 func TokenVerdict(s Snapshot, now time.Time) Verdict {
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	v := judgeToken(s, now).classified()
-	v.Message = failedCheckText(s, s.TokenRecord(), v) + v.Reason.row().text(messageInput{s, s.TokenRecord(), v, now, true})
+	v.byToken = true
+	v.Advice = inputFor(s, v, now).ofReason().after(failedCheckText(s, s.TokenRecord(), v)).advice()
 	return v
 }
 
-// judgeToken is like TokenVerdict, but leaves out the state, severity and message.
+// judgeToken is like TokenVerdict, but leaves out the state, severity and advice.
 func judgeToken(s Snapshot, now time.Time) Verdict {
 	if s.Token == nil {
 		return Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}

@@ -12,8 +12,8 @@ type Verdict struct {
 	Severity   Severity
 	Reason     Reason
 	Confidence Confidence
-	Message    string
-	Expiry     time.Time // zero if there is none or it is unknown
+	Advice
+	Expiry time.Time // zero if there is none or it is unknown
 	// Raised is set if the severity is critical instead of the usual warning, because applications read a password that does not work.
 	Raised  bool
 	byToken bool // the verdict is about token access
@@ -26,15 +26,12 @@ type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 
 // Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
 func Judge(s Snapshot, now time.Time) Verdict {
-	verdict, record := judge(s, now).withStorage(s), s.Current()
-	if verdict.byToken {
-		record = s.TokenRecord()
-	}
-	verdict.Message = message(s, record, verdict, now)
+	verdict := judge(s, now).withStorage(s)
+	verdict.Advice = inputFor(s, verdict, now).diagnose().advice()
 	return verdict
 }
 
-// judge is like Judge but leaves out the message, which most callers do not need.
+// judge is like Judge but leaves out the advice, which most callers do not need.
 func judge(s Snapshot, now time.Time) Verdict {
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	verdict := judgeToken
@@ -45,7 +42,7 @@ func judge(s Snapshot, now time.Time) Verdict {
 		verdict = judgePassword
 	}
 	v := verdict(s, now).classified()
-	if v.Severity == SeverityOK && len(s.ConfigurationWarnings(now)) > 0 {
+	if v.Severity == SeverityOK && len(s.configurationTrouble(now).causes) > 0 {
 		v.Reason = ReasonConfiguration
 		v = v.classified()
 	}

@@ -3,7 +3,6 @@ package account_test
 import (
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -224,9 +223,6 @@ func TestJudge(t *testing.T) {
 			}
 			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity && !v.Raised {
 				t.Errorf("%s is shown as %s %s, and said to be shown as %s %s", v.Reason, v.State, v.Severity, state, severity)
-			}
-			if !strings.HasSuffix(v.Message, ".") || strings.Contains(v.Message, "%!") {
-				t.Errorf("the message is no sentence: %q", v.Message)
 			}
 		})
 	}

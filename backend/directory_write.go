@@ -32,15 +32,15 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	if err != nil {
 		return nil, err
 	}
-	return b.directoryResponse(req.name, m), nil
+	return b.directoryResponse(req.MountPoint, req.name, m), nil
 }
 
-func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
+func (b *backend) directoryResponse(mount, name string, m rotation.DirectoryChange) *logical.Response {
 	if barred := b.cache.NotServed(name); len(barred) > 0 {
 		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
 			"because it does not allow their users or hosts, or their names")
 	}
 	known, _ := b.cache.Directory(name)
-	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(name, known, time.Now()).State)}}
+	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(mount, name, known, time.Now()).State)}}
 	return withWarnings(answer, m.Warnings)
 }

@@ -71,6 +71,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	} else if !found {
 		return nil
 	}
+	snapshot = snapshot.At(req.MountPoint)
 	_, verdict := account.StateAt(snapshot, now)
 	answer := &logical.Response{Data: map[string]any{
 		"credential_version": snapshot.Integration.CredentialVersion,

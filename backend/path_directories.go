@@ -43,7 +43,9 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
 		"state":                textField("Read only: state of the directory: ok, held, rejected, forbidden, unreachable or unchecked."),
-		"message":              textField("Read only: explains the state and the next step."),
+		"message":              textField("Read only. " + messageHelp),
+		"action":               textField("Read only. " + actionHelp),
+		"warnings":             {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
 		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last answer, accurate to five minutes."},
 		"held_since":           {Type: framework.TypeTime, Description: "Read only: start of the hold on its logins."},
 		"rotation_phase":       textField("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
@@ -55,7 +57,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 
 // directoryReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
 var directoryReadOnly = []string{
-	"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase",
+	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time",
 }
 
@@ -139,18 +141,19 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownDirectory(req.name)
 	}
-	return &logical.Response{Data: b.readableDirectory(req.name, known, time.Now())}, nil
+	return &logical.Response{Data: b.readableDirectory(req.MountPoint, req.name, known, time.Now())}, nil
 }
 
 // readableDirectory returns the response data for a directory, without its secret.
-func (b *backend) readableDirectory(name string, k store.CachedDirectory, now time.Time) map[string]any {
-	e, status := k.Entry, b.cache.DirectoryStatus(name, k, now)
+func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory, now time.Time) map[string]any {
+	e, status := k.Entry, b.cache.DirectoryStatus(mount, name, k, now)
 	userField, _ := store.SecretOf(e.Kind)
 	data := map[string]any{
 		"type": string(e.Kind), "url": e.URL, userField: e.User, "allowed_usernames": e.AllowedUsernames,
-		"timeout": seconds(e.Timeout), "secret_set": true, "state": string(status.State), "message": status.Message,
+		"timeout": seconds(e.Timeout), "secret_set": true, "state": string(status.State),
 		"rotation_phase": string(e.Rotation.Phase()),
 	}
+	addAdvice(data, status.Advice)
 	if e.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = e.AllowedServerHosts
 	}

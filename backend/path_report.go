@@ -113,18 +113,18 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 	}
 	data := map[string]any{
 		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access,
-		"integrations": page, "signers": reportSigners(b.cache, now),
-		"directories": b.reportDirectories(now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
+		"integrations": page, "signers": reportSigners(req.MountPoint, b.cache, now),
+		"directories": b.reportDirectories(req.MountPoint, now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
 	}
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }
 
-func reportSigners(cache *store.Cache, now time.Time) []any {
+func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 	rows := []any{}
 	for _, name := range cache.SignerNames() {
 		if signer, found := cache.Signer(name); found {
-			row := readableSigner(name, signer, now)
+			row := readableSigner(mount, name, signer, now)
 			row["name"] = name
 			rows = append(rows, row)
 		}
@@ -133,8 +133,7 @@ func reportSigners(cache *store.Cache, now time.Time) []any {
 }
 
 func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now time.Time) map[string]any {
-	snapshot := b.cache.SnapshotOfCached(name, k)
-	snapshot.Mount = mount
+	snapshot := b.cache.SnapshotOfCached(name, k).At(mount)
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
 	row["name"], row["username"] = name, integration.Username
@@ -142,11 +141,11 @@ func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now t
 	return row
 }
 
-func (b *backend) reportDirectories(now time.Time) []any {
+func (b *backend) reportDirectories(mount string, now time.Time) []any {
 	rows := []any{}
 	for _, name := range b.cache.DirectoryNames() {
 		if known, found := b.cache.Directory(name); found {
-			row := b.readableDirectory(name, known, now)
+			row := b.readableDirectory(mount, name, known, now)
 			row["name"] = name
 			rows = append(rows, row)
 		}

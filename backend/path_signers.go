@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -48,7 +49,9 @@ func signerContent() map[string]*framework.FieldSchema {
 		},
 		"state":             textField("Read only: state of the signer: unproven, ok, refused or unreachable."),
 		"state_since":       {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
-		"message":           textField("Read only: explains the state and the next step."),
+		"message":           textField("Read only. " + messageHelp),
+		"action":            textField("Read only. " + actionHelp),
+		"warnings":          {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
 		"last_success_time": {Type: framework.TypeTime, Description: "Read only: time of the last token, accurate to an hour."},
 		"certificates": {
 			Type:        framework.TypeSlice,
@@ -58,7 +61,7 @@ func signerContent() map[string]*framework.FieldSchema {
 }
 
 // signerReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
-var signerReadOnly = []string{"state", "state_since", "message", "last_success_time", "certificates"}
+var signerReadOnly = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates"}
 
 func pathSigners(b *backend) *framework.Path {
 	fields := signerContent()
@@ -144,11 +147,11 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: readableSigner(req.name, signer, time.Now())}, nil
+	return &logical.Response{Data: readableSigner(req.MountPoint, req.name, signer, time.Now())}, nil
 }
 
 // readableSigner returns the response data for a signer, without its private keys.
-func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]any {
+func readableSigner(mount, name string, e store.SignerEntry, now time.Time) map[string]any {
 	s := e.ToAccount()
 	certificates := []any{}
 	for _, k := range s.Keys {
@@ -159,8 +162,9 @@ func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]
 	data := map[string]any{
 		"url": s.URL, "audience": s.Audience, "allowed_usernames": s.AllowedUsernames, "allowed_server_hosts": s.AllowedServerHosts,
 		"token_ttl": seconds(s.TokenTTL), "certificate_ttl": seconds(s.CertificateTTL), "renew_before": seconds(s.RenewBefore), "timeout": seconds(e.Timeout),
-		"state": string(s.State()), "message": account.SignerMessage(name, s, now), "certificates": certificates, "disabled": s.Disabled,
+		"state": string(s.State()), "certificates": certificates, "disabled": s.Disabled,
 	}
+	addAdvice(data, account.SignerAdvice(shell.Mount(mount), name, s, now))
 	addTexts(data, map[string]string{"client_id": s.ClientID, "scope": s.Scope, "directory": s.Directory, "ca_cert": e.CACert})
 	if len(s.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = s.AllowedIntegrations

@@ -14,8 +14,8 @@ import (
 
 func pathStatus(b *backend) *framework.Path {
 	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusContent(), b.statusRead, `
-Returns the last known state, its reason, and a message that explains the next step. Reading
-it sends nothing to Oracle.
+Returns the last known state and its reason. The field message says what is wrong and what to
+do, and action holds the command for it. Reading the status sends nothing to Oracle.
 
 Two fields count failures. refused_logins counts failed logins, which can lock the account.
 consecutive_failures counts checks that got no usable answer, as during an outage. A refused
@@ -23,6 +23,7 @@ login therefore shows consecutive_failures 0. It also shows confidence confirmed
 that the state comes from Oracle, and not that the login works.
 
     vault read oracle-financials/status/gl-prod
+    vault read -field=action oracle-financials/status/gl-prod
     vault list -detailed oracle-financials/status
 `)
 	read, _ := path.Operations[logical.ReadOperation].(*framework.PathOperation)
@@ -54,7 +55,7 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	if !found {
 		return nil, usererror.UnknownIntegration(name)
 	}
-	snapshot.Mount = req.MountPoint
+	snapshot = snapshot.At(req.MountPoint)
 	entry, _ := b.cache.EntryOf(name)
 	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
 }

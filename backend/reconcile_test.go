@@ -149,9 +149,9 @@ func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 		m.Ok(logical.UpdateOperation, "check/gl", nil)
 		status := m.Read("status/gl")
 		standby := status["standby"].(map[string]any)
-		told := map[string]any{mounttest.User: status["message"], mounttest.StandbyUser: standby["message"]}
+		told := map[string]string{mounttest.User: mounttest.AdviceOf(status), mounttest.StandbyUser: mounttest.AdviceOf(standby)}
 		for name, message := range told {
-			if says := strings.Contains(message.(string), "action=use_previous"); says != (name == written) {
+			if says := strings.Contains(message, "action=use_previous"); says != (name == written) {
 				t.Errorf("the %s was written, and %s is told %q", field, name, message)
 			}
 		}

@@ -20,7 +20,8 @@ func statusContent() map[string]*framework.FieldSchema {
 		"state_since": timeField("Start of the current state."),
 		"event_seq":   int64Field("Number of the integration's last event."),
 		"reason":      textField("Reason for the state, as a code."),
-		"message":     textField("Explains the reason and the next step."),
+		"message":     textField(messageHelp),
+		"action":      textField(actionHelp),
 		"confidence": textField("How sure the state is, whether it is good or bad: confirmed (reported by Oracle), " +
 			"inferred (from age and history) or none. A refused login is confirmed, because Oracle itself refused it."),
 		"credential_version":   int64Field("Version of the stored password."),
@@ -56,7 +57,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"last_rotation_time":  timeField("Time at which a rotation last made a new password current."),
 		"next_rotation_time":  timeField("Time of the next automatic rotation. Absent if there is none."),
 		"standby":             mapField("For a pair, the other account: its username and the same fields."),
-		"warnings":            {Type: framework.TypeStringSlice, Description: "Permanent warnings about the settings of this integration."},
+		"warnings":            {Type: framework.TypeStringSlice, Description: "Warnings about the settings of this integration, and advice that did not fit into message."},
 		"usage": mapField("Reads of this credential in the last 24 hours, counted by this process, and the last readers of " +
 			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
 		"server_url":  textField("Address of the pod."),
@@ -79,7 +80,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"rotated":   boolField("Only in the answer to a rotate or reconcile that has finished a rotation: true. A login has verified the new password."),
 		"access":    textField("How applications log in: password, token or both."),
 		"token": mapField("Access by tokens, if there is a signer: " +
-			"state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
+			"state, severity, reason, message, action, warnings, last_check_time, last_success_time and certificate_expiry_time."),
 	}
 }
 
@@ -128,8 +129,9 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 	verdict, record := account.TokenVerdict(s, now), s.TokenRecord()
 	data := map[string]any{
 		"signer": s.Token.Name, "state": string(verdict.State), "severity": string(verdict.Severity),
-		"reason": string(verdict.Reason), "message": verdict.Message,
+		"reason": string(verdict.Reason),
 	}
+	addAdvice(data, verdict.Advice)
 	addTimes(data, map[string]time.Time{
 		"last_check_time": record.LastCheck, "last_success_time": record.LastSuccess, "certificate_expiry_time": s.Token.Signer.CertificateEnds(),
 	})
@@ -146,13 +148,14 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	}
 	data := map[string]any{
 		"state": string(verdict.State), "severity": string(verdict.Severity),
-		"reason": string(verdict.Reason), "message": verdict.Message, "confidence": string(verdict.Confidence),
+		"reason": string(verdict.Reason), "confidence": string(verdict.Confidence),
 		"password_set_source":  source,
 		"consecutive_failures": record.Failures, "modules": modulesAnswer(record.Modules),
 		"checklist": checklistAnswer(account.ChecklistOf(snapshot)),
 		"held":      hold.Held, "refused_logins": hold.Refused,
 		"rules": rulesAnswer(snapshot.Rules()),
 	}
+	addAdvice(data, verdict.Advice)
 	if passwordRefused(&snapshot) {
 		data["password_refused"] = true
 	}
@@ -185,6 +188,20 @@ func nextCheck(s account.Snapshot, now time.Time) time.Time {
 		return time.Time{}
 	}
 	return s.DueAt(now)
+}
+
+// The descriptions of the fields that addAdvice adds.
+const (
+	messageHelp  = "What is wrong and what to do, in at most three sentences."
+	actionHelp   = "The cheapest repair, as a command for bash or zsh. Run it after the step that message names. Absent if no command helps."
+	warningsHelp = "Advice that did not fit into message, and other commands that may help."
+)
+
+// addAdvice adds the fields message, action and warnings to data.
+func addAdvice(data map[string]any, advice account.Advice) {
+	data["message"] = advice.Message
+	addTexts(data, map[string]string{"action": advice.Action})
+	addLists(data, map[string][]string{"warnings": advice.Warnings})
 }
 
 // addTimes adds the non-zero times to data.
@@ -221,7 +238,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Error != account.NoFailure {
 		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
 	}
-	var warnings []string
+	warnings, _ := data["warnings"].([]string)
 	if r.Method == account.MethodSelf {
 		warnings = append(warnings, selfManagedWarning)
 	}

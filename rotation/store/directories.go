@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -221,10 +222,11 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 	return tx.PutDirectory(ctx, seen.Name, entry)
 }
 
-// DirectoryStatus returns the status of a directory.
-func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
+// DirectoryStatus returns the status of a directory. Commands in its advice name the given mount.
+func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
 	d, policy := k.Entry.ToAccount(name), c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
+	d.Mount = shell.Mount(mount)
 	d.Password = policy.Age(k.Entry.PasswordSet())
 	d.PasswordsMayHaveEnded = !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)

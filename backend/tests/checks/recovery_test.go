@@ -32,8 +32,8 @@ func TestTwoCrashesDuringLoginsAreReported(t *testing.T) {
 			f.assertStatus("while the second login may be running", fields{"state": "ok"})
 			f.Advance(time.Minute)
 			f.assertStatus("after its deadline", fields{"state": "unreachable", "reason": "login_unanswered"})
-			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "action=release") {
-				t.Errorf("the message names no repair: %s", message)
+			if action := fmt.Sprint(f.Read("status/gl")["action"]); action != "vault write oracle-financials/reconcile/gl action=release" {
+				t.Errorf("the action is %s", action)
 			}
 
 			f.pod.ClearFaults()

@@ -1,7 +1,6 @@
 package crashes_test
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -30,9 +29,9 @@ func (tr *trial) follow() string {
 	if h.Rotation.Turn.Phase == "" && mounttest.LoginAccepted(shown) && live == keys.Password {
 		return ""
 	}
-	message := fmt.Sprint(status["message"], " ", shown["message"])
+	message := mounttest.AdviceOf(status) + " " + mounttest.AdviceOf(shown)
 	for _, action := range h.validActions(keys, live) {
-		if strings.Contains(message, action) && strings.Contains(message, "/gl") || action == actWrite && strings.Contains(message, "to integrations/gl") {
+		if strings.Contains(message, action) && strings.Contains(message, "/gl") || action == actWrite && strings.Contains(message, "patch oracle-financials/integrations/gl") {
 			tr.needsCountReset = strings.Contains(message, "count_reset=true")
 			tr.perform(action, user, live)
 			return action
@@ -82,5 +81,5 @@ func (h storedEntry) validActions(keys storedUser, live string) []string {
 	case under:
 		return []string{string(account.Adopt)}
 	}
-	return []string{actWrite}
+	return []string{actWrite, string(account.Adopt)}
 }

@@ -41,7 +41,7 @@ func TestReleaseAfterUnlockWaitsForUnlockDelay(t *testing.T) {
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
 		status := tr.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
 		mounttest.AssertFields(tr.T, "released too early", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
-		message, tries := status["message"].(string), mounttest.FormatTime(time.Now().Add(time.Hour))
+		message, tries := mounttest.AdviceOf(status), mounttest.FormatTime(time.Now().Add(time.Hour))
 		if !strings.Contains(message, tries[:16]) {
 			tr.T.Errorf("it is told %q, want when the engine tries, about %s", message, tries)
 		}
@@ -91,7 +91,7 @@ func TestExpiredLockIsEndedByLogin(t *testing.T) {
 		tr.pod().ResetLogs()
 		status := tr.Ok(logical.UpdateOperation, "check/gl", nil).Data
 		mounttest.AssertFields(tr.T, "locked", status, map[string]any{"state": "locked"})
-		if text := status["message"].(string); !strings.Contains(text, "the lock ends on "+mounttest.FormatTime(began.Add(35 * time.Minute))[:15]) {
+		if text := mounttest.AdviceOf(status); !strings.Contains(text, "the lock ends on "+mounttest.FormatTime(began.Add(35 * time.Minute))[:15]) {
 			tr.T.Errorf("it is told %q", text)
 		}
 		tr.advance(80 * time.Minute)

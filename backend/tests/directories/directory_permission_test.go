@@ -148,7 +148,7 @@ func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 				t.Errorf("%d look-ups of a user who is not permitted", n)
 			}
 			mounttest.AssertFields(t, "a refused login", status, map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"})
-			if text := status["message"].(string); !strings.Contains(text, "allowed_usernames") {
+			if text := mounttest.AdviceOf(status); !strings.Contains(text, "allowed_usernames") {
 				t.Errorf("the message is %q", text)
 			}
 			if view := status["directory_view"]; view != nil && !cmp.Equal(view, observed) {

@@ -67,7 +67,7 @@ func TestHeldDirectoryCanBeReleased(t *testing.T) {
 				t.Fatalf("the directory's stored secret was refused, and rotate answered %v, %v", answer, err)
 			}
 			held := m.Read("directories/idm")
-			if message := held["message"].(string); held["state"] != "held" || !strings.Contains(message, "directories/idm/reconcile action=release") {
+			if message := mounttest.AdviceOf(held); held["state"] != "held" || !strings.Contains(message, "directories/idm/reconcile action=release") {
 				t.Fatalf("held it reads %v", held)
 			}
 			answer := m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "release"})

@@ -1,7 +1,6 @@
 package directories_test
 
 import (
-	"fmt"
 	"maps"
 	"strings"
 	"testing"
@@ -65,7 +64,7 @@ func TestDirectoryStates(t *testing.T) {
 			tt.arrange(m, m.Sim.Pod())
 			got := m.Read("directories/d")
 			mounttest.AssertFields(t, name, got, tt.want)
-			if text := fmt.Sprint(got["message"]); !strings.Contains(text, tt.says) || strings.Contains(text, mounttest.AdminSecret) {
+			if text := mounttest.AdviceOf(got); !strings.Contains(text, tt.says) || strings.Contains(text, mounttest.AdminSecret) {
 				t.Errorf("its message is %q, not %q", text, tt.says)
 			}
 			if held := got["held_since"] != nil; held != (tt.want["state"] == "held") {

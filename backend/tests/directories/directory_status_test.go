@@ -1,7 +1,6 @@
 package directories_test
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -176,7 +175,7 @@ var statusCases = map[string]struct {
 		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.FailLogins(mounttest.User, 4) },
 		map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 4, "attempts_left": 1, "held": true},
 		map[string]any{"login_attempts": 4},
-		[]string{"one more failed login locks the account"},
+		[]string{"One more failed login locks the account"},
 		0,
 	},
 	"no role, and yet it may use the modules, fusion": {
@@ -207,7 +206,7 @@ func TestStatusReflectsDirectory(t *testing.T) {
 			view, _ := status["directory_view"].(map[string]any)
 			mounttest.AssertFields(t, "its view", view, tt.view)
 			for _, part := range tt.says {
-				if text := fmt.Sprint(status["message"]); !strings.Contains(text, part) {
+				if text := mounttest.AdviceOf(status); !strings.Contains(text, part) {
 					t.Errorf("it says %q, without %q", text, part)
 				}
 			}

@@ -197,7 +197,7 @@ func TestCorrectSecretLiftsHold(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Inject(refuses))
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]})
 		held := m.Read(path)
-		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["message"].(string), path) {
+		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["action"].(string), path) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
 		// Sending the stored secret again spends a login, which succeeds.

@@ -110,7 +110,7 @@ func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	mounttest.AssertFields(t, "it is said", status, map[string]any{"state": "ok", "severity": "warning", "reason": "logins_held", "held": true})
 	listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)
 	mounttest.AssertFields(t, "in the list, too", listed, map[string]any{"severity": "warning", "reason": "logins_held", "held": true})
-	for _, said := range []string{text, status["message"].(string)} {
+	for _, said := range []string{text, status["action"].(string)} {
 		if !strings.Contains(said, "count_reset=true") {
 			t.Errorf("no way out in %q", said)
 		}

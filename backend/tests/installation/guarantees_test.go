@@ -102,7 +102,7 @@ func (w *world) play(atLeast time.Duration) {
 		w.endPasswordLogins()
 	}
 	w.retirePasswords()
-	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)
+	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action", time.Since(w.began)/day, played, w.commandsRun, w.actionsRun)
 }
 
 // runNormally lets time pass while Oracle works. Operators look at Vault every few days, but leave to the engine what it is
@@ -125,11 +125,11 @@ func (w *world) runNormally(d time.Duration) {
 func (w *world) attendAll(routine bool) {
 	for _, path := range w.directories() {
 		if s := w.readStatus(path); s.State != "ok" {
-			w.follow("", s.Message)
+			w.follow("", s)
 		}
 	}
 	if w.access != "password" && (!routine || w.renewal != "automatic") {
-		w.follow("", w.readStatus("signers/fin").Message)
+		w.follow("", w.readStatus("signers/fin"))
 	}
 	for _, name := range names {
 		if name != w.retired && (!routine || !w.unattended) {

@@ -17,6 +17,8 @@ import (
 
 	"github.com/hashicorp/vault/api"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // rights has a pattern for "capability path" for each rule of the shipped policies of operators and administrators.
@@ -46,21 +48,29 @@ func (w *world) asPerson(operation logical.Operation, path string, data fields) 
 
 // A status holds the fields that operators read of an integration, a directory, a signer or a certificate.
 type status struct {
-	State, Severity, Reason, Message, Alias, Certificate, Username string
-	StandbyUsername                                                string    `json:"standby_username"`
-	NextRotation                                                   time.Time `json:"next_rotation_time"`
-	LastSuccess                                                    time.Time `json:"last_success_time"`
-	Version                                                        int       `json:"credential_version"`
-	Warnings                                                       []string
-	Standby                                                        *status
+	State, Severity, Reason, Message, Action, Alias, Certificate, Username string
+	StandbyUsername                                                        string    `json:"standby_username"`
+	NextRotation                                                           time.Time `json:"next_rotation_time"`
+	LastSuccess                                                            time.Time `json:"last_success_time"`
+	Version                                                                int       `json:"credential_version"`
+	Warnings                                                               []string
+	Standby                                                                *status
 }
 
 func (w *world) readStatus(path string) (s status) {
 	secret, err := w.asPerson(read, path, nil)
 	w.must(err)
 	w.decode(secret, &s)
+	if _, whole := mounttest.ParseCommand(s.Action); s.Action != "" && !whole {
+		w.fail("guarantee 3: the action of %s cannot be pasted: %s", path, s.Action)
+	}
+	if len(sentenceEnd.FindAllString(s.Message, -1)) > 3 {
+		w.fail("guarantee 3: the message of %s has more than three sentences: %s", path, s.Message)
+	}
 	return s
 }
+
+var sentenceEnd = regexp.MustCompile(`\.( [A-Z]|$)`)
 
 func (w *world) decode(secret *api.Secret, into any) {
 	text, _ := json.Marshal(secret.Data)
@@ -70,66 +80,98 @@ func (w *world) decode(secret *api.Secret, into any) {
 // attend does what the status of an integration advises.
 func (w *world) attend(name string) {
 	if s := w.readStatus("status/" + name); s.Severity != "ok" {
-		w.follow(name, s.Message)
+		w.follow(name, s)
 	}
 }
 
-// An advice is a phrase in messages, and what a person does on reading it. do reports false if it does not apply.
-type advice struct {
-	phrase *regexp.Regexp
-	do     func(w *world, name string, match []string) bool
-}
-
-// afterUnlock matches advice that applies only to a person who has unlocked the account.
-var afterUnlock = regexp.MustCompile(`If you only had to unlock[^.]*`)
-
-const unlocked = " unlocked"
-
-// follow carries out the first advice in a message that applies. It prefers advice that it has tried less often.
-func (w *world) follow(name, message string) bool {
-	type found struct {
-		advice
-		at    int
-		match []string
+// follow does the step in Oracle that the message names, and then runs the action. If the action has been run without success, it tries
+// the commands in the warnings too. It reports whether there was anything to do.
+func (w *world) follow(name string, s status) bool {
+	stepped := false
+	for _, step := range steps {
+		stepped = step.phrase.MatchString(s.Message) && step.do(w, name) || stepped
 	}
-	if w.tried[name+unlocked] == 0 {
-		message = afterUnlock.ReplaceAllString(message, "")
+	var commands []mounttest.Command
+	if action, found := mounttest.ParseCommand(s.Action); found {
+		commands = append(commands, action)
 	}
-	if w.pod.Switches().PasswordLoginsEnded && w.tried[name] > 0 { // after a failed repair, the operator learns that from Oracle
-		message = message[max(0, strings.Index(message, "If Oracle has ended")):]
+	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
+	// Only Oracle can tell an operator that it has ended password logins.
+	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !w.pod.Switches().PasswordLoginsEnded })
+	if len(commands) == 0 {
+		return stepped
 	}
-	var all []found
-	for _, a := range advices {
-		for _, match := range a.phrase.FindAllStringSubmatch(message, -1) {
-			all = append(all, found{a, strings.Index(message, match[0]), match})
-		}
+	c := slices.MinFunc(commands, func(a, b mounttest.Command) int { return w.tried[a.Line] - w.tried[b.Line] })
+	if i := slices.IndexFunc(commands, removesPassword); i >= 0 && w.tried[name] > 0 {
+		c = commands[i]
 	}
-	slices.SortFunc(all, func(a, b found) int { return cmp.Or(w.tried[name+a.match[0]]-w.tried[name+b.match[0]], a.at-b.at) })
-	for _, f := range all {
-		if f.do(w, name, f.match) {
-			w.tried[name+f.match[0]]++
-			w.tried[name]++
-			return true
-		}
+	if s.Action == "" && w.tried[name] == 0 {
+		return stepped
 	}
-	return false
-}
-
-// run carries out a command. If it fails and names a directory, the person reads that.
-func (w *world) run(operation logical.Operation, path string, data fields) bool {
-	if _, err := w.asPerson(operation, path, data); err != nil {
-		w.follow("", regexp.MustCompile(`read directories/\w+`).FindString(err.Error()))
+	w.tried[c.Line]++
+	w.tried[name]++
+	w.commandsRun++
+	if c.Line == s.Action {
+		w.actionsRun++
 	}
+	w.paste(name, c)
 	return true
 }
 
-func arguments(text string) fields {
-	data := fields{}
-	for argument := range strings.FieldsSeq(text) {
-		key, value, _ := strings.Cut(argument, "=")
-		data[key] = value
+func removesPassword(c mounttest.Command) bool { return c.Fields["password"] == "null" }
+
+// paste runs a command of the advice. The person follows up on what it prints, and sets a new secret in Oracle if it asks for one.
+func (w *world) paste(name string, c mounttest.Command) {
+	switch {
+	case c.Path == "signers/fin/certificate":
+		w.importCertificate()
+		return
+	case c.Operation == read:
+		w.follow("", w.readStatus(c.Path))
+		return
+	case removesPassword(c):
+		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
+	case c.Secret != "":
+		c.Fields[c.Secret] = w.newSecret(name, c)
 	}
-	return data
+	w.run(c.Operation, c.Path, c.Fields)
+}
+
+// newSecret sets the secret that a command asks for in Oracle, and returns it.
+func (w *world) newSecret(name string, c mounttest.Command) string {
+	switch {
+	case c.Secret == "client_secret":
+		secret := fmt.Sprint("Secret-", w.rand.Uint32())
+		w.must(w.pod.Domain.SetClientSecret("client", secret))
+		return secret
+	case strings.HasPrefix(c.Path, "directories/"):
+		return w.setByHand(adminUser)
+	case c.Secret == "standby_password" || c.Fields["account"] == "standby":
+		return w.setByHand(w.readStatus("integrations/" + name).StandbyUsername)
+	}
+	return w.setByHand(w.readStatus("integrations/" + name).Username)
+}
+
+// run sends a request. If it fails because of a directory, the person follows that directory's advice.
+func (w *world) run(operation logical.Operation, path string, data fields) {
+	if _, err := w.asPerson(operation, path, data); err != nil {
+		if directory := directoryInError.FindStringSubmatch(err.Error()); directory != nil {
+			w.follow("", w.readStatus("directories/"+directory[1]))
+		}
+	}
+}
+
+var directoryInError = regexp.MustCompile(`director(?:y |ies/)(fusion|domain)\b`)
+
+// followError does what an error advises, and reports whether it advised anything.
+func (w *world) followError(err error) bool {
+	s := status{Message: err.Error()}
+	if commands := mounttest.CommandsIn(s.Message); len(commands) > 0 {
+		s.Action = commands[0].Line
+	} else if strings.Contains(s.Message, "signers/fin/certificate") {
+		s.Action = "vault read oracle-financials/signers/fin/certificate"
+	}
+	return w.follow("", s)
 }
 
 func (w *world) setByHand(user string) string {
@@ -144,24 +186,24 @@ func (w *world) importCertificate() {
 	c := w.readStatus("signers/fin/certificate")
 	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may already be imported
 	_ = w.pod.Domain.AssignCertificate("app", c.Alias, []byte(c.Certificate))
-	w.run(write, "signers/fin/check", nil)
+	_, _ = w.asPerson(write, "signers/fin/check", nil)
 }
 
 // repairAccounts unlocks and activates an integration's users in Oracle, and reports whether one needed it.
-func (w *world) repairAccounts(name string, _ []string) (needed bool) {
-	for _, user := range usersOf(strings.TrimSuffix(name, " standby")) {
+func (w *world) repairAccounts(name string) (needed bool) {
+	for _, user := range usersOf(name) {
 		if s, _ := w.pod.State(user); s.Locked || s.Disabled {
 			w.note("%s is unlocked and activated", user)
 			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
-			needed, w.tried[name+unlocked] = true, 1
+			needed = true
 		}
 	}
 	return needed
 }
 
 // clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
-func (w *world) clearFailedLogins(name string, _ []string) (needed bool) {
-	for _, user := range usersOf(strings.TrimSuffix(name, " standby")) {
+func (w *world) clearFailedLogins(name string) (needed bool) {
+	for _, user := range usersOf(name) {
 		if s, _ := w.pod.State(user); s.FailedInARow >= 4 {
 			w.note("%s is locked and unlocked", user)
 			w.adminLocks[user]++
@@ -172,61 +214,20 @@ func (w *world) clearFailedLogins(name string, _ []string) (needed bool) {
 	return needed
 }
 
-var advices []advice
+// A step is something that a message asks of a person and that no command can do. do reports whether it was needed.
+type step struct {
+	phrase *regexp.Regexp
+	do     func(w *world, name string) bool
+}
 
-func init() {
-	const assignments = `((?: \w+=(?:[\w:/]*\w)?)*)`
-	add := func(phrase string, do func(*world, string, []string) bool) {
-		advices = append(advices, advice{regexp.MustCompile(phrase), do})
-	}
-	add(`The engine rotates it at|is being imported|the engine logs in (at|with)`, func(*world, string, []string) bool { return true })
-	add(`read ((?:signers|directories)/\w+)`, func(w *world, _ string, m []string) bool { return w.follow("", w.readStatus(m[1]).Message) })
-	add(`read standby in`, func(w *world, name string, _ []string) bool {
-		return w.follow(name+" standby", w.readStatus("status/"+name).Standby.Message)
-	})
-	const command = `(?:[Ww]rite|one:) ((?:rotate|check|reconcile)/\w+|directories/\w+/\w+|signers/\w+/check|release)`
-	add(command+assignments, func(w *world, _ string, m []string) bool {
-		return w.run(write, m[1], arguments(m[2]))
-	})
-	add(`[Ww]rite (reconcile/\w+)`+assignments+` count_reset=true`, func(w *world, _ string, m []string) bool {
-		return w.run(write, m[1], arguments(m[2]+" count_reset=true"))
-	})
-	add(`one: (reconcile/\w+(?: account=standby)?) .* use_current`, func(w *world, _ string, m []string) bool {
-		path, account, _ := strings.Cut(m[1], " ")
-		return w.run(write, path, arguments(account+" action=use_current"))
-	})
-	add(`unlock the user|Look at the account|active and not locked|the user is active`, (*world).repairAccounts)
-	add(`unlock the account or sign in once`, (*world).clearFailedLogins)
-	add(`[Ww]rite (?:it|the right password|the new one) to (integrations/\w+)( as standby_password)?`, func(w *world, _ string, m []string) bool {
-		if m[2] != "" {
-			return w.run(patch, m[1], fields{"standby_password": w.setByHand(w.readStatus(m[1]).StandbyUsername)})
-		}
-		return w.run(patch, m[1], fields{"password": w.setByHand(w.readStatus(m[1]).Username)})
-	})
-	add(`[Ww]rite the right secret to directories/(\w+)`, func(w *world, _ string, m []string) bool {
-		if m[1] == "fusion" {
-			return w.run(patch, "directories/fusion", fields{"password": w.setByHand(adminUser)})
-		}
-		secret := fmt.Sprint("Secret-", w.rand.Uint32())
-		w.must(w.pod.Domain.SetClientSecret("client", secret))
-		return w.run(patch, "directories/domain", fields{"client_secret": secret})
-	})
-	add(`signers/fin/certificate`, func(w *world, _ string, _ []string) bool {
-		w.importCertificate()
-		return true
-	})
-	add(`the application is active`, func(w *world, _ string, _ []string) bool {
+var steps = []step{
+	{regexp.MustCompile(`unlock the user|Look at the account|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
+	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
 		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
-	})
-	add(`patch (\S+) (disabled=false)`, func(w *world, _ string, m []string) bool { return w.run(patch, m[1], arguments(m[2])) })
-	add(`signer's allowed_usernames`, func(w *world, _ string, _ []string) bool {
-		return w.run(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
-	})
-	add(`[Ll]et applications read token/.* vault patch oracle-financials/(\S+)`+assignments, func(w *world, name string, m []string) bool {
-		if !w.pod.Switches().PasswordLoginsEnded {
-			return false
-		}
-		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
-		return w.run(patch, m[1], arguments(m[2]))
-	})
+	}},
+	{regexp.MustCompile(`signer's allowed_usernames`), func(w *world, _ string) bool {
+		_, err := w.asPerson(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
+		return err == nil
+	}},
 }

@@ -167,7 +167,7 @@ func (w *world) addIntegration(name string) {
 
 func (w *world) configure(operation logical.Operation, path string, f fields) {
 	_, err := w.asPerson(operation, path, f)
-	if err != nil && w.follow("", err.Error()) {
+	if err != nil && w.followError(err) {
 		_, err = w.asPerson(operation, path, f)
 	}
 	w.must(err)

@@ -67,13 +67,14 @@ type world struct {
 	apps       []*application
 	steps      []string
 
-	period     time.Duration  // the check period
-	tried      map[string]int // advice that was followed since everything last worked
-	byHand     int            // how many passwords operators have set in Oracle
-	adminLocks map[string]int
-	lastOutage time.Time // when the last outage or move of the pod ended
-	unattended bool      // the schedule got no warning, so no operator is needed
-	retired    string    // an integration whose users stay disabled
+	period                  time.Duration  // the check period
+	tried                   map[string]int // advice that was followed since everything last worked
+	commandsRun, actionsRun int            // how many commands of the advice operators have run, and how many of them were an action
+	byHand                  int            // how many passwords operators have set in Oracle
+	adminLocks              map[string]int
+	lastOutage              time.Time // when the last outage or move of the pod ended
+	unattended              bool      // the schedule got no warning, so no operator is needed
+	retired                 string    // an integration whose users stay disabled
 
 	mu       sync.Mutex
 	backend  logical.Backend

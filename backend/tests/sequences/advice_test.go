@@ -134,21 +134,21 @@ func (w *world) adviceIn(rt *rapid.T, name, message string) []advice {
 			"release",
 			ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, map[string]any{"action": "release"}), byCommand),
 		}},
-		{containsAny(message, "to integrations/gl"), advice{"write", func() {
+		{containsAny(message, "patch oracle-financials/integrations/gl"), advice{"write", func() {
 			password := w.knownOrReset(name)
 			w.followWarning(rt, w.writeAndInsist(logical.PatchOperation, map[string]any{w.passwordField(name): password}, name, password))
 		}}},
 		// Known limit: writing the same password again spends no login, even if it has become valid.
-		{containsAny(message, "to integrations/gl"), advice{
+		{containsAny(message, "patch oracle-financials/integrations/gl"), advice{
 			"release, unnamed", ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}, byCommand),
 		}},
-		{containsAny(message, "to integrations/gl") && w.pair && w.phase() != "idle", advice{
+		{containsAny(message, "patch oracle-financials/integrations/gl") && w.pair && w.phase() != "idle", advice{
 			"release of the standby, unnamed",
 			ask(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "account": "standby"}, byCommand),
 		}},
 		{containsAny(message, "rotate/gl"), advice{"rotate", ask(logical.UpdateOperation, "rotate/gl", nil, byCommand)}},
-		{containsAny(message, "write check/gl"), advice{"check", ask(logical.UpdateOperation, "check/gl", nil, nil)}},
-		{containsAny(message, "read directories/d"), advice{"see to the directory", func() { w.followDirectory(rt) }}},
+		{containsAny(message, "oracle-financials/check/gl"), advice{"check", ask(logical.UpdateOperation, "check/gl", nil, nil)}},
+		{containsAny(message, "read oracle-financials/directories/d"), advice{"see to the directory", func() { w.followDirectory(rt) }}},
 	} {
 		if option.named {
 			options = append(options, option.advice)
@@ -198,10 +198,10 @@ func (w *world) accountInTrouble() string {
 	return w.current()
 }
 
-// message returns the status message about the account that needs an operator.
+// message returns the advice about the account that needs an operator.
 func (w *world) message(status map[string]any) string {
 	if standby, found := status["standby"].(map[string]any); found && w.accountInTrouble() == standby["username"] {
-		return fmt.Sprint(standby["message"], " | ", status["message"])
+		return mounttest.AdviceOf(standby) + " | " + mounttest.AdviceOf(status)
 	}
-	return fmt.Sprint(status["message"])
+	return mounttest.AdviceOf(status)
 }

@@ -87,7 +87,7 @@ func (w *world) previous(name string) string {
 // followDirectory reads the directory, and follows the advice in its message.
 func (w *world) followDirectory(rt *rapid.T) {
 	got := w.ask(logical.ReadOperation, "directories/d", nil, nil)
-	message, phase := fmt.Sprint(got.data["message"]), got.data["rotation_phase"]
+	message, phase := mounttest.AdviceOf(got.data), got.data["rotation_phase"]
 	w.log("  directory: %v, %v: %v", got.data["state"], phase, message)
 	switch {
 	case containsAny(message, "count_reset=true"):
@@ -106,7 +106,7 @@ func (w *world) followDirectory(rt *rapid.T) {
 		}
 		got := w.ask(logical.UpdateOperation, "directories/d/reconcile", fields, byDirectoryCommand)
 		w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)
-	case containsAny(message, "to directories/d"):
+	case containsAny(message, "patch oracle-financials/directories/d"):
 		field := map[string]string{fusionDirectory: "password", domainDirectory: "client_secret"}[w.directory]
 		secret := mounttest.ClientKey
 		if w.directory == fusionDirectory {

@@ -19,7 +19,7 @@ func wantSigner(m *mounttest.Mount, what, state string, places ...string) {
 		m.T.Errorf("%s: the signer is %v, not %s (%v)", what, signer["state"], state, signer["message"])
 	}
 	for _, place := range places {
-		if !strings.Contains(signer["message"].(string), place) {
+		if !strings.Contains(mounttest.AdviceOf(signer), place) {
 			m.T.Errorf("%s: it says %q, without %q", what, signer["message"], place)
 		}
 	}
@@ -102,7 +102,7 @@ func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 	if again := m.Read("signers/fin/certificate"); again["alias"] != next["alias"] {
 		t.Error("a second rotate made a third key, though the second may be on its way into Oracle")
 	}
-	wantSigner(m, "not imported", "ok", "Import the next certificate, "+next["alias"].(string))
+	wantSigner(m, "not imported", "ok", "Read the next certificate, "+next["alias"].(string))
 	m.Restart()
 	m.Read("token/gl") // signed with the current key
 	m.TrustSigner("fin")

@@ -1,0 +1,143 @@
+package account
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// Advice tells a person what is wrong with an integration, a directory or a signer, and how to repair it.
+type Advice struct {
+	Message  string   // at most maxSentences sentences, without commands
+	Action   string   // the cheapest repair as a shell command, or "" if no command helps
+	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
+}
+
+// maxSentences is the length of the longest message.
+const maxSentences = 3
+
+// A diagnosis holds the parts of an Advice. Each text is one sentence, or empty.
+type diagnosis struct {
+	causes []string // what is wrong, the most general first
+	step   string   // what a person has to do
+	action string   // the command that carries out or completes step
+	notes  []string // other repairs and other problems, the most important first
+}
+
+// because returns a diagnosis with a cause, and nothing to do yet.
+func because(cause string) diagnosis { return diagnosis{causes: []string{cause}} }
+
+// do returns d with the given step and its command.
+func (d diagnosis) do(step, action string) diagnosis {
+	d.step, d.action = step, action
+	return d
+}
+
+// also returns d with a second cause, which takes precedence over the details of the first.
+func (d diagnosis) also(cause string) diagnosis {
+	if first := min(1, len(d.causes)); !slices.Contains(d.causes, cause) {
+		d.causes = slices.Concat(d.causes[:first], []string{cause}, d.causes[first:])
+	}
+	return d
+}
+
+// note returns d with more notes at the end.
+func (d diagnosis) note(notes ...string) diagnosis {
+	d.notes = slices.Concat(d.notes, notes)
+	return d
+}
+
+// after returns d with a more general cause in front.
+func (d diagnosis) after(cause string) diagnosis {
+	d.causes = slices.Concat([]string{cause}, d.causes)
+	return d
+}
+
+// advice returns d as an Advice. The step is always part of the message, and notes that offer a command never are.
+func (d diagnosis) advice() Advice {
+	causes, step := sentences(d.causes), sentences([]string{d.step})
+	fit := min(len(causes), maxSentences-len(step))
+	message, warnings := slices.Concat(causes[:fit], step), causes[fit:]
+	for _, note := range sentences(d.notes) {
+		if len(message) < maxSentences && !strings.Contains(note, runs) {
+			message = append(message, note)
+		} else {
+			warnings = append(warnings, note)
+		}
+	}
+	return Advice{Message: strings.Join(message, " "), Action: d.action, Warnings: warnings}
+}
+
+// sentences returns the texts that are not empty.
+func sentences(texts []string) []string {
+	return slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
+}
+
+// sentence returns a clause as a sentence.
+func sentence(clause string) string {
+	first, size := utf8.DecodeRuneInString(clause)
+	return string(unicode.ToUpper(first)) + clause[size:] + "."
+}
+
+// runs precedes a command in a sentence.
+const runs = ", run `"
+
+// orRun returns the sentence that offers a command under a condition such as "If it is right".
+func orRun(condition, command string) string { return condition + runs + command + "`." }
+
+// A target is an account whose password the engine keeps, as the commands that repair it address it.
+type target struct {
+	mount         shell.Mount
+	entry         string   // the path of the integration or directory
+	reconcilePath string   // the path that releases it, or names its valid password
+	side          []string // the field that selects the standby account, if that is meant
+	secretField   string
+}
+
+// target returns the account of s.
+func (s Snapshot) target() target {
+	name := s.Integration.Name
+	t := target{mount: s.Mount, entry: "integrations/" + name, reconcilePath: "reconcile/" + name, secretField: "password"}
+	if s.Integration.Rotation.Standby {
+		t.side, t.secretField = []string{"account=standby"}, "standby_password"
+	}
+	return t
+}
+
+func (t target) reconcile(fields ...string) string {
+	return t.mount.Write(t.reconcilePath, slices.Concat(t.side, fields)...)
+}
+
+func (t target) release() string { return t.reconcile("action=release") }
+
+// releaseFromZero returns the release with which a person confirms that Oracle counts failed logins from 0 again.
+func (t target) releaseFromZero() string { return t.reconcile("action=release", "count_reset=true") }
+
+// adopt returns the command that asks for the valid password, which may be the stored one, and logs in with it.
+func (t target) adopt(fields ...string) string {
+	return shell.WithSecret("Password", t.reconcile(slices.Concat([]string{"action=adopt", "password=-"}, fields)...))
+}
+
+// store returns the command that asks for a new secret and stores it.
+func (t target) store() string {
+	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), t.mount.Patch(t.entry, t.secretField+"=-"))
+}
+
+// storeFile returns the short form of store, for use in a sentence.
+func (t target) storeFile() string { return t.mount.Patch(t.entry, t.secretField+"=@FILE") }
+
+func (s Snapshot) checkCommand() string { return s.Mount.Write("check/" + s.Integration.Name) }
+
+func (s Snapshot) rotateCommand() string { return s.Mount.Write("rotate/" + s.Integration.Name) }
+
+// At returns s with the mount that commands in its advice name.
+func (s Snapshot) At(mount string) Snapshot {
+	s.Mount = shell.Mount(mount)
+	if s.Standby != nil {
+		s.Standby = new(s.Standby.At(mount))
+	}
+	return s
+}

@@ -1,0 +1,95 @@
+package account
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
+func RotationErrorText(i Integration) string {
+	r := i.Rotation
+	text := errorText(r.Error, i)
+	if text != "" && r.Detail != "" {
+		text += " (" + strings.TrimRight(r.Detail, ".") + ")"
+	}
+	return text
+}
+
+// RefusedToRotate returns the message for a requested rotation that did not start.
+func RefusedToRotate(i Integration, why Failure) string { return errorText(why, i) }
+
+var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
+
+func errorText(why Failure, i Integration) string {
+	directory := i.Directory
+	switch why {
+	case NoWay:
+		return "nothing can set this password: add a directory to the integration, or let the user set its own with self_managed"
+	case NeverLoggedIn:
+		return "no stored password of this user has worked on this server yet: " +
+			"run a check first, because a rotation could otherwise take over somebody else's account"
+	case LoginsCharged:
+		return "a login of this account failed or got no answer: read the status, and solve that first (with a directory, a rotation by a person solves it too)"
+	case LoginHeldBack:
+		return "the lockout guard allows no login now: read the status"
+	case TooManyCandidates:
+		return fmt.Sprintf("%d requests to set a password got no answer within a day, and Oracle may still carry them out: "+
+			"wait until the oldest is a day old",
+			maxCandidates)
+	case GeneratorFailed:
+		return "no password could be generated: check password_policy and password_length in the policy"
+	case DirectorySilent:
+		if directory == "" {
+			return "the pod did not answer the query about the user: check the network and whether the pod is up"
+		}
+		return fmt.Sprintf("the directory %s did not answer", directory)
+	case NotOwnPassword:
+		return "Oracle refuses the stored password, so another Vault or a person may have set a newer one: " +
+			"unless this Vault is a copy, request a rotation"
+	case PodSilent:
+		return "the pod did not answer the login that shows whether the stored password is still valid: check whether it is up"
+	case DirectoryRefused:
+		if i.DirectoryState == DirectoryRejected {
+			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", directory)
+		}
+		if i.DirectoryKind == oracle.IdentityDomain {
+			return fmt.Sprintf("the identity domain refused the client of the directory %s: "+
+				"check that it exists, is active and has the app role User Administrator", directory)
+		}
+		return "the login that sets the password is not allowed to: " +
+			"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
+			"or of the user if it sets its own"
+	case DirectoryForbids:
+		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
+	case NoSuchUser:
+		return "the directory does not know the user: correct username, spelled as in Fusion"
+	case PolicyRefused:
+		if minimumAge.MatchString(i.Rotation.Detail) {
+			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"
+		}
+		return "Oracle's password rules refused the generated password: adjust password_policy or password_length in the policy"
+	case NotDone:
+		return "Oracle reported that it changed nothing, or the request could not be sent"
+	case AnswerLost:
+		return "the request that sets the password got no answer, and the engine finds out soon which one is valid"
+	case NotApplied:
+		return "the request got no answer, and the password before is still valid"
+	case NotProved:
+		return "Oracle reported that it set the new password, but that password does not work"
+	case CurrentRefused:
+		return "Oracle refused the stored password, which the user needs to set the new one"
+	case OutcomeUnknown:
+		return "it is unclear which password is valid: read the status"
+	case StoppedByPerson:
+		return "a person ended it with reconcile"
+	case RotationPaused:
+		return "a pause began before anything was sent"
+	case SharedAccount:
+		return "a directory logs in as this user too, and would lose its password: give the directory its own user"
+	case NoFailure:
+	}
+	return ""
+}

@@ -1,0 +1,159 @@
+package account
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// noAnswer returns the diagnosis for a pod that gives no usable answer.
+func (t messageInput) noAnswer() diagnosis {
+	cause, next := unanswered(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
+	d := because(cause+".").do(sentence(next), t.checkCommand())
+	if denial := Allow(t.Ledger, t.Policy, ByEngine, t.now).Denial; denial == DenyWaits || denial == DenyUnanswered {
+		return d.do(d.step, t.target().release()).note("The engine does not log in again by itself, so release the hold when the pod is up.")
+	}
+	return d
+}
+
+// unanswered returns two clauses: why a pod gave no usable answer, and what to do about it.
+func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
+	cause, next = whyNotAsked(reason)
+	if detail != "" {
+		cause += " (" + detail + ")"
+	}
+	return fmt.Sprintf("%s %s, so the login could not be verified", oracle.Host(serverURL), cause), next
+}
+
+// notAsked is like unanswered, but returns one sentence for an error or a warning.
+func notAsked(reason Reason, serverURL, detail string) string {
+	cause, next := unanswered(reason, serverURL, detail)
+	return cause + ": " + next + "."
+}
+
+// failedCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
+// state. That happens until failure_threshold checks have failed. Otherwise it returns "".
+func failedCheckText(s Snapshot, r Record, v Verdict) string {
+	if v.State == StateUnreachable || v.State == StatePaused || v.Severity == SeverityCritical {
+		return ""
+	}
+	if r.Failures == 0 || r.Cause == "" {
+		r = s.TokenRecord()
+	}
+	if r.Failures == 0 || r.Cause == "" || v.Reason == ReasonTokenTrouble {
+		return ""
+	}
+	cause, _ := whyNotAsked(r.Cause)
+	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
+	if r.AtDomain {
+		cause = "the identity domain could not be queried for a token"
+	}
+	if r.CauseDetail != "" {
+		cause += " (" + r.CauseDetail + ")"
+	}
+	return fmt.Sprintf("The check on %s had no result, so the state is from before: %s.", clock.Stamp(r.LastCheck), cause)
+}
+
+// failureText explains why the check in r got no usable answer.
+func failureText(s Snapshot, r Record) string {
+	if r.AtDomain {
+		return fmt.Sprintf("the identity domain could not be queried for a token (%s): look at the signer %s.", r.CauseDetail, s.Token.Name)
+	}
+	return notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
+}
+
+// NoResult explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
+// Oracle accepted or refused each of them since then. If the check was requested for one side, only that account's password counts.
+func NoResult(s Snapshot, side Side, since time.Time) string {
+	type part struct {
+		name   string
+		record Record
+	}
+	var parts []part
+	if side != SideStandby && !s.Integration.NoPassword && !s.PasswordLoginsEnded() {
+		parts = append(parts, part{"the password", s.Current()})
+	}
+	if side != SideCurrent && s.Standby != nil && !s.PasswordLoginsEnded() {
+		parts = append(parts, part{"the standby password", s.Standby.Current()})
+	}
+	if s.Token != nil && (side == "" || s.Integration.NoPassword) {
+		parts = append(parts, part{"the token", s.TokenRecord()})
+	}
+	for _, p := range parts {
+		switch r := p.record; {
+		case r.LastCheck.Before(since):
+			return fmt.Sprintf("the check had no result for %s, which could not be sent now: read the status", p.name)
+		case r.Failures > 0:
+			return fmt.Sprintf("the check had no result for %s: %s", p.name, failureText(s, r))
+		}
+	}
+	return ""
+}
+
+const firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
+
+func whyNotAsked(reason Reason) (cause, next string) {
+	switch reason {
+	case ReasonNoOracleAPI:
+		cause = "answers 404 to every request"
+		next = "check that server_url is the address of the Fusion application, or set probes to resources that the pod has"
+	case ReasonNoConnection:
+		cause = "cannot be reached"
+		next = "check server_url, the network and the egress proxy between Vault and the pod"
+	case ReasonTLSFailure:
+		cause, next = "has a TLS error", "check server_url, or add the pod's certificate authority to ca_cert"
+	case ReasonTimeout:
+		cause = "did not answer in time"
+		next = "check whether the pod is in maintenance; if only this resource is slow, " +
+			"set probes to a cheaper one, or raise timeout (a whole check ends after 36 seconds)"
+	case ReasonThrottled:
+		cause = "answers 429 (too many requests)"
+		next = "lengthen check_period, or lower max_concurrent_checks_per_host"
+	case ReasonUnavailable:
+		cause, next = "is unavailable", "check whether the pod is in maintenance"
+	case ReasonHostNotAllowed:
+		cause, next = "is not in the mount's allowed_hosts", "add the host to allowed_hosts in config"
+	case ReasonFirewall:
+		cause, next = "is behind a firewall that blocks Vault", firewallAdvice
+	case ReasonBlocked:
+		cause = "answers 403 without Fusion's own error"
+		next = "grant the user the privilege, or set probes to a resource that it may read; " +
+			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
+	case ReasonUnexpected:
+		cause = "gave an answer that is not from Oracle's REST API"
+		next = "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
+	default: // the pod answered
+	}
+	return cause, next
+}
+
+// CouldNotAsk returns the message for a check that could not verify the login.
+func CouldNotAsk(f oracle.Findings, serverURL string) string {
+	return notAsked(reasonOf(f.Cause.Outcome), serverURL, CauseText(f))
+}
+
+// DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
+func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
+	cause, _ := whyNotAsked(reasonOf(answer.Outcome))
+	if text := AnswerText(answer); text != "" {
+		cause += " (" + text + ")"
+	}
+	if answer.Outcome == oracle.Firewall {
+		return fmt.Sprintf("%s %s: %s.", oracle.Host(url), cause, firewallAdvice)
+	}
+	return fmt.Sprintf("%s %s: check url, ca_cert and the network between Vault and it.", oracle.Host(url), cause)
+}
+
+// AnswerText formats the HTTP status and the detail of Oracle's answer. Either may be absent.
+func AnswerText(answer oracle.Answer) string {
+	if answer.HTTPStatus == 0 {
+		return answer.Detail
+	}
+	text := fmt.Sprintf("HTTP %d", answer.HTTPStatus)
+	if answer.Detail != "" {
+		text += ": " + answer.Detail
+	}
+	return text
+}
