@@ -51,7 +51,7 @@ vaultCA:
   key: ca.crt
 
 # A Secret of yours, each key a file in /var/run/secrets/oracle-financials-agent/: for logins other than kubernetes, and
-# for the receivers' url_file and secret_file.
+# for the receivers' secrets, such as password_file, url_file and secret_file.
 credentialsSecret: ""
 
 # TLS and basic auth for the agent's own port.
@@ -148,6 +148,7 @@ networkPolicy:
   vault: []
   vaultPort: 8200
   # Further allowed destinations, such as the receivers: [{to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 443}]}]
+  # For e-mail, allow the mail server and the port in smtp_server, such as 587.
   egress: []
 
 # For both the daemon's pod and the sweeps'.
