@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs the shipped examples on Vault Agent, Vault Proxy, OpenTofu and Alertmanager, and zeep, node-soap and JAX-WS through the
-# proxy. It gets the programs that are missing, and fails if it cannot.
+# Runs the shipped examples on Vault Agent, Vault Proxy, OpenTofu, Alertmanager and Mailpit, and zeep, node-soap and JAX-WS
+# through the proxy. It gets the programs that are missing, and fails if it cannot.
 #
 # zeep and JAX-WS come from Debian's packages. On other systems, set ZEEP_PYTHON to a Python that has zeep and JAXWS_JAR to the
 # absolute path of jaxws-rt.jar (version 2.3), and put wsimport on the PATH. node-soap is installed into bin/node-soap.
@@ -29,6 +29,6 @@ mkdir -p bin/node-soap
 cp e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
 npm ci --prefix bin/node-soap --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund >&2
 
-exec scripts/tool.sh vault tofu terraform-provider-vault prometheus alertmanager -- go test -tags e2e -count=1 -timeout 30m -v \
-    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|OpenTofu|SOAPClients|RealAlertmanager)' \
+exec scripts/tool.sh vault tofu terraform-provider-vault prometheus alertmanager mailpit -- go test -tags e2e -count=1 -timeout 30m -v \
+    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|OpenTofu|SOAPClients|RealAlertmanager|RealMailpit)' \
     ./e2e/consumers ./e2e/agent

@@ -54,6 +54,10 @@ describe() {
         title='Vault provider' variable=TERRAFORM_PROVIDER_VAULT
         conda "$1" 5.9.0 "$1_v5.9.0"
         ;;
+    mailpit)
+        title=Mailpit variable=MAILPIT_BIN commands=mailpit
+        conda mailpit 1.30.1 mailpit
+        ;;
     alertmanager)
         title=Alertmanager variable=ALERTMANAGER_BIN commands='alertmanager prometheus-alertmanager'
         # Debian's build reads its templates from /usr/share, so unpacking it is not enough.

@@ -37,6 +37,7 @@ type agentProcess struct {
 	t      *testing.T
 	dir    string // holds its configuration, secrets and log
 	mount  string
+	env    []string // variables besides HOME
 	cmd    *exec.Cmd
 	exited chan error
 
@@ -57,6 +58,8 @@ func (a *agentProcess) configure(address, auth string) {
 	a.writeFile("agent.yaml", fmt.Sprintf("vault:\n  address: %s\n  auth: %s\nmounts: [%s]\ninterval: %s\nlisten: 127.0.0.1:0\n",
 		address, auth, a.mount, agentInterval))
 }
+
+func (a *agentProcess) environment() []string { return append([]string{"HOME=" + a.dir}, a.env...) }
 
 // writeFile atomically writes a file in the agent's directory, and returns its path.
 func (a *agentProcess) writeFile(name, text string) (path string) {
@@ -80,7 +83,7 @@ func (a *agentProcess) launch(log *os.File) {
 	a.t.Helper()
 	a.logFile, a.launched = log, len(a.log())
 	a.cmd = exec.Command(e2etest.AgentProgram(a.t), "run", "--config", filepath.Join(a.dir, "agent.yaml"))
-	a.cmd.Env, a.cmd.Stdout, a.cmd.Stderr = []string{"HOME=" + a.dir}, log, log
+	a.cmd.Env, a.cmd.Stdout, a.cmd.Stderr = a.environment(), log, log
 	a.exited = make(chan error, 1)
 	e2etest.MustDo(a.t, a.cmd.Start())
 	exited := a.exited
@@ -131,7 +134,7 @@ func (a *agentProcess) command(args ...string) (code int, stdout string) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, e2etest.AgentProgram(a.t), append(args, "--config", filepath.Join(a.dir, "agent.yaml"))...)
 	var out, complaint bytes.Buffer
-	cmd.Env, cmd.Stdout, cmd.Stderr = []string{"HOME=" + a.dir}, &out, &complaint
+	cmd.Env, cmd.Stdout, cmd.Stderr = a.environment(), &out, &complaint
 	err := cmd.Run()
 	if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {
 		a.t.Fatalf("run the agent: %v", err)
