@@ -13,8 +13,9 @@ import (
 // Fault is a failed request for a mount or an integration.
 type Fault struct {
 	Mount   string `json:"mount"`
-	Name    string `json:"name,omitempty"` // empty if the whole mount failed
-	Message string `json:"message"`        // what went wrong, and what to do about it
+	Name    string `json:"name,omitempty"`   // empty if the whole mount failed
+	Message string `json:"message"`          // what went wrong, and what to do about it
+	Action  string `json:"action,omitempty"` // the repair as a shell command
 
 	NoResult bool `json:"no_result,omitempty"` // the engine answered, but the requested check verified nothing
 }

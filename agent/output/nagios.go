@@ -40,13 +40,16 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 		}
 		var lines []string
 		for _, line := range e.explain(p) {
-			lines = append(lines, nagiosLine(line, p[0]))
+			lines = append(lines, nagiosLine(line, p[0].Mount, p[0].Name))
 		}
 		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
 		long = append(long, lines...)
 	}
 	for _, fault := range e.Faults {
 		long = append(long, e.fault(fault))
+		if fault.Action != "" {
+			long = append(long, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
+		}
 	}
 	long = append(long, more...)
 	for _, note := range e.notes() {
@@ -60,14 +63,14 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 // nagiosSpecial holds the characters that Nagios interprets in a plugin's output, or by default removes from notifications.
 const nagiosSpecial = "|;`~$&'\"<>\\"
 
-// nagiosLine returns the text of a line about s. If a command would not reach the reader intact, it returns one that shows it.
-func nagiosLine(l line, s estate.Status) string {
+// nagiosLine returns the text of a line about an integration. If a command would not reach the reader intact, it returns one that shows it.
+func nagiosLine(l line, mount, name string) string {
 	if !l.command {
 		return l.text
 	}
 	const label = "What to do: "
 	if strings.ContainsAny(l.text, nagiosSpecial) || len(label+l.text) > lineBytes {
-		return label + estate.Command("status", s.Mount, s.Name)
+		return label + estate.Command("status", mount, name)
 	}
 	return label + l.text
 }

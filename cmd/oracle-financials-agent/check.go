@@ -84,10 +84,11 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	for _, answer := range answers {
 		if answer.Status.NoResult && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
-			if answer.Status.OK() && answer.Status.Action != "" { // other statuses are shown below, with their action
-				why = strings.TrimSuffix(why, ".") + ". What to do: " + answer.Status.Action
+			fault := output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true}
+			if answer.Status.OK() { // other statuses are printed too, with their action
+				fault.Action = answer.Status.Action
 			}
-			unverified = append(unverified, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true})
+			unverified = append(unverified, fault)
 			continue
 		}
 		for _, warning := range answer.Warnings {

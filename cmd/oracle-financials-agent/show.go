@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"time"
 
@@ -86,5 +87,8 @@ func (c *connection) printFaults(faults []output.Fault) {
 			where += "/" + fault.Name
 		}
 		c.warn("%s: %s: %s", program, where, fault.Message)
+		if fault.Action != "" {
+			fmt.Fprintln(c.proc.err, "What to do:", output.Command(fault.Action))
+		}
 	}
 }
