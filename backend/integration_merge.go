@@ -51,7 +51,7 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 		old.Rotation.Progress = nil
 		old.Rotation.Revision++
 	}
-	m := rotation.IntegrationChange{Entry: old.Clone()}
+	m := rotation.IntegrationChange{Entry: old.Clone(), ModulesAssumed: !found && !f.has("modules")}
 	if !found {
 		m.Entry = store.IntegrationEntry{
 			Timeout: defaultTimeout, RetryAttempts: defaultRetries, Modules: []oracle.Module{oracle.GeneralLedger}, Policy: store.DefaultPolicyName,

@@ -45,6 +45,7 @@ type IntegrationChange struct {
 	TokenVerification   bool // a token check is needed, because a field that affects token access has changed
 	RemovesPassword     bool // the integration keeps only token access
 	AgeAssumed          bool // the request did not state when the password was set
+	ModulesAssumed      bool // the request creates the integration, and names no modules
 	Warnings            []string
 	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
 

@@ -74,8 +74,8 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
 				"To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
 	}
-	if missing := account.MissingPrivileges(f.Modules); missing != "" {
-		return nil, usererror.New(usererror.NoPrivilege, "nothing was stored: the token works, but the user has no privilege for %s", missing)
+	if err := m.checkPrivileges("token", f); err != nil {
+		return nil, err
 	}
 	m.Warnings = append(m.Warnings, moduleWarnings(f)...)
 	return &verified, nil

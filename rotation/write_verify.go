@@ -90,6 +90,9 @@ func (w *Writer) verifyAccount(
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err
 	}
+	if err := m.checkPrivileges("login", verification.Findings); err != nil {
+		return &verification, err
+	}
 	m.Warnings = append(m.Warnings, moduleWarnings(verification.Findings)...)
 	return &verification, nil
 }
@@ -120,7 +123,7 @@ func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.Int
 	return next
 }
 
-// refusal returns an error if the login's result prevents the write.
+// refusal returns an error unless Oracle accepted the login.
 func refusal(verification account.Verification, policy account.Policy, serverURL string) error {
 	f := verification.Findings
 	switch f.Login {
@@ -152,15 +155,29 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
 			"%s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
 	}
-	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) == len(f.Modules) {
-		return usererror.New(usererror.NoPrivilege,
-			"nothing was stored: the login works, but every selected module answers 403. The user has no privilege for %s. %s",
-			account.MissingPrivileges(f.Modules), account.LocationAdvice)
-	} else if len(forbidden) > 0 {
-		return usererror.New(usererror.NoPrivilege,
-			"nothing was stored: the login works, but the user has no privilege for %s", account.MissingPrivileges(f.Modules))
-	}
 	return nil
+}
+
+// checkPrivileges returns an error if a module answered 403 to a valid login or token, which proof names.
+func (m *IntegrationChange) checkPrivileges(proof string, f oracle.Findings) error {
+	forbidden := modulesWith(f, oracle.NoPrivilege)
+	if len(forbidden) == 0 {
+		return nil
+	}
+	var tried []string
+	for _, finding := range f.Modules {
+		tried = append(tried, string(finding.Module))
+	}
+	selection := "The engine tried modules=" + strings.Join(tried, ",")
+	if m.ModulesAssumed {
+		selection += ", which is only the default: if the user works with other modules, send those, as in modules=AP,AR"
+	}
+	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",
+		proof, account.MissingPrivileges(f.Modules), selection)
+	if len(forbidden) == len(f.Modules) {
+		text += ". " + account.LocationAdvice
+	}
+	return usererror.New(usererror.NoPrivilege, "%s", text)
 }
 
 func refusedLogins(n int) string {
