@@ -3,7 +3,6 @@ package backend
 import (
 	"encoding/json"
 	"fmt"
-	"sort"
 	"strconv"
 	"strings"
 	"time"
@@ -25,20 +24,13 @@ var aliases = map[string]string{
 // fields holds the values of a request, converted to the types in the path's schema. A nil value stands for JSON's null.
 type fields map[string]any
 
-// readFields converts the request's values to the types in schema. If strict is set, unknown fields are an error. Errors never
-// quote a value or an unknown field name, because either could be a misplaced secret.
-func readFields(schema map[string]*framework.FieldSchema, sent map[string]any, strict bool) (fields, error) {
+// readFields converts the request's values to the types in schema. It skips unknown fields. Errors never quote a value,
+// because it could be a misplaced secret.
+func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (fields, error) {
 	read := fields{}
-	if strict && isMisreadBody(sent) {
-		return nil, usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
-			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
-	}
 	for name, raw := range sent {
 		definition, known := schema[name]
 		if !known || name == "name" { // the name comes from the path
-			if strict {
-				return nil, unknownField(schema, name)
-			}
 			continue
 		}
 		value, err := parseValue(definition.Type, raw)
@@ -58,45 +50,6 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any, s
 }
 
 func sameValue(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
-
-func unknownField(schema map[string]*framework.FieldSchema, name string) error {
-	known := make([]string, 0, len(schema))
-	for candidate := range schema {
-		if aliases[candidate] == "" && candidate != "name" {
-			known = append(known, candidate)
-		}
-	}
-	sort.Strings(known)
-	for _, candidate := range known {
-		if similar(strings.ToLower(name), candidate) {
-			return usererror.New(usererror.UnknownField, "unknown field; did you mean %s? This path accepts %s", candidate, strings.Join(known, ", "))
-		}
-	}
-	if len(known) == 0 {
-		return usererror.New(usererror.UnknownField, "this path accepts no fields")
-	}
-	return usererror.New(usererror.UnknownField, "unknown field; this path accepts %s", strings.Join(known, ", "))
-}
-
-// similar reports whether name may be a typo of candidate: it has at most one extra, missing or wrong letter. A "-" counts as "_".
-func similar(name, candidate string) bool {
-	name = strings.ReplaceAll(name, "-", "_")
-	if name == candidate {
-		return true
-	}
-	start := 0
-	for start < len(name) && start < len(candidate) && name[start] == candidate[start] {
-		start++
-	}
-	a, b := name[start:], candidate[start:]
-	rest := func(text string) string {
-		if text == "" {
-			return text
-		}
-		return text[1:]
-	}
-	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
-}
 
 // parseValue converts raw to the given type. Its error completes the sentence "FIELD must be …".
 func parseValue(kind framework.FieldType, raw any) (any, error) {

@@ -200,6 +200,7 @@ Vault's rotation manager. If that fails, the write returns a warning, and the en
 schedule still rotates the passwords.
 
     vault write oracle-financials/policies/month-end check_period=15m expiry_warning=21d
+    vault patch oracle-financials/integrations/gl-prod policy=month-end
     vault write oracle-financials/policies/prod rotate_before_expiry=14d
     vault write oracle-financials/policies/sundays rotation_schedule="0 3 * * 0" rotation_window=2h
     vault write oracle-financials/policies/nightly check_schedule="30 2 * * *"

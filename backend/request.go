@@ -56,11 +56,16 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	if strings.Contains(req.Path, "..") {
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
+	if writes(req.Operation) {
+		if err := b.checkFieldNames(path, req.Data); err != nil {
+			return nil, err
+		}
+	}
 	data := req.Data
 	if req.Operation == logical.PatchOperation {
 		data = withNulls(data)
 	}
-	sent, err := readFields(path.Fields, data, writes(req.Operation))
+	sent, err := readFields(path.Fields, data)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,134 @@
+package backend
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/vault/sdk/framework"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// maxExplained is how many unknown fields one error explains.
+const maxExplained = 3
+
+// synonyms maps a field to other names for it, from connectors' set-up guides, other secrets engines and other paths of this engine.
+var synonyms = map[string][]string{
+	"server_url":      {"url", "server", "host", "hostname", "base_url", "instance_url", "endpoint", "rest_api_url", "rest_url", "connection_url"},
+	"url":             {"server_url", "server", "host", "hostname", "base_url", "domain_url"},
+	"username":        {"user", "login", "user_id"},
+	"password":        {"pass", "passwd", "pwd"},
+	"client_secret":   {"secret"},
+	"ca_cert":         {"ca", "ca_file", "ca_certificate", "certificate"},
+	"retry_attempts":  {"retries", "max_retries"},
+	"probes":          {"test_endpoints", "endpoints"},
+	"check_period":    {"check_interval"},
+	"rotation_period": {"rotation_interval"},
+}
+
+// noSuchField explains the names that people expect, and for which the engine has no field.
+var noSuchField = map[string]string{
+	"api_token":       noAPIToken,
+	"api_key":         noAPIToken,
+	"token":           noAPIToken,
+	"name":            "the name is the last part of the path",
+	"insecure_tls":    alwaysVerified,
+	"tls_skip_verify": alwaysVerified,
+}
+
+const (
+	noAPIToken     = "the engine stores no API token, because Fusion's REST API takes a user name and password" //nolint:gosec // not a secret
+	alwaysVerified = "the engine always verifies certificates, and takes a private authority as ca_cert"
+)
+
+// fieldShape matches a name without digits and punctuation. A password such as Password1 is one letter away from a field, but does not match.
+var fieldShape = regexp.MustCompile(`^[A-Za-z_-]+$`)
+
+// checkFieldNames returns an error if a write has fields that its path does not accept.
+//
+// In "vault write … hunter2=" the name is the secret, and Vault's audit log has errors in clear text. So the error repeats only names that
+// the engine knows or that are a typo of one.
+//
+// Released agents recognize an engine that is too old for a field by this error (see engine.LacksField). It must begin with
+// "unknown field;" and list the accepted fields. It must not name dry_run or retry_refused if the path lacks them.
+func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) error {
+	if isMisreadBody(sent) {
+		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
+			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
+	}
+	var explained, known []string
+	for _, name := range slices.Sorted(maps.Keys(sent)) {
+		if accepts(path, name) {
+			known = append(known, name)
+		} else if text := b.explainField(path, name); text != "" {
+			explained = append(explained, text)
+		}
+	}
+	if len(known) == len(sent) {
+		return nil
+	}
+	hidden := len(known)+len(explained) < len(sent)
+	explained = explained[:min(len(explained), maxExplained)]
+	if hidden {
+		text := "one name is not repeated here, because it could be a misplaced secret."
+		if len(known) > 0 {
+			text += " It is not " + strings.Join(known, " or ") + "."
+		}
+		explained = append(explained, text)
+	}
+	return usererror.New(usererror.UnknownField, "unknown field; %s This path accepts %s",
+		strings.Join(explained, " Also, "), cmp.Or(strings.Join(fieldNames(path), ", "), "no fields"))
+}
+
+// explainField returns a sentence that names and explains an unknown field, or "" if the name is not safe to repeat.
+func (b *backend) explainField(path *framework.Path, name string) string {
+	if !fieldShape.MatchString(name) {
+		return ""
+	}
+	plain := strings.ReplaceAll(strings.ToLower(name), "-", "_")
+	for _, field := range fieldNames(path) {
+		if slices.Contains(synonyms[field], plain) || plain == field {
+			return fmt.Sprintf("%s: did you mean %s?", name, field)
+		}
+	}
+	if why, found := noSuchField[plain]; found {
+		return fmt.Sprintf("%s: %s.", name, why)
+	}
+	if plain == "dry_run" || plain == "retry_refused" {
+		return "this path has no " + strings.ReplaceAll(plain, "_", " ") + "."
+	}
+	for _, home := range []string{"policies/NAME", "config", "integrations/NAME", "directories/NAME", "signers/NAME"} {
+		if accepts(b.Route(home), plain) && !slices.Contains(directoryReadOnly, plain) && !slices.Contains(signerReadOnly, plain) {
+			return fmt.Sprintf("%s belongs to %s: see `vault path-help MOUNT/%[2]s`.", name, home)
+		}
+	}
+	for _, field := range fieldNames(path) {
+		if similar(plain, field) {
+			return fmt.Sprintf("%s: did you mean %s?", name, field)
+		}
+	}
+	return ""
+}
+
+// accepts reports whether a request to path may have the field. The field "name" is in the schema, but comes from the path.
+func accepts(path *framework.Path, field string) bool { return path.Fields[field] != nil && field != "name" }
+
+// fieldNames returns the sorted names of the fields that path accepts, without aliases.
+func fieldNames(path *framework.Path) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(path.Fields)), func(name string) bool { return !accepts(path, name) || aliases[name] != "" })
+}
+
+// similar reports whether name may be a typo of candidate: it has at most one extra, missing or wrong letter.
+func similar(name, candidate string) bool {
+	start := 0
+	for start < len(name) && start < len(candidate) && name[start] == candidate[start] {
+		start++
+	}
+	a, b := name[start:], candidate[start:]
+	rest := func(text string) string { return text[min(1, len(text)):] }
+	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
+}
