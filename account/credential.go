@@ -24,6 +24,14 @@ type Owner struct {
 	Name string
 }
 
+// StatusPath returns the path below the mount that shows the owner's state.
+func (o Owner) StatusPath() string {
+	if o.Kind == OwnerDirectory {
+		return "directories/" + o.Name
+	}
+	return "status/" + o.Name
+}
+
 // Method is how a rotation sets the new password in Oracle.
 type Method string
 

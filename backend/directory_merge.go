@@ -15,7 +15,7 @@ import (
 const maxPatterns = 100
 
 // mergeDirectory validates the request's fields and applies them to a copy of old, or to a new directory if found is false.
-func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
+func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
 	m := rotation.DirectoryChange{Entry: old.Clone()}
 	if !found {
 		m.Entry = store.DirectoryEntry{Timeout: defaultTimeout}
@@ -36,7 +36,7 @@ func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Tim
 		return rotation.DirectoryChange{}, err
 	}
 	m.Verification = m.Changed || f.has(secretField)
-	if err := keepDirectoryPasswords(&m, old, found, now); err != nil {
+	if err := keepDirectoryPasswords(name, &m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
 	return m, nil
@@ -61,11 +61,11 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f 
 
 // keepDirectoryPasswords carries the directory's earlier passwords over to the new entry. While a rotation is unfinished, it refuses
 // a write that sends a secret or changes the URL, user or CA certificate.
-func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
+func keepDirectoryPasswords(name string, m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
 		return usererror.New(usererror.RotationOpen,
 			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
-				"name the valid password with directories/NAME/reconcile first", phase)
+				"for the next step, run `vault read MOUNT/directories/%s`", phase, name)
 	}
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil
@@ -103,7 +103,7 @@ func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool
 	kind := oracle.DirectoryKind(get(f, "type", string(m.Entry.Kind)))
 	switch {
 	case found && kind != old.Kind:
-		return usererror.BadRequest("type cannot be changed: delete the directory and create it again")
+		return usererror.BadRequest("type cannot be changed: create a directory with another name, or delete this one first")
 	case kind == "":
 		return usererror.BadRequest("type is required: fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM)")
 	case kind != oracle.FusionDirectory && kind != oracle.IdentityDomain:

@@ -21,7 +21,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.DirectoryChange{}, usererror.UnknownDirectory(req.name)
 		}
-		m, err := mergeDirectory(old, found, sent, time.Now().UTC())
+		m, err := mergeDirectory(req.name, old, found, sent, time.Now().UTC())
 		if err != nil {
 			return rotation.DirectoryChange{}, err
 		}

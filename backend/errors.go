@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
@@ -15,20 +16,20 @@ import (
 
 // errorResponse converts err to the response for Vault's client. Do not wrap the returned logical.CodedError: the SDK passes its HTTP
 // status on to Vault only if the error has exactly that type (vault/sdk plugin/pb/translation.go).
-func errorResponse(err error) (*logical.Response, error) {
+func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
 	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
 		// Vault passes on data only with this status.
-		response := logical.ErrorResponse(user.Text)
+		response := logical.ErrorResponse(mount.Fill(user.Text))
 		response.Data["data"] = map[string]any{"code": string(user.Code), "throttled": user.Throttled, "failure": user.Failure}
 		return response, nil
 	case errors.As(err, &user):
-		return nil, logical.CodedError(user.Code.Status(), user.Text)
+		return nil, logical.CodedError(user.Code.Status(), mount.Fill(user.Text))
 	case errors.As(err, new(tokens.PacedError)): // token requests are being rate-limited; Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
 	case tokens.IsNoToken(err): // Vault uses 502 for the failure of an upstream service
-		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
+		return nil, logical.CodedError(http.StatusBadGateway, mount.Fill(err.Error()))
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, logical.CodedError(http.StatusServiceUnavailable,
 			"the engine could not finish in time: read the path to see what was stored, then try again")

@@ -11,16 +11,17 @@ import (
 )
 
 // mergeAccess determines whether the integration uses a password, tokens or both, and which of them need verification.
-func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
+func mergeAccess(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
 	value, sent := f["password"]
 	removes := found && sent && value == nil && !old.NoPassword
 	switch {
 	case m.Entry.Signer == "" && (m.Entry.NoPassword || removes):
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password or a signer: send one of them")
 	case removes && m.Entry.Standby != nil:
-		return usererror.BadRequest("the password of a pair cannot be removed: end the pair first by setting standby_username and standby_password to null")
+		return usererror.BadRequest("the password of a pair cannot be removed: "+
+			"end the pair first with `vault patch MOUNT/integrations/%s standby_username=null standby_password=null`", name)
 	case removes && old.Rotation.Phase() != account.PhaseIdle:
-		return errRotationOpen(old.Rotation.Phase())
+		return errRotationOpen(name, old.Rotation.Phase())
 	case m.Entry.NoPassword && m.Entry.Standby != nil:
 		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}
@@ -42,12 +43,12 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 }
 
 // mergeFormerUsers remembers the users that leave the integration, and applies forget_former_users.
-func mergeFormerUsers(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+func mergeFormerUsers(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
 	m.Entry = store.WithFormerUsers(old, m.Entry, now)
 	for _, username := range get(f, "forget_former_users", []string{}) {
 		if !m.Entry.Forget(username) {
-			return usererror.BadRequest("forget_former_users takes names from former_usernames, or the user name of an integration without a password: " +
-				"read the integration")
+			return usererror.BadRequest("forget_former_users takes names from former_usernames, or the user name of an integration without a password: "+
+				"to see them, run `vault read MOUNT/integrations/%s`", name)
 		}
 	}
 	return nil

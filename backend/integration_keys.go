@@ -43,13 +43,13 @@ func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, no
 
 // checkPhase applies only while a rotation is unfinished. It refuses changes that could discard the valid password, and lets other changes
 // be stored without a login.
-func checkPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error {
+func checkPhase(name string, m *rotation.IntegrationChange, old store.IntegrationEntry) error {
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil
 	}
 	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
 		m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
-		return errRotationOpen(old.Rotation.Phase())
+		return errRotationOpen(name, old.Rotation.Phase())
 	}
 	if m.Verification {
 		m.Verification = false
@@ -58,9 +58,9 @@ func checkPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error
 	return nil
 }
 
-func errRotationOpen(phase account.Phase) error {
+func errRotationOpen(name string, phase account.Phase) error {
 	return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): "+
-		"read the status, and name the valid password with reconcile if it does not finish", phase)
+		"for the next step, run `vault read MOUNT/status/%s`", phase, name)
 }
 
 // mergeStandby applies standby_username and standby_password. An entry must have both or neither.

@@ -38,7 +38,7 @@ const selfManagedWarning = "self_managed: the privilege with which this user set
 	"lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
 // mergeIntegration validates the request's fields and applies them to a copy of old, or to a new integration if found is false.
-func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
+func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
 	if err := required(f, found); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
@@ -77,14 +77,14 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 	}
 	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert ||
 		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes)
-	if err := mergeAccess(&m, old, found, f); err != nil {
+	if err := mergeAccess(name, &m, old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	m.StandbyVerification = m.Entry.Standby != nil && (m.NewStandby || m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert)
-	if err := checkPhase(&m, old); err != nil {
+	if err := checkPhase(name, &m, old); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	if m.NewPassword || !found || m.Entry.Username != old.Username {
@@ -96,7 +96,7 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 	if !m.Entry.NoPassword {
 		keepPasswords(&m, old, now)
 	}
-	err := mergeFormerUsers(&m, old, f, now)
+	err := mergeFormerUsers(name, &m, old, f, now)
 	return m, err
 }
 

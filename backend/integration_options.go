@@ -35,9 +35,10 @@ func checkRefused(s account.Snapshot, f fields) error {
 	case current == standby:
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
 	case current && !passwordRefused(&s), standby && !passwordRefused(s.Standby):
-		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: read the status")
+		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: "+
+			"to see the state, run `vault read MOUNT/status/%s`", s.Integration.Name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
-		return errRotationOpen(s.Integration.Rotation.Phase)
+		return errRotationOpen(s.Integration.Name, s.Integration.Rotation.Phase)
 	}
 	return nil
 }
@@ -53,13 +54,13 @@ func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bo
 		if options.DryRun {
 			old = hidePasswords(old, f)
 		}
-		return mergeIntegration(old, found, f, now)
+		return mergeIntegration(req.name, old, found, f, now)
 	}
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if err := checkRefused(snapshot, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	m, err := mergeIntegration(old, found, f, now)
+	m, err := mergeIntegration(req.name, old, found, f, now)
 	if err != nil || m.NewPassword || m.NewStandby {
 		return m, err
 	}

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -33,7 +34,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.IntegrationChange{}, usererror.UnknownIntegration(req.name)
 		}
-		if err := checkCAS(req.fields, old); err != nil {
+		if err := checkCAS(req.name, req.fields, old); err != nil {
 			return rotation.IntegrationChange{}, err
 		}
 		m, err := b.mergeRequest(req, old, found, now)
@@ -51,7 +52,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 }
 
 // checkCAS returns an error if the request has a cas (check-and-set) field that differs from the stored credential_version.
-func checkCAS(f fields, old store.IntegrationEntry) error {
+func checkCAS(name string, f fields, old store.IntegrationEntry) error {
 	cas, sent := f["cas"].(int)
 	switch {
 	case !sent || cas == old.CredentialVersion:
@@ -60,7 +61,12 @@ func checkCAS(f fields, old store.IntegrationEntry) error {
 		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d",
 			old.CredentialVersion)
 	}
-	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", old.CredentialVersion)
+	return errCASMismatch(name, old.CredentialVersion)
+}
+
+func errCASMismatch(name string, version int) error {
+	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: "+
+		"to see what changed, run `vault read MOUNT/integrations/%s`", version, name)
 }
 
 func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
@@ -82,15 +88,15 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": m.NextRotation})
 	if !m.NextRotation.IsZero() && !m.NextRotation.After(time.Now()) {
-		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice)
+		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
 	}
 	if m.RemovesPassword {
-		m.Warnings = append(m.Warnings, readerWarnings(b.cache.RecentReaders(req.name, now))...)
-		m.Warnings = append(m.Warnings, stillLogsIn(m.Entry))
+		m.Warnings = append(m.Warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
+		m.Warnings = append(m.Warnings, stillLogsIn(req.name, m.Entry))
 	}
 	if _, byDirectory := snapshot.PasswordSet(); m.AgeAssumed && !byDirectory {
-		m.Warnings = append(m.Warnings,
-			"password_set_time was not sent, so the password's age is counted from now: if the password is older, patch password_set_time")
+		m.Warnings = append(m.Warnings, "password_set_time was not sent, so the password's age is counted from now: "+
+			"if the password is older, run `vault patch MOUNT/integrations/"+req.name+" password_set_time=YYYY-MM-DD`")
 	}
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
@@ -101,11 +107,11 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Current().Login == account.LoginRefused {
 		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: "+
-			"if the account was unlocked since, use reconcile with action=release")
+			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" action=release`")
 	}
 	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && snapshot.Standby != nil && snapshot.Standby.StoredRefused() {
 		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
-			"if the account was unlocked since, use reconcile with action=release account=standby")
+			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" account=standby action=release`")
 	}
 	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
@@ -122,13 +128,17 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	return withWarnings(answer, m.Warnings)
 }
 
-// ownCopyAdvice is appended to the warning that a write triggers an immediate rotation.
-const ownCopyAdvice = ", so applications with their own copy must read creds/: to put off such a rotation, write the integration with auto_rotate=false"
+// ownCopyAdvice returns the end of the warning that a write triggers an immediate rotation of the named integration.
+func ownCopyAdvice(name string) string {
+	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
+		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
+}
 
 // readerWarnings returns a warning that names the recent readers of a password, if there are any.
-func readerWarnings(readers []string) []string {
+func readerWarnings(name string, readers []string) []string {
 	if len(readers) == 0 {
 		return nil
 	}
-	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): let them read token/ instead"}
+	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
+		"let them use tokens instead, as in `vault read MOUNT/token/" + name + "`"}
 }

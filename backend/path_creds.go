@@ -139,7 +139,8 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 	if !disabled {
 		return nil
 	}
-	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to patch disabled=false", ref.Noun(), ref.Name)
+	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to run `vault patch MOUNT/%s disabled=false`",
+		ref.Noun(), ref.Name, ref.Path())
 }
 
 // readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
@@ -158,7 +159,7 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 		}
 	}
 	if err == nil && entry.NoPassword {
-		err = usererror.New(usererror.NoPassword, "this integration has no password: read token/%s instead", req.name)
+		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
 	return entry, watch, err
 }

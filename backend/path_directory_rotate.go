@@ -59,7 +59,7 @@ func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedD
 	}
 	if known.Entry.Kind != oracle.FusionDirectory {
 		return store.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: "+
-			"create a new client secret in the identity domain, and write it to directories/%s", name)
+			"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", name)
 	}
 	return known, nil
 }
@@ -71,7 +71,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	}
 	if known.Entry.Rotation.Phase() == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
-			"name the valid password with directories/%s/reconcile", req.name)
+			"for the next step, run `vault read MOUNT/directories/%s`", req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})

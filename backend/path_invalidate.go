@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
@@ -75,15 +76,16 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		}
 	}
 	open := account.OpenResets(resets)
-	data := map[string]any{"complete": len(open) == 0, "users": resetsAnswer(resets), "throttled": account.OnlyThrottled(resets)}
+	data := map[string]any{"complete": len(open) == 0, "users": resetsAnswer(req, resets), "throttled": account.OnlyThrottled(resets)}
 	return &logical.Response{Warnings: open, Data: data}, nil
 }
 
-func resetsAnswer(resets []account.Reset) []map[string]any {
+func resetsAnswer(req request, resets []account.Reset) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {
 		users = append(users, map[string]any{
-			"username": reset.Username, "result": string(reset.Result), "complete": reset.Complete, "message": reset.Message,
+			"username": reset.Username, "result": string(reset.Result), "complete": reset.Complete,
+			"message": shell.Mount(req.MountPoint).Fill(reset.Message),
 		})
 	}
 	return users

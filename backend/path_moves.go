@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -88,7 +89,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
 	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
-		return nil, usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of new_server_url: add it to config first")
+		return nil, store.HostNotAllowed("new_server_url")
 	}
 	if err := b.store.SetMove(ctx, req.name, &move); err != nil {
 		return nil, err
@@ -181,6 +182,17 @@ tries a refused password again, within operator_login_budget.
 // adviceToSkipLogin ends the error of a write to an unreachable pod. A move and a retirement have no such field.
 const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
 
+// renewCommand returns the command that permits an expired move again.
+func renewCommand(name string, move store.Move) string {
+	fields := []string{"server_url=" + shell.Quote(move.From), "new_server_url=" + shell.Quote(move.To)}
+	if move.CACert != nil && *move.CACert == "" {
+		fields = append(fields, "new_ca_cert=")
+	} else if move.CACert != nil {
+		fields = append(fields, "new_ca_cert=@FILE")
+	}
+	return shell.AnyMount.Write(nounMoves+"/"+name, fields...)
+}
+
 // permittedMove returns the move that a request may carry out.
 func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move, error) {
 	move, err := s.Move(ctx, req.name)
@@ -192,12 +204,12 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	case err != nil:
 		return move, err
 	case !time.Now().Before(move.Expires):
-		return move, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to write moves/%s again", req.name)
+		return move, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
 	case get(req.fields, "id", move.ID) != move.ID:
-		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: read moves/%s again", req.name)
+		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: to see it, run `vault read MOUNT/moves/%s`", req.name)
 	case changes.Any && !req.fields.has("id"):
 		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
-			"read moves/%s, check new_server_url and new_ca_fingerprint, and send its id", req.name)
+			"run `vault read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send its id", req.name)
 	}
 	return move, nil
 }
@@ -229,7 +241,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		}
 		if err != nil {
 			row["result"] = "failed"
-			row["error"] = strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)
+			row["error"] = strings.Replace(shell.Mount(req.MountPoint).Fill(err.Error()), adviceToSkipLogin, "Then repeat the move.", 1)
 		} else if len(untested) > 0 {
 			row["untested_usernames"] = untested
 		}

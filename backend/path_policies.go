@@ -262,7 +262,11 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 		}
 		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
 		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
-			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice)
+			name := "NAME"
+			if len(due) == 1 {
+				name = due[0]
+			}
+			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
 		}
 		return p, err
 	})

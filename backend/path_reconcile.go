@@ -126,7 +126,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
-			"this integration has no password to reconcile: to give it one again, write it to integrations/%s", req.name)
+			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
 	}
 	options, err := statementOf(req.fields)
 	if err != nil {
@@ -197,12 +197,13 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	result, err := b.engine.Reconcile(ctx, owner, o)
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
-		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: read the status, then try again")
+		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+
+			"try again when `vault read MOUNT/%s` shows that it has ended", owner.StatusPath())
 	case err != nil:
 		return err
 	case result.Missing:
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
-			"read the status, or set a password by hand in Oracle and use action=adopt")
+			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != account.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(result.Decision))
 	}

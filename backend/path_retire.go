@@ -77,7 +77,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	invalidate := get(req.fields, "invalidate", false)
 	dryRun := get(req.fields, "dry_run", false)
 	if held {
-		change, err := withoutPasswords(entry, true)
+		change, err := withoutPasswords(req.name)(entry, true)
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
 			return nil, err
 		}
@@ -97,18 +97,18 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		resets = r.engine.PlanInvalidation(req.name, entry, options)
 	}
 	if !held && !hasWork(resets, entry) {
-		return r.answer(req.name, "already_retired", resets, nil), nil
+		return r.answer(req, "already_retired", resets, nil), nil
 	}
 	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
 		return nil, err
 	}
 	readers := r.cache.RecentReaders(req.name, now)
-	warnings := readerWarnings(readers)
+	warnings := readerWarnings(req.name, readers)
 	if held && account.WatchedBriefly(cached.ReadsSince, now) {
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
 	if len(readers) > 0 && !force {
-		return r.answer(req.name, "recently_read", nil, warnings), nil
+		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 	if held {
 		if err := r.removePasswords(ctx, req); err != nil {
@@ -117,24 +117,27 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	}
 	switch {
 	case dryRun:
-		return r.answer(req.name, "would_retire", resets, warnings), nil
+		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
-		return r.answer(req.name, "retired", nil, append(warnings, stillLogsIn(entry))), nil
+		return r.answer(req, "retired", nil, append(warnings, stillLogsIn(req.name, entry))), nil
 	}
 	resets, err := r.invalidateRetired(ctx, req.name, options)
 	if err != nil {
 		return nil, err
 	}
-	return r.answer(req.name, "retired", resets, warnings), nil
+	return r.answer(req, "retired", resets, warnings), nil
 }
 
-func withoutPasswords(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
-	return mergeIntegration(old, found, fields{"password": nil, "standby_username": nil, "standby_password": nil}, time.Now().UTC())
+// withoutPasswords returns the change that removes the passwords of the named integration.
+func withoutPasswords(name string) func(store.IntegrationEntry, bool) (rotation.IntegrationChange, error) {
+	return func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
+		return mergeIntegration(name, old, found, fields{"password": nil, "standby_username": nil, "standby_password": nil}, time.Now().UTC())
+	}
 }
 
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
 func (r retirement) removePasswords(ctx context.Context, req request) error {
-	_, err := r.writer.WriteIntegration(ctx, writeOf(req), withoutPasswords)
+	_, err := r.writer.WriteIntegration(ctx, writeOf(req), withoutPasswords(req.name))
 	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
 		reworded := *refusal
 		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)
@@ -163,7 +166,8 @@ func hasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
 func (r retirement) checkTokensWork(name string, now time.Time) error {
 	snapshot, _ := r.cache.Snapshot(name)
 	if snapshot.Token == nil {
-		return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work: add a signer to the integration")
+		return usererror.New(usererror.PasswordNeeded,
+			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`", name)
 	}
 	snapshot.Integration.Disabled = false // ignore the flag, so that a disabled integration's leaked password can be removed
 	if token := account.TokenVerdict(snapshot, now); !snapshot.OpenedModule() || token.Severity == account.SeverityCritical {
@@ -173,11 +177,11 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 }
 
 // answer returns the response of retire/, with a warning for each user that is skipped or unverified.
-func (r retirement) answer(name, result string, resets []account.Reset, warnings []string) *logical.Response {
-	entry, _ := r.cache.EntryOf(name)
+func (r retirement) answer(req request, result string, resets []account.Reset, warnings []string) *logical.Response {
+	entry, _ := r.cache.EntryOf(req.name)
 	data := map[string]any{"result": result, "invalidated": r.cache.PasswordInvalidated(entry)}
 	if len(resets) > 0 {
-		data["users"] = resetsAnswer(resets)
+		data["users"] = resetsAnswer(req, resets)
 	}
 	for _, reset := range resets {
 		if reset.Result == account.ResetSkipped || reset.Result == account.ResetUnverified {
@@ -188,10 +192,10 @@ func (r retirement) answer(name, result string, resets []account.Reset, warnings
 }
 
 // stillLogsIn returns the warning that Oracle may still accept a password that was removed from Vault.
-func stillLogsIn(entry store.IntegrationEntry) string {
+func stillLogsIn(name string, entry store.IntegrationEntry) string {
 	const warning = "Oracle may still accept the removed password: "
 	if entry.Directory == "" {
 		return warning + "reset it in Fusion"
 	}
-	return warning + "to replace it with one that nobody knows, use retire with invalidate"
+	return warning + "to replace it with one that nobody knows, run `vault write MOUNT/retire/" + name + " invalidate=true`"
 }

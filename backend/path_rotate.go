@@ -56,18 +56,16 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
-		return nil, usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again",
-			snapshot.Integration.CredentialVersion)
+		return nil, errCASMismatch(req.name, snapshot.Integration.CredentialVersion)
 	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
-			"nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate",
+			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
 			snapshot.Token.Name)
 	}
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
-			"read status/%s, then name the valid password with reconcile/%s",
-			req.name, req.name)
+			"for the next step, run `vault read MOUNT/status/%s`", req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
@@ -86,8 +84,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
-				return usererror.New(usererror.CASMismatch,
-					"cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
+				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: "+
+					"to see what changed, run `vault read MOUNT/integrations/%s`", req.name)
 			}
 			return nil
 		},
@@ -107,8 +105,9 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			answer.AddWarning("at its last check, the account that becomes current had no privilege for " + account.MissingPrivileges(lacking))
 		}
 		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
-			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: let applications read creds/%s "+
-				"again now, because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
+			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
+				"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
+				"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
 		}
 	}
 	return answer, statusErr
@@ -163,6 +162,6 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
 	case phase != account.PhaseIdle || version == before:
-		answer.AddWarning("the rotation continues, and rotation_phase in the status shows its progress")
+		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -48,17 +49,17 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 	key := signer.Keys[len(signer.Keys)-1] // the next key if there is one, otherwise the current key
 	return &logical.Response{Data: map[string]any{
 		"certificate": key.PEM(), "alias": key.Alias, "phase": string(key.Phase), "sha1": key.SHA1(), "sha256": key.SHA256,
-		"not_after": clock.Stamp(key.NotAfter), "steps": importSteps(req.name, signer, key),
+		"not_after": clock.Stamp(key.NotAfter), "steps": importSteps(shell.Mount(req.MountPoint), req.name, signer, key),
 	}}, nil
 }
 
 // importSteps returns the steps with which an operator imports key's certificate in Oracle's console. For a signer's first certificate, the
 // steps include creating the OAuth application.
-func importSteps(name string, s store.SignerEntry, key store.SigningKey) []string {
+func importSteps(mount shell.Mount, name string, s store.SignerEntry, key store.SigningKey) []string {
 	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. "+
 		"It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. "+
 		"Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
-	check := fmt.Sprintf("vault write -f oracle-financials/signers/%s/check", name)
+	check := mount.Write(nounSigners + "/" + name + "/check")
 	if _, trusted := s.ToAccount().Key(account.KeyCurrent); trusted {
 		return []string{
 			partner,
@@ -75,8 +76,8 @@ func importSteps(name string, s store.SignerEntry, key store.SigningKey) []strin
 			"Import the same certificate with the same alias %s. As network perimeter, choose Vault's outgoing addresses.", key.Alias),
 		"Under Token issuance policy, set the authorized resources to Specific, and add the scope of Oracle Applications Cloud (Fusion). " +
 			"Submit, then activate the application.",
-		fmt.Sprintf("vault patch oracle-financials/signers/%s client_id=… scope=… with the client ID of the application, "+
-			"and the scope as the console shows it.", name),
+		mount.Patch(nounSigners+"/"+name, "client_id=…", "scope=…") +
+			" with the client ID of the application, and the scope as the console shows it.",
 		"Make sure that the integration users exist in this domain, with the same spelling.",
 		check,
 	}

@@ -78,8 +78,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if entry.Signer == "" {
 		// Keep the words "has no access tokens". Vault's errors have no code, so package client matches them to fall back to creds/.
 		return nil, usererror.New(usererror.NoSigner,
-			"this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
-			req.name, req.name)
+			"this integration has no access tokens: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
+				"or get the password with `vault read MOUNT/creds/%[1]s`", req.name)
 	}
 	b.store.RecordTokenRead(req.name)
 	if err := checkTokensEnabled(b.cache, req.name); err != nil {
@@ -95,7 +95,11 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if left < atLeast {
 		advice := "read again later, because the engine has no newer one now"
 		if atLeast >= life {
-			advice = fmt.Sprintf("tokens live %s, so ask for less or raise token_ttl of signers/%s", clock.Span(life), entry.Signer)
+			advice = fmt.Sprintf("tokens live %s, so ask for less, or let them live longer with `vault patch MOUNT/signers/%s token_ttl=1h`",
+				clock.Span(life), entry.Signer)
+		}
+		if atLeast >= life && life >= maxTokenTTL {
+			advice = fmt.Sprintf("tokens live %s, so ask for less", clock.Span(life))
 		}
 		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(left), advice))
 	}
@@ -122,6 +126,7 @@ func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, 
 	}
 	return granted, []string{fmt.Sprintf(
 		"the identity domain issues tokens for %s, although token_ttl is %s: "+
-			"set token_ttl of signers/%s to match, or end its scope with a space and urn:opc:resource:expiry=%d",
-		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, seconds(asked))}
+			"run `vault patch MOUNT/signers/%s token_ttl=%s`, or end the signer's scope with a space and urn:opc:resource:expiry=%d",
+		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, clock.Span(min(max(granted.Round(time.Minute), minTokenTTL), maxTokenTTL)),
+		seconds(asked))}
 }

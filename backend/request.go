@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 
@@ -30,19 +31,23 @@ type requestKey struct{}
 
 // HandleRequest implements logical.Backend. It parses the request's fields itself instead of passing them to the SDK's framework. The
 // framework's type errors quote the value, which may be a secret, and Vault writes errors to its audit log in clear text.
+//
+// It also puts the request's mount into the commands of errors, warnings and help texts.
 func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
 	path, checked := b.path(req)
+	mount := shell.Mount(req.MountPoint)
 	if !checked {
-		return b.Backend.HandleRequest(ctx, req)
+		answer, err := b.Backend.HandleRequest(ctx, req)
+		return helpAt(mount, answer), err
 	}
 	answer, err := b.serve(ctx, req, path)
 	if err == nil {
-		return answer, nil
+		return warningsAt(mount, answer), nil
 	}
 	if b.onError != nil {
 		b.onError(ctx, err)
 	}
-	return errorResponse(err)
+	return errorResponse(mount, err)
 }
 
 // serve parses the request's fields and runs its operation within requestLimit. A nil path means that no pattern matched.

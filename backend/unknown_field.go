@@ -115,7 +115,9 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 }
 
 // accepts reports whether a request to path may have the field. The field "name" is in the schema, but comes from the path.
-func accepts(path *framework.Path, field string) bool { return path.Fields[field] != nil && field != "name" }
+func accepts(path *framework.Path, field string) bool {
+	return path.Fields[field] != nil && field != "name"
+}
 
 // fieldNames returns the sorted names of the fields that path accepts, without aliases.
 func fieldNames(path *framework.Path) []string {

@@ -21,8 +21,8 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 		}
 		if entry, _ := w.cache.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
-				"a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, "+
-					"or delete with force=true, which deletes every password that may be valid", name)
+				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
+					"to delete every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
 		}
 		known, found := w.cache.Directory(name)
 		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
@@ -46,8 +46,8 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 		entry, found := w.cache.EntryOf(name)
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): "+
-				"name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid",
-				phase)
+				"for the next step, run `vault read MOUNT/status/%s`; "+
+				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
 		if err := w.tokens.PinPod(ctx, entry.Signer); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -179,12 +180,12 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 	}
 	d, _, _, err := load(ctx)
 	if err != nil {
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
+		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
 	look, decision, err := c.verify(ctx, d.Account(), account.ByEngine, d.ProbeUser, load)
 	switch {
 	case err != nil:
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
+		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	case decision.Denial != account.Allowed:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: errDirectoryHeld.Error()}
 	}

@@ -71,7 +71,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 		return outcome, err
 	}
 	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username); err != nil {
-		return Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil
+		return Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
 	return r.planFind(ctx, cred)
 }

@@ -29,7 +29,8 @@ func (e *Engine) CheckInvalidate(name string) error {
 	entry.Standby = nil // a standby that another entry uses is skipped later
 	switch s := e.cache.SnapshotWith(name, entry); {
 	case s.Integration.Directory == "":
-		return usererror.BadRequest("invalidate needs a directory: add one to the integration, or omit invalidate and reset the password in Fusion")
+		return usererror.BadRequest("invalidate needs a directory: add one with `vault patch MOUNT/integrations/%s directory=DIRECTORY`, "+
+			"or omit invalidate and reset the password in Fusion", name)
 	case s.Integration.NotServed != nil:
 		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.NotServed)
 	case s.Integration.Rotation.Shared:
@@ -200,13 +201,13 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, statu
 	cred.PasswordRules = account.PasswordRules(status)
 	password, err := r.source.Draw(ctx, cred, cred.Current.Username)
 	if err != nil {
-		return password, Outcome{Error: account.GeneratorFailed, Detail: err.Error()}
+		return password, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}
 	limited, cancel := context.WithTimeout(ctx, account.SetTime)
 	defer cancel()
 	setting, err := r.directories.setPassword(limited, r.setter, cred.Integration, status.ID, password)
 	if err != nil {
-		return password, Outcome{Error: account.NotDone, Detail: err.Error()}
+		return password, Outcome{Error: account.NotDone, Detail: usererror.Cause(err)}
 	}
 	failures := map[oracle.SetResult]account.Failure{
 		oracle.SetPolicy: account.PolicyRefused, oracle.SetDenied: account.DirectoryRefused, oracle.SetNotDone: account.NotDone,

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its address at the same time: read it, then move again")
+var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its address at the same time: if it still has to move, repeat the move")
 
 // Move switches an integration or fusion directory to the URL and certificate authority that an administrator has approved. Unlike
 // a write, it keeps all passwords and their age. The entry is stored only if its logins work at the new URL.

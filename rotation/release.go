@@ -29,7 +29,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	}
 	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
 	if len(names) == 0 {
-		return nil, nil, usererror.New(usererror.MissingReference, "no integration has this server_url: list status/ to see the pods")
+		return nil, nil, usererror.New(usererror.MissingReference, "no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
@@ -133,5 +133,5 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 		return err
 	}
 	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): "+
-		"create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, name)
+		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", look.Answer.HTTPStatus, name)
 }

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -71,7 +72,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	} else {
 		fresh, err := r.draw(ctx, cred)
 		if err != nil {
-			return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
+			return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 		}
 		password = fresh
 	}
@@ -119,7 +120,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	}
 	cred, err = r.regenerateIfRulesChanged(ctx, cred, before, seen.Status)
 	if err != nil {
-		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
+		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 	}
 	if cred.Method == account.MethodSelf { // r.find has just logged in with the stored password, so mark it as verified
 		cred = cred.Cloned()
@@ -186,10 +187,10 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	}
 	setting, err := r.set(ctx, sent)
 	if err != nil && isPermission(err) {
-		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: err.Error()})
+		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
-		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: err.Error(), Err: err})
+		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: usererror.Cause(err), Err: err})
 	}
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {

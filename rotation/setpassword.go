@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
@@ -40,7 +41,7 @@ func lookUpFailed(of account.Integration, err error) Outcome {
 	if errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected {
 		return Outcome{Error: account.DirectoryRefused}
 	}
-	return Outcome{Error: directoryError(err), Detail: err.Error(), Err: err}
+	return Outcome{Error: directoryError(err), Detail: usererror.Cause(err), Err: err}
 }
 
 func found(look timedLookUp) (Seen, Outcome, error) {

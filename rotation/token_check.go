@@ -135,7 +135,7 @@ type tokenVerification struct {
 // unasked returns the result of a check that sent no request.
 func unasked(err error) tokenVerification {
 	return tokenVerification{err: err, findings: oracle.Findings{
-		Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()},
+		Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)},
 	}}
 }
 

@@ -165,10 +165,10 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		tx.AfterUnlock(func() {
 			w.tokens.TryPinPod(ctx, m.Entry.Signer)
 			if m.NewPassword && verifications.current == nil {
-				w.permitTry(ctx, m.Entry.PasswordsEntry, m)
+				w.permitTry(ctx, m.Entry.PasswordsEntry, m, name)
 			}
 			if m.NewStandby && verifications.standby == nil {
-				w.permitTry(ctx, *m.Entry.Standby, m)
+				w.permitTry(ctx, *m.Entry.Standby, m, name+" account=standby")
 			}
 		})
 		change := account.Change{At: now, Kind: account.EventWrite, Actor: req.Actor}
@@ -187,7 +187,8 @@ func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store
 		return err
 	}
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: "+
+			"run `vault read MOUNT/integrations/%s`, then write again", req.Name)
 	}
 	if err := store.CheckIntegration(w.cache, req.Name, seen, next); err != nil {
 		return err
@@ -196,8 +197,9 @@ func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store
 }
 
 // permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
-// operator's login budget.
-func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange) {
+// operator's login budget. In advice, target selects the account after reconcile/.
+func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange, target string) {
+	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(m.Entry.Policy)
 	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
 	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(passwords.Password))
@@ -207,11 +209,11 @@ func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, 
 	}
 	switch {
 	case err != nil:
-		m.Warnings = append(m.Warnings, "the lockout guard could not store the new password: if status shows a hold, use reconcile with action=release")
+		m.Warnings = append(m.Warnings, "the lockout guard could not store the new password: if the status shows a hold, run "+release)
 		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
 	case !tried:
 		m.Warnings = append(m.Warnings, "Oracle refused this password before, so the engine does not try it by itself: "+
-			"if it is right and the account was unlocked since, use reconcile with action=release")
+			"if it is right and the account was unlocked since, run "+release)
 	}
 }
 
@@ -232,7 +234,8 @@ func (w *Writer) claimAll(req Write, entry store.IntegrationEntry) error {
 // errAccountTaken returns the error for an account that another integration uses. Sharing an account is refused because the integrations
 // would use up each other's login budget.
 func errAccountTaken(owner string) error {
-	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
+	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: "+
+		"change that one, or delete it and its password first with `vault delete MOUNT/integrations/%[1]s`", owner)
 }
 
 // assignRevisions gives each changed account a new login revision, which invalidates its earlier check results. It also marks a password as
@@ -364,13 +367,13 @@ func (w *Writer) replaced(
 func errReplaced(req Write, d account.Decision, field, name string, old store.IntegrationEntry) error {
 	if req.IfRefused {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
-			"correct it; if somebody set it again in Oracle, write it to reconcile/%s action=adopt password=@FILE", name)
+			"correct it; if somebody set it again in Oracle, run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`", name)
 	}
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; "+
 			"if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
 	}
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
-		"if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
+		"if somebody set the old one again in Oracle, run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`, or add cas=%d",
 		account.Denied(d), field, name, old.CredentialVersion)
 }

@@ -126,7 +126,7 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
 	}
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
-		"if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt",
+		"if somebody set the old one again in Oracle, run `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
 		account.Denied(decision), req.Name)
 }
 
@@ -162,7 +162,8 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 		}
 		if stored.ID != seen.ID || stored.Revision != seen.Revision {
 			return usererror.New(usererror.Conflict,
-				"nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
+				"nothing was stored, because somebody else wrote this directory at the same time: "+
+					"run `vault read MOUNT/directories/%s`, then write again", name)
 		}
 		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
 			return err

@@ -33,7 +33,8 @@ func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.Integrat
 	if m.RemovesPassword && !tokensProven(w.cache, req.Name, m, verified) {
 		return nil, usererror.New(usererror.PasswordNeeded,
 			"nothing was stored, because the password is kept until a token of %s has opened a module: "+
-				"add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
+				"add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER` if there is none, and run `vault write -f MOUNT/check/%[2]s`",
+			m.Entry.Username, req.Name)
 	}
 	return verified, nil
 }
@@ -59,7 +60,7 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
 		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): "+
-			"check that the user is in that domain, active and with the same spelling, and read signers/%s",
+			"check that the user is in that domain, active and with the same spelling, and run `vault read MOUNT/signers/%s`",
 			m.Entry.Username, account.AnswerText(f.Cause), m.Entry.Signer)
 	case f.Login == oracle.LoginRefused:
 		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+

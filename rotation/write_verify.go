@@ -17,7 +17,7 @@ import (
 
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
 var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
-	"correct it, or, if it is right and the cause is repaired, try it once more with import --retry-refused (in a request, retry_refused=true)")
+	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")
 
 func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (*account.Verification, error) {
 	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration

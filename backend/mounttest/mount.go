@@ -151,6 +151,7 @@ func (m *Mount) do(ctx context.Context, operation logical.Operation, path string
 	if err == nil && answer != nil && !answer.IsError() {
 		m.validate(req, answer)
 	}
+	m.checkCommands(req, answer, err)
 	return answer, err
 }
 
@@ -168,13 +169,18 @@ func (m *Mount) Bench(ctx context.Context, b *testing.B, operation logical.Opera
 
 func (m *Mount) validate(req *logical.Request, answer *logical.Response) {
 	m.T.Helper()
+	schema.ValidateResponse(m.T, schema.GetResponseSchema(m.T, m.route(req.Path), req.Operation), answer, true)
+}
+
+func (m *Mount) route(path string) *framework.Path {
+	m.T.Helper()
 	router, ok := m.Backend.(interface {
 		Route(path string) *framework.Path
 	})
 	if !ok {
 		m.T.Fatal("the backend does not show its routes")
 	}
-	schema.ValidateResponse(m.T, schema.GetResponseSchema(m.T, router.Route(req.Path), req.Operation), answer, true)
+	return router.Route(path)
 }
 
 // Ok makes a request that must succeed, and returns its response, which is never nil.

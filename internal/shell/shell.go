@@ -52,3 +52,23 @@ func (m Mount) command(verb, path string, fields []string) string {
 func WithSecret(prompt, command string) string {
 	return "(printf " + Quote(prompt+": ") + ` && IFS= read -rs P && printf %s "$P" | ` + command + ")"
 }
+
+// AnyMount stands for the mount in texts that are written without knowing it, such as "run `vault read MOUNT/status/gl`".
+const AnyMount Mount = "MOUNT"
+
+// commandPath matches the beginning of a vault command, and its path.
+var commandPath = regexp.MustCompile(`(\bvault (?:read|list|write|patch|delete|path-help)(?: -[\w=]+)* )([\w./-]+)`)
+
+// Fill returns text with m in place of AnyMount in each vault command.
+func (m Mount) Fill(text string) string { return m.Replace(text, AnyMount) }
+
+// Replace returns text with m in place of old in the path of each vault command. Other occurrences of old stay.
+func (m Mount) Replace(text string, old Mount) string {
+	return commandPath.ReplaceAllStringFunc(text, func(command string) string {
+		parts := commandPath.FindStringSubmatch(command)
+		if path, found := strings.CutPrefix(parts[2], old.Path("")); found {
+			return parts[1] + Quote(m.Path(path))
+		}
+		return command
+	})
+}

@@ -20,3 +20,17 @@ func TestCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestFillChangesOnlyPathsOfCommands(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"run `vault read MOUNT/status/gl`.":                    "run `vault read 'my erp/status/gl'`.",
+		"vault write -f MOUNT/check/a, vault list MOUNT/creds": "vault write -f 'my erp/check/a', vault list 'my erp/creds'",
+		"vault patch MOUNT/signers/a scope=MOUNT/b":            "vault patch 'my erp/signers/a' scope=MOUNT/b",
+		"the user MOUNT/x, vault read MOUNTAIN/y":              "the user MOUNT/x, vault read MOUNTAIN/y",
+	} {
+		if got := shell.Mount("my erp/").Fill(text); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

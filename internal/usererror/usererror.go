@@ -1,10 +1,14 @@
 // Package usererror defines the errors that the sender of a request can correct. Each has a code and a sentence with the next step,
 // and never quotes a field's value. All other errors are failures of the engine or of a service that it uses.
+//
+// A text that advises a request gives the whole command in backticks, with MOUNT for the mount, as in "run `vault read MOUNT/status/gl`".
+// Package backend replaces MOUNT in errors and warnings.
 package usererror
 
 import (
 	"errors"
 	"fmt"
+	"strings"
 )
 
 // An Error is a mistake that the sender of a request can correct.
@@ -50,6 +54,16 @@ func CodeOf(err error) Code {
 	return ""
 }
 
+// Cause returns the text of err without the advice that contains a command. It is for texts that are stored, where nothing replaces MOUNT.
+func Cause(err error) string {
+	text := err.Error()
+	before, _, advises := strings.Cut(text, "`vault ")
+	if end := strings.LastIndex(before, ": "); advises && end >= 0 {
+		return text[:end]
+	}
+	return text
+}
+
 // Is reports whether err's chain has an Error.
 func Is(err error) bool { return CodeOf(err) != "" }
 
@@ -69,5 +83,5 @@ func UnknownPolicy(name string) error { return unknown("policy", "policies", nam
 func UnknownMove(name string) error { return unknown("move", "moves", name) }
 
 func unknown(what, listed, name string) error {
-	return New(NotFound, "there is no %s named %q: list %s/ to see the names", what, name, listed)
+	return New(NotFound, "there is no %s named %q: to see the names, run `vault list MOUNT/%s`", what, name, listed)
 }

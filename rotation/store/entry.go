@@ -73,6 +73,9 @@ func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrati
 // Noun returns the word for the entry's kind in messages, such as "signer".
 func (r Reference) Noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
 
+// Path returns the entry's path below the mount, such as "signers/prod".
+func (r Reference) Path() string { return r.plural() + "/" + r.Name }
+
 // plural returns the path that lists entries of this kind.
 func (r Reference) plural() string {
 	if stem, found := strings.CutSuffix(r.Noun(), "y"); found {

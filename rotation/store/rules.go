@@ -54,7 +54,7 @@ func keptLogins(old, next Entry) iter.Seq2[Login, Login] {
 // CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func CheckEntry(c *Cache, entry Entry) error {
 	if endpoint := entry.Endpoint(); !oracle.HostAllowed(c.Settings().AllowedHosts, endpoint.URL) {
-		return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: add it to config first", endpoint.Field)
+		return HostNotAllowed(endpoint.Field)
 	}
 	for _, ref := range entry.References() {
 		if err := checkExists(c, ref); err != nil {
@@ -64,9 +64,15 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
+// HostNotAllowed returns the error for an address whose host is not in allowed_hosts.
+func HostNotAllowed(field string) error {
+	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: see the list with `vault read MOUNT/config`, "+
+		"and ask an administrator to extend it with `vault write MOUNT/config allowed_hosts=OLD_HOSTS,NEW_HOST`", field)
+}
+
 func checkExists(c *Cache, ref Reference) error {
 	if !exists(c, ref) {
-		return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.Noun(), ref.plural())
+		return usererror.New(usererror.MissingReference, "the %s does not exist: to see the names, run `vault list MOUNT/%s`", ref.Noun(), ref.plural())
 	}
 	return nil
 }

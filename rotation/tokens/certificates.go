@@ -92,7 +92,7 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 		err = store.CheckSameDomain(signer, stored)
 	}
 	if err != nil {
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
+		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
 	if answer, done := do(ctx, directory, certificate); done {
 		return answer

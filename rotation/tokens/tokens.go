@@ -74,7 +74,8 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 }
 
 func errUntrusted(signer string) error {
-	return usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%[1]s for the next step", signer)
+	return usererror.New(usererror.SignerUntrusted,
+		"the identity domain does not trust signer %q yet: for the next step, run `vault read MOUNT/signers/%[1]s`", signer)
 }
 
 // CheckConfigured returns an error if an integration's signer could not even ask for a token. It sends no request.
@@ -273,7 +274,8 @@ func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.
 	}
 	signer, found := m.cache.Signer(entry.Signer)
 	if !found {
-		return signer, usererror.New(usererror.NoSigner, "integration %q has no access by tokens: add a signer first", name)
+		return signer, usererror.New(usererror.NoSigner,
+			"integration %q has no access by tokens: add a signer with `vault patch MOUNT/integrations/%[1]s signer=SIGNER`", name)
 	}
 	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil {
 		return signer, usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
