@@ -51,3 +51,15 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestDurationsAreShownWithUnits(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	read := m.Read("policies/default")
+	mounttest.AssertExactFields(t, read, map[string]any{
+		"expiry_warning": int64(1209600),
+		"durations":      "check_period=1h expiry_warning=14d hold_period=1d operator_login_window=1h password_max_age=90d unlock_delay=1h",
+	})
+	m.Ok(logical.UpdateOperation, "policies/copy", mounttest.AsJSON(t, read))
+	mounttest.AssertExactFields(t, m.Read("policies/copy"), read)
+}

@@ -4,9 +4,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // durationHelp returns the paragraph about units for the help of a path that accepts a duration, or "" for any other path.
@@ -21,6 +25,24 @@ of the vault command adds a unit, and only to fields whose names end in period o
 		}
 	}
 	return ""
+}
+
+// durationsField describes the field that withDurations adds.
+func durationsField() *framework.FieldSchema {
+	return textField("Read only: the durations of this answer with their units, for people. Programs read the fields themselves, which are in seconds.")
+}
+
+// withDurations adds the field durations to data. Programs rely on the other fields being numbers, and the vault command shows only some
+// of those with a unit.
+func withDurations(schema map[string]*framework.FieldSchema, data map[string]any) map[string]any {
+	var spans []string
+	for _, name := range slices.Sorted(maps.Keys(data)) {
+		if n, ok := data[name].(int64); ok && n > 0 && schema[name].Type == framework.TypeDurationSecond {
+			spans = append(spans, name+"="+clock.Span(time.Duration(n)*time.Second))
+		}
+	}
+	data["durations"] = strings.Join(spans, " ")
+	return data
 }
 
 // unitWarnings returns a warning for each duration that was sent as a small number without a unit. Such a number means seconds, which the

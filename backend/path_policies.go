@@ -154,7 +154,7 @@ func (f policyField) read(p account.Policy) any {
 }
 
 func policyFields() map[string]*framework.FieldSchema {
-	all := map[string]*framework.FieldSchema{}
+	all := map[string]*framework.FieldSchema{"durations": durationsField()}
 	for _, f := range policyRows() {
 		all[f.name] = &framework.FieldSchema{Type: f.kind(), Description: f.description}
 	}
@@ -234,7 +234,7 @@ func (b *backend) policyRead(_ context.Context, req request) (*logical.Response,
 			data[f.name] = value
 		}
 	}
-	return &logical.Response{Data: data}, nil
+	return &logical.Response{Data: withDurations(policyFields(), data)}, nil
 }
 
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }

@@ -38,6 +38,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            durationField("Lifetime of a token, 2m to 1h (default 15m)."),
 		"certificate_ttl":      durationField("Lifetime of a certificate (default 365d)."),
+		"durations":            durationsField(),
 		"renew_before":         durationField("How long before a certificate expires the engine creates the next key (default 30d)."),
 		"directory": textField("Name of an identity_domain directory of the same domain whose client may manage certificates. " +
 			"The engine then imports the next certificate and removes the old one itself."),
@@ -61,7 +62,7 @@ func signerContent() map[string]*framework.FieldSchema {
 }
 
 // signerReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
-var signerReadOnly = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates"}
+var signerReadOnly = []string{"state", "state_since", "message", "action", "warnings", "last_success_time", "certificates", "durations"}
 
 func pathSigners(b *backend) *framework.Path {
 	fields := signerContent()
@@ -147,7 +148,7 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 	if err != nil {
 		return nil, err
 	}
-	return &logical.Response{Data: readableSigner(req.MountPoint, req.name, signer, time.Now())}, nil
+	return &logical.Response{Data: withDurations(signerContent(), readableSigner(req.MountPoint, req.name, signer, time.Now()))}, nil
 }
 
 // readableSigner returns the response data for a signer, without its private keys.

@@ -72,7 +72,7 @@ var (
 			"failure_threshold": "integer", "login_failure_budget": "integer", "operator_login_budget": "integer",
 			"operator_login_window": "string", "hold_period": "string", "unlock_delay": "string", "rotation_period": "string",
 			"rotation_schedule": "string", "rotation_window": "string", "rotate_before_expiry": "string",
-			"disable_automated_rotation": "boolean", "password_policy": "string", "password_length": "integer",
+			"disable_automated_rotation": "boolean", "password_policy": "string", "password_length": "integer", "durations": "string",
 		},
 		"directories/{name}": {
 			"type": "string", "url": "string", "username": "string", "password": "string",
