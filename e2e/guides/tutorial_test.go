@@ -109,6 +109,9 @@ func TestTutorialOnMakeDev(t *testing.T) {
 			output = term.enter(b, "")
 			outputs = append(outputs, output)
 			commands += countCommands(b.text)
+			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(lockoutMail, "\n"+b.text) {
+				t.Errorf("the repair is not a line of the mail:\n%s", b.text)
+			}
 		case b.kind == "text":
 			wantShown(t, b, output)
 		case b.kind == "email":
