@@ -103,7 +103,7 @@ race: ## Run the concurrent packages and the main job on a real Vault with the r
 screenshots: ## Save screenshots of the status page, for desktop, phone and paper, in bin/screenshots
 	SCREENSHOTS="$(CURDIR)/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
 	cp bin/screenshots/fleet-desktop-light-first.png docs/images/estate.png
-	cp bin/screenshots/one-desktop-dark-first.png docs/images/integration.png
+	cp bin/screenshots/fleet-locked-desktop-dark-first.png docs/images/integration.png
 	cp bin/screenshots/fleet-phone-light-first.png docs/images/phone.png
 
 .PHONY: check

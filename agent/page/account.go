@@ -9,12 +9,12 @@ import (
 
 // accountCard is the template data for an integration's current or standby account.
 type accountCard struct {
+	diagnosis
 	Mark       mark
 	Username   string
 	Host       string
 	Verdict    string
 	Effect     string
-	Message    string
 	Reason     string
 	Confidence string
 	Since      moment
@@ -42,9 +42,13 @@ type moduleLine struct {
 
 func accountOf(r row, s details, now time.Time) accountCard {
 	a := accountCard{
-		Mark: markOf(r.State, severityOf(r)), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r), Effect: effectWords(r),
-		Message: r.Message, Reason: string(r.Reason), Confidence: confidenceWords(r.Confidence), Since: momentOf(r.Since, now),
-		Checklist: s.items(), Modules: moduleLines(r), View: s.observations(now),
+		diagnosis: diagnosisOf(r.Message, r.Action, r.Warnings),
+		Mark:      badgeOf(r), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r), Effect: effectWords(r),
+		Reason: string(r.Reason), Confidence: confidenceWords(r.Confidence), Since: momentOf(badgeSince(r), now),
+		Checklist: s.items(loginWorks(r)), Modules: moduleLines(r), View: s.observations(now),
+	}
+	if viewOutdated(r, s) {
+		outdate(a.View)
 	}
 	if s.Excess != nil {
 		a.Excess, a.ExcessRead = *s.Excess, true
@@ -52,12 +56,22 @@ func accountOf(r row, s details, now time.Time) accountCard {
 	return a
 }
 
-// items returns the account's setup checklist in a fixed order, followed by any items added by a newer engine.
-func (s details) items() []checkItem {
+// outdate marks the problems among the directory's facts as past.
+func outdate(facts []fact) {
+	for i := range facts {
+		if facts[i].Tone == toneCritical {
+			facts[i].Tone, facts[i].Note = toneQuiet, "A login has worked since."
+		}
+	}
+}
+
+// items returns the account's setup checklist in a fixed order, followed by any items added by a newer engine. Unless the login works,
+// an item that only a login can pass is shown as a past result.
+func (s details) items(loginWorks bool) []checkItem {
 	words := map[string]string{
-		"account_active": "The account is active", "role_assigned": "A role is assigned", "rest_privilege": "The user can use the REST API",
-		"api_tested": "The REST API was called", "modules_accessible": "Every selected module is available",
-		"base_url_confirmed": "The server address is correct",
+		"account_active": "The account is not locked, inactive or expired", "role_assigned": "A role is assigned",
+		"rest_privilege": "The user can use the REST API", "api_tested": "A REST call succeeds",
+		"modules_accessible": "Every selected module is available", "base_url_confirmed": "The server address is correct",
 	}
 	order := []string{"account_active", "role_assigned", "rest_privilege", "api_tested", "modules_accessible", "base_url_confirmed"}
 	for _, name := range slices.Sorted(maps.Keys(s.Checklist)) {
@@ -73,10 +87,13 @@ func (s details) items() []checkItem {
 			continue
 		}
 		item := checkItem{Word: words[name], Result: result, Tone: toneUnknown}
-		switch result {
-		case "pass":
+		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
+		switch {
+		case result == "pass" && needsLogin && !loginWorks:
+			item.Result, item.Tone = "passed earlier", toneQuiet
+		case result == "pass":
 			item.Tone = toneOK
-		case "fail":
+		case result == "fail":
 			item.Tone = toneCritical
 		}
 		items = append(items, item)
@@ -97,9 +114,13 @@ func moduleLines(r row) []moduleLine {
 		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not checked yet", Tone: toneUnknown}
 		if m, asked := r.Modules[code]; asked {
 			l.Result, l.HTTP, l.Probe = resultWords(m.Result), m.HTTPStatus, m.Probe
-			l.Tone = toneWarning
-			if m.Accessible() {
+			switch {
+			case !m.Accessible():
+				l.Tone = toneWarning
+			case loginWorks(r):
 				l.Tone = toneOK
+			default:
+				l.Result, l.HTTP, l.Tone = "was available when the login last worked", 0, toneQuiet
 			}
 		}
 		lines = append(lines, l)

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"path"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 //go:embed assets templates
@@ -25,7 +27,7 @@ type asset struct {
 }
 
 // styles lists the files that are concatenated into the style sheet.
-var styles = []string{"tokens.css", "layout.css", "parts.css", "one.css", "narrow.css", "print.css"}
+var styles = []string{"tokens.css", "layout.css", "parts.css", "problems.css", "one.css", "narrow.css", "print.css"}
 
 func loadAssets() assets {
 	var style []byte
@@ -62,6 +64,6 @@ func (p *pages) asset(w http.ResponseWriter, r *http.Request) {
 }
 
 func parseTemplates() *template.Template {
-	functions := template.FuncMap{"join": strings.Join, "number": formatInt, "splitTimes": splitTimes, "clip": clip}
+	functions := template.FuncMap{"join": strings.Join, "number": formatInt, "count": count, "phrases": splitMessage, "clip": clip, "quote": shell.Quote}
 	return template.Must(template.New("page").Funcs(functions).ParseFS(files, "templates/*.html"))
 }

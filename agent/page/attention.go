@@ -14,9 +14,9 @@ const maxItems = 12
 // item is the template data for a problem that integrations share. The embedded line describes the most urgent of them.
 type item struct {
 	line
-	Message    string
+	diagnosis
 	Hint       string
-	Example    bool // Message is only an example, because the integrations' messages differ
+	Example    bool // the diagnosis is only an example, because those of the other integrations differ
 	Since      moment
 	Owners     []string
 	MoreOwners int
@@ -28,36 +28,38 @@ type item struct {
 // maxNamed is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamed = 8
 
-// attention returns the problems to show and the number of integrations that need attention. An integration that fails only because of its
-// signer is counted but left out of the problems, because the page reports the signer instead.
-func attention(all []row, signers []signerLine) (problems []estate.Problem, integrations int) {
-	failing := map[[2]string]bool{}
+// problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
+// mounts and names of these signers, which the page reports instead.
+func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
+	failing, blamed := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, signer := range signers {
 		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble()
 	}
 	var statuses []estate.Status
-	for _, r := range all {
-		if !needsAttention(r) {
-			continue
-		}
-		integrations++
-		if !failing[[2]string{r.mount.Path, r.FaultySigner()}] {
+	for _, r := range rows {
+		switch signer := [2]string{r.mount.Path, r.FaultySigner()}; {
+		case !needsAttention(r):
+		case failing[signer]:
+			blamed[signer] = true
+		default:
 			statuses = append(statuses, *r.Status)
 		}
 	}
-	return estate.GroupProblems(statuses), integrations
+	return estate.GroupProblems(statuses), blamed
 }
 
 func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first, owners := row{&p[0], mount}, p.Owners()
+	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) })
 	it := item{
-		line: lineOf(first, now), Message: first.Message, Example: !p.SameMessage(), Hint: p.Hint(),
-		Since:  momentOf(slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) }).Since, now),
-		Owners: owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
+		line: lineOf(first, now), diagnosis: diagnosisOf(first.Message, first.Action, first.Warnings), Hint: p.Hint(),
+		Example: !p.SameMessage() || slices.ContainsFunc(p, func(s estate.Status) bool { return s.Action != first.Action }),
+		Since:   momentOf(badgeSince(row{&oldest, mount}), now),
+		Owners:  owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
 		OthersLink: query{
-			State: string(first.State), Severity: string(severityOf(first)), Text: first.Pod() + " " + string(first.Reason),
-			Mount: mount.Path, Size: q.Size, Refresh: q.Refresh,
+			State: string(first.State), Severity: string(severityOf(first)), Step: q.Step,
+			Text: strings.TrimSpace(q.Text + " " + first.Pod() + " " + string(first.Reason)), Mount: mount.Path, Size: q.Size, Refresh: q.Refresh,
 		}.link(),
 	}
 	for i := 1; i < len(p) && i <= maxNamed; i++ {
@@ -93,59 +95,29 @@ func (t trouble) tone() tone {
 	return t.Item.Mark.Tone
 }
 
-// troublesOf merges the problems and sorts them by severity. Within a severity, signers and directories come first, because many
-// integrations depend on them.
-func troublesOf(signers []signerLine, directories []directoryLine, items []item) []trouble {
-	var all []trouble
-	for i := range signers {
-		if signers[i].Trouble() {
-			all = append(all, trouble{Signer: &signers[i]})
+// troublesOf returns the problems that match q, sorted by severity, and the number of integrations whose problems exceed maxItems.
+// Within a severity, signers and directories come first, because many integrations depend on them.
+func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Time) (all []trouble, more int) {
+	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
+	for _, l := range v.Signers {
+		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble() && q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word) {
+			all = append(all, trouble{Signer: &l})
 		}
 	}
-	for i := range directories {
-		if directories[i].Trouble() {
-			all = append(all, trouble{Directory: &directories[i]})
+	for _, l := range v.Directories {
+		if l.Trouble() && q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word) {
+			all = append(all, trouble{Directory: &l})
 		}
 	}
-	for i := range items {
-		all = append(all, trouble{Item: &items[i]})
+	for i, p := range problems {
+		if i < maxItems {
+			all = append(all, trouble{Item: new(itemOf(s, p, q, now))})
+		} else {
+			more += len(p)
+		}
 	}
 	slices.SortStableFunc(all, func(a, z trouble) int { return toneRank(a.tone()) - toneRank(z.tone()) })
-	return all
-}
-
-// directoriesOf returns the directories of all mounts, the worst first, and the number that have a problem.
-func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, inTrouble int) {
-	for _, m := range mounts {
-		for _, d := range m.mount.Directories {
-			view := directoryLine{
-				Mark: mark{Tone: directoryTone(d.State), Word: directoryWord(d.State)}, Name: d.Name, Mount: m.Path,
-				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), Message: d.Message, RotationError: d.RotationError,
-				Rotation: phaseWords(d.Phase), LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
-				Stale: m.Stale,
-			}
-			view.Mark.Says = string(view.Mark.Tone)
-			if view.Trouble() {
-				inTrouble++
-			}
-			lines = append(lines, view)
-		}
-	}
-	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
-	return lines, inTrouble
-}
-
-type directoryLine struct {
-	Mark                             mark
-	Name, Mount, Type, Host, Message string
-	Rotation, RotationError          string
-	LastSuccess, HeldSince           moment
-	Stale                            string
-}
-
-// Trouble reports whether the directory needs attention.
-func (d directoryLine) Trouble() bool {
-	return d.Mark.Tone == toneCritical || d.Mark.Tone == toneWarning || d.RotationError != ""
+	return all, more
 }
 
 // toneRank returns a sort key that is lowest for the most severe tone.

@@ -66,16 +66,19 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
-	times := []time.Time{now}
-	last := pinAt("Password expires", r.Expiry, now, toneCritical)
+	times, expires := []time.Time{now}, r.Expiry
+	if passwordFaultOf(r, now) != noPasswordFault {
+		expires = nil
+	}
+	last := pinAt("Expiry date", expires, now, toneCritical)
 	if r.OutlivesMaxAge() {
-		last = pinAt("Maximum age", r.Expiry, now, toneWarning)
+		last = pinAt("Maximum age", expires, now, toneWarning)
 	}
 	pins := []pin{
 		pinAt("Password set", s.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", distinct(r.LastRotation, s.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
-		pinAt("Warning begins", s.warnFrom(r.Expiry), now, toneWarning),
+		pinAt("Warning begins", s.warnFrom(expires), now, toneWarning),
 		last,
 	}
 	for _, p := range pins {
@@ -91,7 +94,7 @@ func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 		ID: "life-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now), States: a.states(events, now),
 		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)), Caption: lifeWords(r, s, now),
 	}
-	if s.PasswordSet != nil {
+	if s.PasswordSet != nil && passwordFaultOf(r, now) == noPasswordFault {
 		end := a.to
 		if r.Expiry != nil {
 			end = *r.Expiry
@@ -118,11 +121,26 @@ func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 }
 
 func lifeWords(r row, s details, now time.Time) string {
+	switch passwordFaultOf(r, now) {
+	case passwordExpired:
+		return "The password has expired, whatever its age."
+	case passwordMustChange:
+		return "The password must be changed now, whatever its age."
+	case passwordRefused:
+		return "The stored password does not work, so its expiry date does not apply."
+	case passwordUnknown:
+		return "The expiry date depends on which password is current."
+	case noPasswordFault:
+	}
 	switch {
+	case r.Access == account.AccessToken:
+		return "The integration has no password."
 	case r.Expiry == nil:
 		return "The expiry date of this password is unknown."
 	case r.PastMaxAge(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
+	case !now.Before(*r.Expiry) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
+		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case !now.Before(*r.Expiry):
 		return "The password expired " + relative(*r.Expiry, now) + "."
 	case s.PasswordSet == nil || !s.PasswordSet.Before(*r.Expiry):
@@ -140,7 +158,7 @@ func checksOf(r row, now time.Time) *chart {
 		pinAt("Next check", r.NextCheck, now, toneOK),
 	}
 	if g := guardRank(r, now); g == guardHolds {
-		pins = append(pins, pinAt("Hold ends", r.HeldUntil, now, toneWarning))
+		pins = append(pins, pinAt("Logins resume", r.HeldUntil, now, toneWarning))
 	}
 	times := []time.Time{now}
 	for _, p := range pins {

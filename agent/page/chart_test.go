@@ -99,7 +99,7 @@ func TestPasswordLifeChart(t *testing.T) {
 	for _, p := range c.Pins {
 		words = append(words, p.Word)
 	}
-	if got, want := strings.Join(words, ", "), "Password set, Next rotation, Warning begins, Password expires"; got != want {
+	if got, want := strings.Join(words, ", "), "Password set, Next rotation, Warning begins, Expiry date"; got != want {
 		t.Errorf("got %s", got)
 	}
 	if c.Caption != "36 of 90 days of the password's life are left." {

@@ -62,6 +62,8 @@ type fact struct {
 	Note string
 	Code bool // show Text in a monospace font
 	Tone tone // toneQuiet or empty if there is no problem
+
+	Command command
 }
 
 // observations returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.

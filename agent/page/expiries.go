@@ -35,17 +35,18 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 	h := expiries{Weeks: make([]week, weeksAhead), ByDate: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.link()}
 	highest, dated := 1, false
 	for _, r := range all {
-		dated = dated || r.Expiry != nil && !r.Expiry.IsZero()
+		end := passwordEnd(r, now)
+		dated = dated || end != nil && !end.IsZero()
 		switch {
 		case r.Access == account.AccessToken: // no password
-		case r.Expiry == nil || r.Expiry.IsZero() || r.PastMaxAge(now):
+		case end == nil || end.IsZero() || r.PastMaxAge(now):
 			h.NoDate++
-		case !now.Before(*r.Expiry):
+		case !now.Before(*end):
 			h.Past++
-		case r.Expiry.Sub(now) >= weeksAhead*aWeek:
+		case end.Sub(now) >= weeksAhead*aWeek:
 			h.Later++
 		default:
-			at := int(r.Expiry.Sub(now) / aWeek)
+			at := int(end.Sub(now) / aWeek)
 			h.Weeks[at].Count++
 			highest = max(highest, h.Weeks[at].Count)
 		}

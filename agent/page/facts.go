@@ -20,9 +20,9 @@ func credentialFacts(r row, s details, now time.Time) panel {
 		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
 	e := expiryOf(r, now)
-	expires := fact{Term: "Expires", At: e.At, Tone: e.Tone, Note: s.agedWords()}
+	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: s.agedWords()}
 	if !e.At.Known {
-		expires.Text = e.Word
+		expires.Text, expires.Note = e.Word, ""
 	}
 	version := ""
 	if r.Version > 0 {
@@ -77,20 +77,24 @@ func checkFacts(r row, now time.Time) panel {
 }
 
 func guardFacts(r row, s details, now time.Time) panel {
-	g := guardOf(r, now)
-	stands := fact{Term: "Lockout guard", Text: g.Word, Tone: g.Tone}
-	facts := []fact{stands}
-	if g.Tone == toneCritical || g.Until.Known {
-		facts = append(facts, fact{Term: "Hold since", At: momentOf(s.HeldSince, now)}, fact{Term: "Hold until", At: g.Until})
+	var facts []fact
+	if g := guardOf(r, now); g.Word == guardStops {
+		facts = []fact{
+			{Term: "The guard", Text: g.Word, Tone: g.Tone, Note: "to avoid further failed logins"},
+			{Term: "Since", At: momentOf(s.HeldSince, now)},
+			{Term: "Until", At: g.Until},
+		}
 	}
-	facts = append(facts, fact{Term: "Failed in a row", Text: count(r.Refused, "login", "logins")})
-	if r.Foreign != nil {
+	if r.Refused > 0 || loginWorks(r) { // beside a refusal, a count of 0 would read as a denial of it
+		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.Refused, "login", "logins")})
+	}
+	if r.Foreign != nil && (*r.Foreign > 0 || loginWorks(r)) {
 		facts = append(facts, fact{Term: "Failed from other clients", Text: count(*r.Foreign, "login", "logins"), Tone: toneOfCount(*r.Foreign)})
 	}
-	if r.AttemptsLeft != nil {
-		facts = append(facts, fact{Term: "Left before lockout", Text: count(*r.AttemptsLeft, "failed login", "failed logins")})
+	if left := attemptsLeft(r); left != nil {
+		facts = append(facts, fact{Term: "Left before lockout", Text: count(*left, "failed login", "failed logins")})
 	}
-	return newPanel("Guard", facts...)
+	return newPanel("Lockout guard", facts...)
 }
 
 func toneOfCount(n int) tone {
@@ -101,6 +105,10 @@ func toneOfCount(n int) tone {
 }
 
 func rotationFacts(r row, now time.Time) panel {
+	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
+	if r.Access == account.AccessToken && r.RotationError == "" && !rotating(r) {
+		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
+	}
 	t := rotationOf(r, now)
 	next := fact{Term: "Next rotation", At: t.Next}
 	if !t.Next.Known {
@@ -108,10 +116,11 @@ func rotationFacts(r row, now time.Time) panel {
 	}
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
-		next.Note = "Set auto_rotate=true once applications read the password from this engine."
+		next.Note = "Once applications read the password from this engine, run:"
+		next.Command = command{Line: r.vault().Patch("integrations/"+r.Name, "auto_rotate=true"), Plain: true}
 	}
-	phase := fact{Term: "Phase", Text: phaseWords(r.Phase)}
-	if r.Phase != "" && r.Phase != account.PhaseIdle {
+	phase := fact{Term: "Now", Text: phaseWords(r.Phase)}
+	if rotating(r) {
 		phase.Tone = t.Tone
 	}
 	code, words := estate.ParseRotationError(r.RotationError)
@@ -119,8 +128,7 @@ func rotationFacts(r row, now time.Time) panel {
 	if words != "" {
 		failed.Text, failed.Note = words, string(code)
 	}
-	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed,
-		fact{Term: "Directory", Text: r.Directory, Code: true})
+	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed, directory)
 }
 
 // tokenFacts returns the Token panel, which is empty if the integration has no signer.
@@ -128,12 +136,15 @@ func tokenFacts(r row, now time.Time) panel {
 	if r.Token == nil {
 		return panel{}
 	}
-	ends := fact{Term: "Certificate expires", At: momentOf(r.Token.CertificateEnd, now)}
+	ends := fact{Term: "Certificate expiry", At: momentOf(r.Token.CertificateEnd, now)}
 	if r.Token.Reason == account.ReasonCertificateExpiring || r.Token.Reason == account.ReasonCertificateExpired {
 		ends.Tone = toneWarning
 	}
 	state := fact{Term: "State", Text: stateWord(r.Token.State), Note: humanize(string(r.Token.Reason)), Tone: toneOf(r.Token.State, r.Token.Severity)}
-	if state.Tone == toneOK {
+	switch {
+	case tokenInDoubt(r):
+		state = fact{Term: "State", Text: "not known", Note: "The problem above may stop tokens too."}
+	case state.Tone == toneOK:
 		state.Tone = toneQuiet
 	}
 	return newPanel("Token", state, fact{Term: "Signer", Text: r.Token.Signer, Code: true},

@@ -8,7 +8,7 @@ import (
 
 // guard is the view of an account's lockout guard.
 type guard struct {
-	Word   string
+	Word   string // empty if the guard has nothing to report
 	Until  moment // when logins resume; zero if an operator must release the hold
 	Detail string // the counts of failed logins; may be empty
 	Tone   tone
@@ -36,18 +36,21 @@ func guardRank(r row, now time.Time) int {
 	return guardFree
 }
 
+// guardStops is what the lockout guard does during a hold.
+const guardStops = "stops the engine's logins"
+
 func guardOf(r row, now time.Time) guard {
 	counts := failureCounts(r)
 	g := guard{Detail: strings.Join(counts, ", ")}
 	switch guardRank(r, now) {
 	case guardWaits:
-		g.Word, g.Tone = "waits for an operator", toneCritical
+		g.Word, g.Tone = guardStops, toneCritical
 	case guardHolds:
-		g.Word, g.Tone, g.Until = "holds logins", toneWarning, momentOf(r.HeldUntil, now)
+		g.Word, g.Tone, g.Until = guardStops, toneWarning, momentOf(r.HeldUntil, now)
 	case guardCounts:
 		g.Word, g.Detail, g.Tone = counts[0], strings.Join(counts[1:], ", "), toneWarning
 	default:
-		g.Word, g.Tone = "no hold", toneQuiet
+		g.Tone = toneQuiet
 	}
 	return g
 }
@@ -60,8 +63,8 @@ func failureCounts(r row) []string {
 	if r.Foreign != nil && *r.Foreign > 0 {
 		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.Foreign))
 	}
-	if r.AttemptsLeft != nil && len(parts) > 0 {
-		parts = append(parts, fmt.Sprintf("%d left before lockout", *r.AttemptsLeft))
+	if left := attemptsLeft(r); left != nil && len(parts) > 0 {
+		parts = append(parts, fmt.Sprintf("%d left before lockout", *left))
 	}
 	return parts
 }

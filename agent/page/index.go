@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -77,24 +78,19 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	directories, signers := 0, 0
 	v.Directories, directories = directoriesOf(v.Mounts, now)
 	v.Signers, signers = signersOf(v.Mounts, now)
-	problems, affected := attention(all, v.Signers)
-	var shown []item
-	for i, p := range problems {
-		if i < maxItems {
-			shown = append(shown, itemOf(s, p, q, now))
-		} else {
-			v.More += len(p)
-		}
-	}
+	v.Troubles, v.More = troublesOf(s, v, all, q, now)
+	more := q.at(1)
+	more.Severity = cmp.Or(q.Severity, severityAttention)
+	v.MoreLink = more.link()
 	v.Notes = notesOf(all, q)
-	v.Troubles = troublesOf(v.Signers, v.Directories, shown)
-	v.MoreLink = query{Severity: severityAttention, Size: q.Size, Refresh: q.Refresh}.link()
 	v.Tallies = talliesOf(all, q)
-	v.Expiries = expiriesOf(all, q, now)
-	v.Move = moveOf(v.Mounts, all, q, now)
+	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
+		v.Expiries = expiriesOf(all, q, now)
+		v.Move = moveOf(v.Mounts, all, q, now)
+	}
 	v.List = listOf(s, all, q, now)
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
-	v.Headline, v.Subline = headline(s, all, affected, signers, directories)
+	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), signers, directories)
 	v.Next = nextExpiry(all, now)
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
@@ -136,21 +132,21 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 		first = count(directories, "directory has a problem.", "directories have problems.")
 	case down > 0:
 		first = count(down, "mount cannot", "mounts cannot") + " be read."
+	case countRows(all, func(r row) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
+		first = "No integration has a problem."
 	case len(all) == 1:
 		first = "The only integration is OK."
 	default:
 		first = "All " + formatInt(len(all)) + " integrations are OK."
-		if countUnknown(all) > 0 {
-			first = "No integration has a problem."
-		}
 	}
 	return first, ""
 }
 
-func countUnknown(all []row) int {
+// countRows returns the number of rows for which match returns true.
+func countRows(all []row, match func(row) bool) int {
 	n := 0
 	for _, r := range all {
-		if severityOf(r) == account.SeverityUnknown {
+		if match(r) {
 			n++
 		}
 	}
@@ -161,7 +157,7 @@ func countUnknown(all []row) int {
 func nextExpiry(all []row, now time.Time) *line {
 	var next *row
 	for i, r := range all {
-		if r.Expiry != nil && now.Before(*r.Expiry) && (next == nil || r.Expiry.Before(*next.Expiry)) {
+		if end := passwordEnd(r, now); end != nil && now.Before(*end) && (next == nil || end.Before(*next.Expiry)) {
 			next = &all[i]
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
@@ -97,7 +98,7 @@ func TestProblemsAreOrderedByUrgency(t *testing.T) {
 			got = append(got, each.Item.Name)
 		}
 	}
-	if want := "directory refused, sooner, later, directory asleep, warned, unproved, directory failed"; strings.Join(got, ", ") != want {
+	if want := "directory refused, sooner, later, directory asleep, directory failed, warned, unproved"; strings.Join(got, ", ") != want {
 		t.Errorf("got %s", strings.Join(got, ", "))
 	}
 }
@@ -150,8 +151,8 @@ func TestListRowCells(t *testing.T) {
 	}
 	for label, want := range map[string]string{
 		"State": "Rejected (critical)", "Account and pod": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com", "Modules": "CM",
-		"Expires": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today", "Next check": "in 21 hours 24 Nov, 06:41",
-		"Guard": "holds logins until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
+		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today", "Next check": "in 21 hours 24 Nov, 06:41",
+		"Lockout guard": guardStops + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
 	} {
 		if cells[label] != want {
 			t.Errorf("%s is %q", label, cells[label])
@@ -171,7 +172,7 @@ func TestLinksKeepOtherQueryParameters(t *testing.T) {
 	}
 	heads := elements(elements(page, "thead")[0], "th")
 	for _, n := range heads {
-		if sort := attr(n, "aria-sort"); (sort == "descending") != (text(n) == "Expires") {
+		if sort := attr(n, "aria-sort"); (sort == "descending") != (text(n) == "Password expiry") {
 			t.Errorf("%q is sorted %q", text(n), sort)
 		}
 	}
@@ -230,5 +231,22 @@ func TestExpiriesAreCountedByWeek(t *testing.T) {
 	}
 	if none := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("never").With(fields{"password_expiry_time": nil})))).Expiries; none != nil {
 		t.Errorf("without a date it is %+v", none)
+	}
+}
+
+func TestFiltersApplyToProblems(t *testing.T) {
+	f := fixtureOf(pagetest.Mount(t, "m", []fields{pagetest.Directory("idm").With(fields{"state": "unreachable"})},
+		locked("gl").With(fields{"owner": "Treasury"}), pagetest.OK("ap").With(pagetest.Because(account.ReasonExpiring)), pagetest.OK("ar")))
+	for target, want := range map[string]string{
+		"/": "gl, Directory idm, ap", "/?q=treasury": "gl", "/?q=idm": "Directory idm", "/?severity=warning": "Directory idm, ap",
+		"/?state=expiring": "ap", "/?q=svc_ar": "",
+	} {
+		var got []string
+		for _, problem := range byClass(f.page(t, target), "trouble") {
+			got = append(got, text(elements(problem, "h3")[0]))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s shows the problems %q, want %q", target, got, want)
+		}
 	}
 }

@@ -18,6 +18,7 @@ type historyResult struct {
 type integrationView struct {
 	Frame      frame
 	Line       line
+	Read       string // the command that reads the status
 	Mount      mountLine
 	Account    accountCard
 	Standby    *accountCard
@@ -25,7 +26,6 @@ type integrationView struct {
 	Checks     *chart
 	Step       *advice // nil if the engine does not support tokens
 	Facts      []panel
-	Warnings   []string
 	Roles      fact // the last change of roles; zero if there is none
 	NoPassword bool
 	History    []eventLine
@@ -59,15 +59,17 @@ type eventLine struct {
 func integrationOf(r row, p historyResult, now time.Time, f frame) integrationView {
 	s := parseDetails(r.Status)
 	v := integrationView{
-		Frame: f, Line: lineOf(r, now), Account: accountOf(r, s, now), Warnings: r.Warnings, Now: momentAt(now, now),
+		Frame: f, Line: lineOf(r, now), Account: accountOf(r, s, now), Now: momentAt(now, now),
 		Mount: mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
 		Life:  lifeOf(r, s, p.events, now), Checks: checksOf(r, now),
 		Facts:   []panel{credentialFacts(r, s, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
 		History: eventLines(p.events, now), NoPassword: r.Access == account.AccessToken,
+		Read: r.vault().Read("status/" + r.Name),
 	}
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
 	if r.Access != "" {
 		step := adviceOf(r, now, len(r.Usage.Readers))
+		step.Action.Plain = step.Action.Plain || r.Action != "" || needsAttention(r) // a repair comes before the move
 		v.Step = &step
 	}
 	if c := r.RolesChange; c != nil {
@@ -78,6 +80,9 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	}
 	if len(s.Standby) > 0 && string(s.Standby) != "null" {
 		v.Standby = standbyOf(r, s, now)
+	}
+	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
+		v.Step.Action.Plain = true
 	}
 	v.Frame.Title = r.Name + ": " + v.Line.Mark.Word
 	return v
@@ -119,6 +124,7 @@ func standbyOf(r row, s details, now time.Time) *accountCard {
 	other := row{Status: &status, mount: r.mount}
 	extra := parseDetails(&status)
 	a := accountOf(other, extra, now)
+	a.Action.Plain = r.Action != ""
 	a.Facts = slices.Concat(credentialFacts(other, extra, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }

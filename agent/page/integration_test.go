@@ -41,14 +41,14 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 	f := mixed(t)
 	for heading, parts := range map[string][]string{
 		"Facts": {
-			"Expires 30 Dec 2026, 04:41 in 36 days at an age of 90 days, from the directory",
+			"Expiry 30 Dec 2026, 04:41 in 36 days at an age of 90 days, from the directory",
 			"Set 1 Oct 2026, 04:41 53 days ago by the engine", "Policy default",
-			"Lockout guard waits for an operator", "Hold since 23 Nov 2026, 08:54", "Failed in a row 1 login", "Failed from other clients 4 logins",
-			"Left before lockout 0 failed logins", "Phase Idle", "Next rotation 15 Dec 2026, 09:41", "1,312 reads by 4 readers",
+			guardStops, "Since 23 Nov 2026, 08:54", "Failed in a row 1 login", "Failed from other clients 4 logins",
+			"Next rotation 15 Dec 2026, 09:41", "1,312 reads by 4 readers",
 			"Last accepted login 23 Nov 2026, 07:41",
 		},
-		"Modules":   {"GL General Ledger available HTTP 200 11.13.18.05/ledgersLOV?limit=1", "AR Receivables available, but without data"},
-		"Checklist": {"The account is active fail", "A role is assigned pass", "Every selected module is available unknown"},
+		"Modules":   {"GL General Ledger", "11.13.18.05/ledgersLOV?limit=1", "AR Receivables"},
+		"Checklist": {"inactive or expired fail", "A role is assigned pass", "Every selected module is available unknown"},
 		"Last data from the directory": {
 			"Locked yes", "Expired no", "Login attempts 5", "Lock reason failed_logins", "Locked since 23 Nov 2026, 08:54",
 			"Observed 23 Nov 2026, 09:19",
@@ -61,9 +61,11 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 			}
 		}
 	}
+	wantText(t, f.page(t, "/integrations/oracle-financials/gl-us"), "GL General Ledger available HTTP 200", "AR Receivables available, but without data",
+		"Left before lockout 5 failed logins")
 	pair := text(section(t, f.page(t, "/integrations/oracle-financials/gl-pair"), "The standby account"))
 	for _, part := range []string{
-		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", "waits for an operator", "The REST API was called fail",
+		"svc_gl_pair_b", "Oracle rejects the login.", "gave no reason", guardStops, "A REST call succeeds fail",
 		"Rejected (critical)",
 	} {
 		if !strings.Contains(pair, part) {
@@ -84,8 +86,8 @@ func TestHistoryShowsNewestFirst(t *testing.T) {
 		t.Fatalf("it has %d events", len(got))
 	}
 	for i, want := range map[int]string{
-		0: "23 Nov 2026, 08:54 47 minutes ago Logins held by the guard OK → to Locked account_locked by the engine password 3 event 9",
-		1: "15 Nov 2026, 09:41 8 days ago Hold released Rejected → to OK logged_in by ldap-hannah password 3 event 8",
+		0: "23 Nov 2026, 08:54 47 minutes ago The engine stopped logging in OK → to Locked account_locked by the engine password 3 event 9",
+		1: "15 Nov 2026, 09:41 8 days ago The engine may log in again Rejected → to OK logged_in by ldap-hannah password 3 event 8",
 		7: "1 Oct 2026, 04:41 53 days ago Rotation stays OK logged_in by the engine password 2 event 2",
 		8: "24 Sep 2026, 09:41 60 days ago Written OK logged_in by ldap-hannah password 2 event 1",
 	} {

@@ -1,6 +1,7 @@
 package page
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -126,16 +127,16 @@ func TestGuardOf(t *testing.T) {
 		word, detail string
 		tone         tone
 	}{
-		"free": {estate.Status{AttemptsLeft: &five}, "no hold", "", toneQuiet},
+		"free": {estate.Status{AttemptsLeft: &five}, "", "", toneQuiet},
 		"waits for an operator": {
 			estate.Status{Held: true, Refused: 2, AttemptsLeft: &five},
-			"waits for an operator", "2 failed logins, 5 left before lockout", toneCritical,
+			guardStops, "2 failed logins, 5 left before lockout", toneCritical,
 		},
-		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, "holds logins", "1 failed login", toneWarning},
+		"timed hold":             {estate.Status{Held: true, HeldUntil: &later, Refused: 1}, guardStops, "1 failed login", toneWarning},
 		"a hold that is over":    {estate.Status{Held: true, HeldUntil: &past, Refused: 1}, "1 failed login", "", toneWarning},
-		"an end without a hold":  {estate.Status{HeldUntil: &later}, "no hold", "", toneQuiet},
+		"an end without a hold":  {estate.Status{HeldUntil: &later}, "", "", toneQuiet},
 		"other clients failed":   {estate.Status{Foreign: &two, AttemptsLeft: &two}, "2 failed from other clients", "2 left before lockout", toneWarning},
-		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "no hold", "", toneQuiet},
+		"hold over, no failures": {estate.Status{Held: true, HeldUntil: &past}, "", "", toneQuiet},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got := guardOf(row{Status: &tt.status}, now)
@@ -153,6 +154,19 @@ func TestNumbersAreGrouped(t *testing.T) {
 	for n, want := range map[int]string{0: "0", 999: "999", 1000: "1,000", 10000: "10,000", 1234567: "1,234,567", -1000: "-1,000", -999: "-999"} {
 		if got := formatInt(n); got != want {
 			t.Errorf("%d is %q", n, got)
+		}
+	}
+}
+
+func TestBadgeOfProblemDoesNotSayOK(t *testing.T) {
+	for _, reason := range append(account.Reasons(), "of_tomorrow") {
+		state, severity := reason.ShownAs()
+		if reason == "of_tomorrow" {
+			state, severity = account.StateOK, account.SeverityWarning
+		}
+		badge := badgeOf(row{Status: &estate.Status{State: state, Severity: severity, Reason: reason}})
+		if severity != account.SeverityOK && strings.Contains(badge.Word, "OK") || strings.ContainsAny(badge.Word, ",_") {
+			t.Errorf("%s has the badge %q", reason, badge.Word)
 		}
 	}
 }

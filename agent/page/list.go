@@ -2,7 +2,6 @@ package page
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -19,7 +18,8 @@ type list struct {
 	Severities []option
 	MountNames []option
 	StepNames  []option
-	Sizes      []option
+	Sizes      []pageLink
+	Size       int // the chosen page size, or 0 for the default
 	Sort       string
 	Refresh    bool
 	Filtered   bool
@@ -55,9 +55,15 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	chosen := choose(all, q, now)
 	l := list{
 		Steps: q.Step != "", Headings: headings(q), StepNames: stepOptions(all, q), Text: q.Text, Sort: q.sortText(),
-		Refresh: q.Refresh, Filtered: q.filtered(), Everything: q.unfiltered().link(),
+		Refresh: q.Refresh, Filtered: q.filtered(), Everything: q.unfiltered().top(),
 		Total: formatInt(chosen.total), All: formatInt(len(all)), Page: chosen.page, Last: chosen.pages,
-		From: "0", To: "0", States: stateOptions(q), Severities: severityOptions(q), MountNames: mountOptions(s, q), Sizes: sizeOptions(q),
+		From: "0", To: "0", States: stateOptions(q), Severities: severityOptions(q), MountNames: mountOptions(s, q),
+	}
+	if q.Size != defaultSize {
+		l.Size = q.Size
+	}
+	if chosen.total > sizes()[0] {
+		l.Sizes = sizeLinks(q)
 	}
 	if q.Sort != byUrgency {
 		l.Urgent = q.sorted(byUrgency).link()
@@ -115,10 +121,10 @@ func headings(q query) []heading {
 		{"Integration", byName},
 		{"Account and pod", byAccount},
 		{"Modules", ""},
-		{"Expires", byExpiry},
+		{"Password expiry", byExpiry},
 		{"Last check", byLastCheck},
 		{"Next check", byNextCheck},
-		{"Guard", byGuard},
+		{"Lockout guard", byGuard},
 		{"Rotation", byRotation},
 	}
 	if q.Step != "" {
@@ -187,7 +193,7 @@ func stepOptions(all []row, q query) []option {
 		return nil
 	}
 	options := []option{{Word: "any", Chosen: q.Step == ""}, {Value: stepOpen, Word: "not finished", Chosen: q.Step == stepOpen}}
-	for _, s := range estate.Steps() {
+	for _, s := range steps() {
 		if s != estate.StepUnknown {
 			options = append(options, option{Value: string(s), Word: stepWord(s), Chosen: q.Step == string(s)})
 		}
@@ -195,10 +201,13 @@ func stepOptions(all []row, q query) []option {
 	return options
 }
 
-func sizeOptions(q query) []option {
-	var options []option
+// sizeLinks returns a link to the first page for each page size.
+func sizeLinks(q query) []pageLink {
+	var links []pageLink
 	for _, n := range sizes() {
-		options = append(options, option{Value: strconv.Itoa(n), Word: strconv.Itoa(n) + " per page", Chosen: n == q.Size})
+		resized := q.at(1)
+		resized.Size = n
+		links = append(links, pageLink{Number: formatInt(n), Link: resized.link(), Here: n == q.Size})
 	}
-	return options
+	return links
 }

@@ -43,7 +43,7 @@ const overdueAfter = 10 * time.Minute
 
 func lineOf(r row, now time.Time) line {
 	return line{
-		Mark: markOf(r.State, severityOf(r)), Name: r.Name, Link: pathOf(r.mount.Path, r.Name), Mount: r.mount.Path,
+		Mark: badgeOf(r), Name: r.Name, Link: pathOf(r.mount.Path, r.Name), Mount: r.mount.Path,
 		Username: r.Username, Host: hostOf(r.ServerURL), Modules: chipsOf(r),
 		Owner: r.Owner, Description: r.Description, RolesChanged: r.RolesChange != nil,
 		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now), NextCheck: momentOf(r.NextCheck, now),
@@ -72,20 +72,24 @@ func chipsOf(r row) []chip {
 	return chips
 }
 
+// rotating reports whether a rotation has begun and not ended.
+func rotating(r row) bool { return r.Phase != "" && r.Phase != account.PhaseIdle }
+
 func rotationOf(r row, now time.Time) rotationView {
 	t := rotationView{Word: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
 	switch {
-	case r.Phase != "" && r.Phase != account.PhaseIdle:
-		t.Word, t.Tone = strings.ToLower(string(r.Phase)), toneWarning
-		if r.Phase == account.PhaseUnresolved {
-			t.Tone = toneCritical
-		}
+	case r.Phase == account.PhaseUnresolved:
+		t.Word, t.Tone = "unresolved", toneCritical
+	case rotating(r):
+		t.Word, t.Tone = "in progress", toneWarning
 	case r.RotationError != "":
 		t.Word, t.Tone = "last rotation failed", toneWarning
 	case r.RotationOff():
 		t.Word, t.Tone = "not rotating yet", tonePaused
 	case t.Next.Known:
 		t.Word = "scheduled"
+	case r.Access == account.AccessToken:
+		t.Word = "not needed"
 	}
 	return t
 }

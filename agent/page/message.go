@@ -5,26 +5,49 @@ import (
 	"time"
 )
 
-// phrase is a part of an engine message: either text or a time.
-type phrase struct {
-	Text string
-	At   moment
+// diagnosis is the engine's advice about an account, a token, a directory or a signer.
+type diagnosis struct {
+	Message  string
+	Action   command
+	Warnings []string
 }
 
-// machineTime matches the RFC 3339 times in engine messages.
-var machineTime = regexp.MustCompile(`\b\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z`)
+func diagnosisOf(message, action string, warnings []string) diagnosis {
+	return diagnosis{Message: message, Action: command{Line: action}, Warnings: warnings}
+}
 
-// splitTimes splits a message into text and times, so that the page can format all times alike.
-func splitTimes(sentence string) []phrase {
+// command is a shell line that the reader can copy.
+type command struct {
+	Line  string // empty if there is none
+	Plain bool   // turns off the highlight, because another step comes first
+}
+
+// phrase is a part of an engine message: text, a time or a command.
+type phrase struct {
+	Text    string
+	At      moment
+	Command string
+}
+
+// timeOrCommand matches the RFC 3339 times in engine messages, and the commands, which stand in backticks.
+var timeOrCommand = regexp.MustCompile(`\b\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z|` + "`[^`]+`")
+
+// splitMessage splits a message into phrases, so that the page can format all times alike and make commands easy to copy. A time
+// inside a command stays as it is.
+func splitMessage(message string) []phrase {
 	var phrases []phrase
 	from := 0
-	for _, place := range machineTime.FindAllStringIndex(sentence, -1) {
-		at, err := time.Parse(time.RFC3339, sentence[place[0]:place[1]])
-		if err != nil {
+	for _, place := range timeOrCommand.FindAllStringIndex(message, -1) {
+		var p phrase
+		if match := message[place[0]:place[1]]; match[0] == '`' {
+			p.Command = match[1 : len(match)-1]
+		} else if at, err := time.Parse(time.RFC3339, match); err == nil {
+			p.At = momentAt(at, at)
+		} else {
 			continue
 		}
-		phrases = append(phrases, phrase{Text: sentence[from:place[0]]}, phrase{At: momentAt(at, at)})
+		phrases = append(phrases, phrase{Text: message[from:place[0]]}, p)
 		from = place[1]
 	}
-	return append(phrases, phrase{Text: sentence[from:]})
+	return append(phrases, phrase{Text: message[from:]})
 }

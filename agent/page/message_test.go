@@ -1,13 +1,22 @@
 package page
 
 import (
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-func TestTimesInMessagesAreReformatted(t *testing.T) {
+func TestMessagesAreSplitAtTimesAndCommands(t *testing.T) {
 	for sentence, want := range map[string]string{
-		"":                     "",
+		"":                   "",
+		"run `a`, or `b c`.": "run <a>, or <b c>.",
+		"a lone ` stays":     "a lone ` stays",
+		"`vault patch x paused_until=2026-11-23T06:41:00Z`": "<vault patch x paused_until=2026-11-23T06:41:00Z>",
 		"no time":              "no time",
 		"2026-11-23T06:41:00Z": "[23 Nov 2026, 06:41]",
 		"from 2026-11-23T06:41:00Z to (2027-01-02T00:00:59Z).":                "from [23 Nov 2026, 06:41] to ([2 Jan 2027, 00:00]).",
@@ -15,8 +24,11 @@ func TestTimesInMessagesAreReformatted(t *testing.T) {
 		"not UTC: 2026-11-23T06:41:00+01:00; inside of x2026-11-23T06:41:00Z": "not UTC: 2026-11-23T06:41:00+01:00; inside of x2026-11-23T06:41:00Z",
 	} {
 		var got strings.Builder
-		for _, p := range splitTimes(sentence) {
+		for _, p := range splitMessage(sentence) {
 			got.WriteString(p.Text)
+			if p.Command != "" {
+				got.WriteString("<" + p.Command + ">")
+			}
 			if p.At.Known {
 				got.WriteString("[" + p.At.Text + "]")
 			}
@@ -36,4 +48,53 @@ func TestMessageTimesHaveDatetimeAttribute(t *testing.T) {
 	if len(times) != 2 || attr(times[1], "datetime") != "2026-11-23T08:54:00Z" {
 		t.Errorf("its times are %d", len(times))
 	}
+}
+
+// highlighted returns the commands that the page offers as the thing to run.
+func highlighted(n *html.Node) []string {
+	var lines []string
+	for _, c := range byClass(n, "command") {
+		if attr(c, "class") == "command" {
+			lines = append(lines, text(c))
+		}
+	}
+	return lines
+}
+
+func TestEveryDiagnosisShowsActionAndWarnings(t *testing.T) {
+	advice := func(of string) fields {
+		return fields{"message": "Repair it.", "action": "vault write -f m/" + of, "warnings": []string{"Or run `vault read m/" + of + "`."}}
+	}
+	f := fixtureOf(pagetest.MountWith(t, "m", fields{
+		"directories": []fields{pagetest.Directory("d").With(fields{"state": "rejected"}).With(advice("directory"))},
+		"signers":     []fields{pagetest.Signer("s").With(fields{"state": "refused"}).With(advice("signer"))},
+	},
+		locked("gl").With(advice("account")),
+		pagetest.OK("pair").With(fields{"standby": pagetest.Because(account.ReasonRefused).With(advice("standby"))}),
+		pagetest.OK("signed").With(fields{"access": "both", "token": pagetest.Because(account.ReasonTokenDenied).With(advice("token"))}),
+	))
+	for _, tt := range []struct{ target, heading, of string }{
+		{"/", "Problems", "account"},
+		{"/", "Problems", "directory"},
+		{"/", "Problems", "signer"},
+		{"/", "Directories", "directory"},
+		{"/", "Signers", "signer"},
+		{"/integrations/m/gl", "The account is locked.", "account"},
+		{"/integrations/m/pair", "The standby account", "standby"},
+		{"/integrations/m/signed", "From password to token", "token"},
+	} {
+		part := section(t, f.page(t, tt.target), tt.heading)
+		if got := highlighted(part); !slices.Contains(got, "vault write -f m/"+tt.of) {
+			t.Errorf("%s: the action of the %s is not among %q", tt.heading, tt.of, got)
+		}
+		if !slices.ContainsFunc(byClass(part, "copy"), func(n *html.Node) bool { return text(n) == "vault read m/"+tt.of }) {
+			t.Errorf("%s: the command in the warning of the %s cannot be copied", tt.heading, tt.of)
+		}
+	}
+}
+
+func TestOwnCommandsQuoteMount(t *testing.T) {
+	gl := pagetest.OK("gl").With(pagetest.Signed("both")).With(fields{"auto_rotate": false})
+	wantText(t, fixtureOf(pagetest.Mount(t, "team b", nil, gl)).page(t, "/integrations/team%20b/gl"),
+		"vault read 'team b/status/gl'", "vault write -f 'team b/retire/gl'", "vault patch 'team b/integrations/gl' auto_rotate=true")
 }

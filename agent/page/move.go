@@ -66,14 +66,14 @@ const (
 
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
-	steps, readers := map[estate.Step]int{}, map[readerID]int{}
+	counts, readers := map[estate.Step]int{}, map[readerID]int{}
 	known, passwords, read := 0, 0, 0
 	for _, r := range all {
 		if r.Access == "" {
 			continue
 		}
 		known++
-		steps[r.NextStep(now)]++
+		counts[stepOf(r, now)]++
 		if r.Access == account.AccessToken {
 			continue
 		}
@@ -87,8 +87,8 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	if known == 0 {
 		return nil
 	}
-	done := steps[estate.StepDone]
-	withToken := done + steps[estate.StepReaders] + steps[estate.StepWait] + steps[estate.StepRemove]
+	done := counts[estate.StepDone]
+	withToken := done + counts[estate.StepReaders] + counts[estate.StepWait] + counts[estate.StepRemove]
 	m := move{
 		Figures: []figure{
 			{Count: formatInt(withToken), Of: formatInt(known), Word: "integrations have a working token"},
@@ -98,7 +98,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		Parts:    partsOf(known, done, withToken-done),
 		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
 	}
-	m.Steps = stepLines(steps, q)
+	m.Steps = stepLines(counts, q)
 	lines := readerLines(readers, q)
 	shown := min(len(lines), openReaders)
 	m.Readers, m.Folded, m.More = lines[:shown], lines[shown:], len(readers)-len(lines)
@@ -125,6 +125,7 @@ func partsOf(all, done, both int) []part {
 
 func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
+		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
 		estate.StepEnable:  "These integrations are disabled in Vault.",
 		estate.StepVerify:  "No check has tested the token yet, or the pod is unreachable.",
 		estate.StepSigner:  "These integrations need a signer, which gets tokens from the identity domain.",
@@ -135,7 +136,7 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 		estate.StepDone:    "The token works, and Vault stores no password.",
 	}
 	var lines []stepLine
-	for _, step := range estate.Steps() {
+	for _, step := range steps() {
 		if n := counts[step]; n > 0 && step != estate.StepUnknown {
 			lines = append(lines, stepLine{
 				Tone: stepTone(step), Count: formatInt(n), Word: stepWord(step), Text: words[step],

@@ -21,7 +21,8 @@ func moving(t testing.TB) fixture {
 			"reason": "token_trouble", "severity": "warning",
 			"token": fields{
 				"signer": "fin", "severity": "critical", "reason": "token_denied",
-				"message": "The identity domain gives no token.",
+				"message": "The identity domain gives no token.", "action": "vault write -f oracle-financials/check/b-token",
+				"warnings": []string{"Ask its administrator."},
 			},
 		}),
 		pagetest.OK("c-readers").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle", "ldap-jo", "oidc-ann", "cron")),
@@ -46,7 +47,7 @@ func TestEachIntegrationShowsNextStep(t *testing.T) {
 			"Needs a signer", "no signer can get tokens for its user",
 			`allowed_usernames='O'\''Hara' allowed_server_hosts=fa-us2.fa.ocs.oraclecloud.com`,
 		},
-		"b-token":   {"Token does not work", "The identity domain gives no token.", "vault read oracle-financials/status/b-token"},
+		"b-token":   {"Token does not work", "The identity domain gives no token.", "vault write -f oracle-financials/check/b-token", "Ask its administrator."},
 		"c-readers": {"Password still read", "vault read oracle-financials/token/c-readers"},
 		"d-wait":    {"Wait 35 days", `vault write -f oracle-financials/retire/d-wait`},
 		"e-remove":  {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
@@ -157,7 +158,7 @@ func TestFailingSignerIsOneProblem(t *testing.T) {
 	}
 	found := false
 	for _, table := range elements(page, "table") {
-		found = found || strings.Contains(text(table), "Certificate expires") && strings.Contains(text(table), "in 11 months")
+		found = found || strings.Contains(text(table), "Certificate expiry") && strings.Contains(text(table), "in 11 months")
 	}
 	if !found {
 		t.Error("no table shows the signers with the end of their certificates")

@@ -60,7 +60,7 @@ const (
 // sizes returns the allowed page sizes. They are limited because browsers are slow with thousands of rows.
 func sizes() []int { return []int{25, defaultSize, 100, 250, 500} }
 
-// query holds the list's filters, order and page. By default it selects all integrations, the most urgent first.
+// query holds the filters, and the list's order and page. By default it selects all integrations, the most urgent first.
 type query struct {
 	Text     string
 	State    string
@@ -84,7 +84,7 @@ func readQuery(values url.Values) query {
 	case severityAttention, string(account.SeverityCritical), string(account.SeverityWarning), string(account.SeverityUnknown), string(account.SeverityOK):
 		q.Severity = severity
 	}
-	if step := values.Get(keyStep); step == stepOpen || slices.Contains(estate.Steps(), estate.Step(step)) {
+	if step := values.Get(keyStep); step == stepOpen || slices.Contains(steps(), estate.Step(step)) {
 		q.Step = step
 	}
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
@@ -111,8 +111,11 @@ func firstRunes(text string, n int) string {
 	return text
 }
 
-// link returns the URL of q, relative to the index.
-func (q query) link() string {
+// link returns the URL of q's list of integrations, relative to the index.
+func (q query) link() string { return q.top() + "#integrations" }
+
+// top is like link, but leads to the top of the page, where the filters and the problems are.
+func (q query) top() string {
 	values := url.Values{}
 	set := func(key, value string) {
 		if value != "" {
@@ -134,7 +137,7 @@ func (q query) link() string {
 	if q.Refresh {
 		set(keyRefresh, refreshOn)
 	}
-	return "?" + values.Encode() + "#integrations"
+	return "?" + values.Encode()
 }
 
 func (q query) sortText() string {

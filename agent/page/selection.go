@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // row points to an integration and its mount in a snapshot. Neither may be modified.
@@ -15,6 +16,9 @@ type row struct {
 	*estate.Status
 	mount *estate.Mount
 }
+
+// vault returns the builder of commands for the integration's mount.
+func (r row) vault() shell.Mount { return shell.Mount(r.mount.Path) }
 
 func rowsOf(s estate.Snapshot) []row {
 	n := 0
@@ -54,15 +58,24 @@ type selection struct {
 	pages int // at least 1
 }
 
-// choose filters and sorts the rows, and returns the requested page.
-func choose(all []row, q query, now time.Time) selection {
+// words returns the search words in lower case.
+func (q query) words() []string { return strings.Fields(strings.ToLower(q.Text)) }
+
+// filter returns the rows that match q.
+func (q query) filter(all []row, now time.Time) []row {
 	var kept []row
-	words := strings.Fields(strings.ToLower(q.Text))
+	words := q.words()
 	for _, r := range all {
 		if q.matches(r, words, now) {
 			kept = append(kept, r)
 		}
 	}
+	return kept
+}
+
+// choose filters and sorts the rows, and returns the requested page.
+func choose(all []row, q query, now time.Time) selection {
+	kept := q.filter(all, now)
 	size := cmp.Or(q.Size, defaultSize)
 	chosen := selection{total: len(kept), pages: max(1, (len(kept)+size-1)/size)}
 	chosen.page = min(max(q.Page, 1), chosen.pages)
@@ -88,6 +101,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 		return true
 	}
 	fields := []string{r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason), r.Owner, r.Description, r.Directory}
+	fields = append(fields, reasonWord(r.Reason))
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
@@ -98,6 +112,19 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	}
 	text := strings.ToLower(strings.Join(fields, "\n"))
 	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
+}
+
+// matchesService reports whether a directory or a signer that has a problem passes the filters, and whether its texts contain all search
+// words. The filters for states and steps select only integrations.
+func (q query) matchesService(mount string, severity tone, texts ...string) bool {
+	switch {
+	case q.State != "", q.Step != "", q.Mount != "" && mount != q.Mount:
+		return false
+	case q.Severity != "" && q.Severity != severityAttention && string(severity) != q.Severity:
+		return false
+	}
+	text := strings.ToLower(mount + "\n" + strings.Join(texts, "\n"))
+	return !slices.ContainsFunc(q.words(), func(word string) bool { return !strings.Contains(text, word) })
 }
 
 // Typed into the search box, these keywords select integrations whose scheduled rotation is off or whose roles changed.
@@ -114,7 +141,7 @@ func (q query) matchesStep(r row, now time.Time) bool {
 	if q.Step == "" {
 		return true
 	}
-	step := r.NextStep(now)
+	step := stepOf(r, now)
 	return string(step) == q.Step || q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown
 }
 
@@ -160,7 +187,7 @@ func (q query) column(now time.Time) func(a, z row) int {
 			return q.directed(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
 		}
 	case byExpiry:
-		return func(a, z row) int { return q.compareTimes(a.Expiry, z.Expiry) }
+		return func(a, z row) int { return q.compareTimes(passwordEnd(a, now), passwordEnd(z, now)) }
 	case byLastCheck:
 		return func(a, z row) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
 	case byNextCheck:
@@ -222,7 +249,7 @@ func stateRank(s account.State) int { return slices.Index(account.States(), s) }
 // phaseRank sorts rotations in progress first, then failed rotations, then all other rows.
 func phaseRank(r row) int {
 	switch {
-	case r.Phase != "" && r.Phase != account.PhaseIdle:
+	case rotating(r):
 		return 0
 	case r.RotationError != "":
 		return 1

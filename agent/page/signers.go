@@ -9,12 +9,13 @@ import (
 )
 
 type signerLine struct {
-	Mark                       mark
-	Name, Mount, Host, Message string
-	LastSuccess, Ends          moment // Ends is the certificate's expiry
-	EndsTone                   tone
-	Users                      int // the number of integrations that use the signer
-	Stale                      string
+	diagnosis
+	Mark              mark
+	Name, Mount, Host string
+	LastSuccess, Ends moment // Ends is the certificate's expiry
+	EndsTone          tone
+	Users             int // the number of integrations that use the signer
+	Stale             string
 }
 
 // Trouble reports whether the signer needs attention.
@@ -40,8 +41,8 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			severity := severities[s.Name]
 			view := signerLine{
 				Mark: mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)}, Name: s.Name, Mount: m.Path,
-				Host: hostOf(s.URL), Message: s.Message, LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),
-				EndsTone: toneQuiet, Users: users[s.Name], Stale: m.Stale,
+				Host: hostOf(s.URL), LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),
+				EndsTone: toneQuiet, Users: users[s.Name], Stale: m.Stale, diagnosis: diagnosisOf(s.Message, s.Action, s.Warnings),
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				view.EndsTone = view.Mark.Tone

@@ -1,25 +1,24 @@
 package page
 
 import (
-	"fmt"
+	"cmp"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // advice is the view of an integration's next migration step.
 type advice struct {
+	diagnosis
 	Step    estate.Step
 	Tone    tone
 	Access  string
 	Word    string
-	Text    string
-	Command string   // empty if the step has no command
 	Readers []reader // recent readers of the password, the latest first
 	More    int      // the number of readers that are not listed
 	Last    moment   // when the password was last read
@@ -32,7 +31,7 @@ type reader struct {
 
 // adviceOf returns the advice for r. The readers argument limits the number of readers listed.
 func adviceOf(r row, now time.Time, readers int) advice {
-	n := advice{Step: r.NextStep(now), Access: accessWords(r.Access)}
+	n := advice{Step: stepOf(r, now), Access: accessWords(r.Access)}
 	n.Word, n.Tone = stepWord(n.Step), stepTone(n.Step)
 	if r.Access != account.AccessToken {
 		n.Last = momentOf(r.Usage.LastRead, now)
@@ -42,76 +41,82 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		}
 		n.More = len(still) - len(n.Readers)
 	}
-	path := func(kind string) string { return shellQuote(r.mount.Path) + "/" + kind + "/" + shellQuote(r.Name) }
-	retire := "remove it, and reset it in Fusion so that old copies stop working:"
-	command := "vault write -f " + path("retire")
-	if r.Directory != "" {
-		retire = "remove it. The directory sets a password that nobody knows, so old copies stop working:"
-		command = "vault write " + path("retire") + " invalidate=true"
-	}
-	switch n.Step {
-	case estate.StepEnable:
-		n.Text = "The integration is disabled in Vault. When it is safe again, enable it:"
-		n.Command = "vault patch " + path("integrations") + " disabled=false"
-	case estate.StepSigner:
-		n.Text, n.Command = signerStep(r)
-	case estate.StepToken:
-		n.Text, n.Command = r.Token.Message, "vault read "+path("status")
-	case estate.StepVerify:
-		n.Text, n.Command = r.Token.Message, "vault write -f "+path("check")
-	case estate.StepReaders:
-		n.Text = "The token works, but clients still read the password. Change them to read the token instead:"
-		n.Command = "vault read " + path("token")
-	case estate.StepWait:
-		n.Text = "The token works, and no read of the password is known, but a monthly job may still need it. After 35 days without a read, " + retire
-		n.Command = command
-	case estate.StepRemove:
-		n.Text = "The token works, and the password has not been read for 35 days. Unless a quarterly or yearly job needs it, " + retire
-		n.Command = command
-	case estate.StepDone:
-		n.Text = "The token works, and Vault stores no password. "
-		switch {
-		case r.Invalidated:
-			n.Text += "The old password no longer works in Oracle."
-		case r.Directory != "":
-			n.Text += "An old password may still work in Oracle. To replace it with one that nobody knows:"
-			n.Command = command
-		default:
-			n.Text += "An old password works in Oracle until it expires or you reset it in Fusion."
-		}
-	case estate.StepUnknown:
-		n.Text = "The engine of this mount is too old to support tokens."
+	n.Message, n.Action = stepAdvice(r, n.Step)
+	if n.Step == estate.StepToken || n.Step == estate.StepVerify {
+		n.Warnings = r.Token.Warnings
 	}
 	return n
 }
 
+// stepAdvice returns what to do at a step, and the command for it.
+func stepAdvice(r row, step estate.Step) (string, command) {
+	vault := r.vault()
+	removal, retire := "remove it, and reset it in Fusion so that old copies stop working:", command{Line: vault.Write("retire/" + r.Name)}
+	if r.Directory != "" {
+		removal = "remove it. The directory sets a password that nobody knows, so old copies stop working:"
+		retire.Line = vault.Write("retire/"+r.Name, "invalidate=true")
+	}
+	switch step {
+	case stepRepair:
+		return "The move to tokens can continue when the integration's problem is repaired.", command{}
+	case estate.StepEnable:
+		return "The integration is disabled in Vault. When it is safe again, enable it:",
+			command{Line: vault.Patch("integrations/"+r.Name, "disabled=false")}
+	case estate.StepSigner:
+		return signerStep(r)
+	case estate.StepToken:
+		return r.Token.Message, command{Line: r.Token.Action}
+	case estate.StepVerify:
+		return r.Token.Message, command{Line: cmp.Or(r.Token.Action, vault.Write("check/"+r.Name))}
+	case estate.StepReaders:
+		return "The token works, but clients still read the password. Change them to read the token instead:",
+			command{Line: vault.Read("token/" + r.Name)}
+	case estate.StepWait:
+		retire.Plain = true
+		return "The token works, and no read of the password is known, but a monthly job may still need it. " +
+			"After 35 days without a read, " + removal, retire
+	case estate.StepRemove:
+		return "The token works, and the password has not been read for 35 days. Unless a quarterly or yearly job needs it, " + removal, retire
+	case estate.StepDone:
+		const done = "The token works, and Vault stores no password. "
+		switch {
+		case r.Invalidated:
+			return done + "The old password no longer works in Oracle.", command{}
+		case r.Directory != "":
+			return done + "An old password may still work in Oracle. To replace it with one that nobody knows:", retire
+		}
+		return done + "An old password works in Oracle until it expires or you reset it in Fusion.", command{}
+	case estate.StepUnknown:
+	}
+	return "The engine of this mount is too old to support tokens.", command{}
+}
+
 // signerStep returns advice for an integration without a signer: assign a signer that allows its user, or create such a signer.
-func signerStep(r row) (text, command string) {
-	here := shellQuote(r.mount.Path)
+func signerStep(r row) (string, command) {
 	for _, signer := range r.mount.Signers {
 		if signer.Disabled || !signer.Permits(*r.Status) {
 			continue
 		}
 		if signer.State == account.SignerUnproven {
 			return "The signer " + signer.Name + " can get tokens for its user, but the identity domain does not trust it yet. Import its certificate:",
-				fmt.Sprintf("vault read %s/signers/%s/certificate", here, shellQuote(signer.Name))
+				command{Line: r.vault().Read("signers/" + signer.Name + "/certificate")}
 		}
 		if signer.Name == "null" { // "vault patch signer=null" would clear the field
-			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", ""
+			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", command{}
 		}
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
-			fmt.Sprintf("vault patch %s/integrations/%s signer=%s", here, shellQuote(r.Name), shellQuote(signer.Name))
+			command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}
 	}
 	if slices.ContainsFunc(r.mount.Signers, func(s estate.Signer) bool { return s.Permits(*r.Status) }) {
-		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", ""
+		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", command{}
 	}
-	text = "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
+	text := "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
 	if !literal(r.Username) || !literal(hostName(r.ServerURL)) {
-		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", ""
+		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", command{}
 	}
-	return text + ":",
-		fmt.Sprintf("vault write %s/signers/NAME url=https://DOMAIN.identity.oraclecloud.com allowed_usernames=%s allowed_server_hosts=%s",
-			here, shellQuote(r.Username), shellQuote(hostName(r.ServerURL)))
+	create := r.vault().Write("signers/NAME", "url=https://DOMAIN.identity.oraclecloud.com",
+		"allowed_usernames="+shell.Quote(r.Username), "allowed_server_hosts="+shell.Quote(hostName(r.ServerURL)))
+	return text + ". Replace NAME and DOMAIN in this command:", command{Line: create, Plain: true}
 }
 
 // literal reports whether value can be passed to the vault command as one exact allowlist entry. The command treats "@" as a file
@@ -129,19 +134,10 @@ func hostName(serverURL string) string {
 	return at.Hostname()
 }
 
-// shellSafe matches words that need no quoting in a shell.
-var shellSafe = regexp.MustCompile(`^[\w@%+:,./-]+$`)
-
-// shellQuote quotes text as a single shell word, if necessary.
-func shellQuote(text string) string {
-	if shellSafe.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
-}
-
 func stepWord(s estate.Step) string {
 	switch s {
+	case stepRepair:
+		return "Repair first"
 	case estate.StepSigner:
 		return "Needs a signer"
 	case estate.StepToken:
@@ -165,7 +161,7 @@ func stepWord(s estate.Step) string {
 
 func stepTone(s estate.Step) tone {
 	switch s {
-	case estate.StepToken:
+	case stepRepair, estate.StepToken:
 		return toneWarning
 	case estate.StepDone:
 		return toneOK

@@ -39,7 +39,7 @@ func talliesOf(all []row, q query) []tally {
 		}
 		kind.q.Size, kind.q.Refresh = q.Size, q.Refresh
 		width := max(minTallyWidth, 100*float64(n)/float64(len(all)))
-		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: formatInt(n), Link: kind.q.link(), Width: width})
+		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: formatInt(n), Link: kind.q.top(), Width: width})
 		wide += width
 	}
 	x := 0.0
@@ -64,7 +64,7 @@ func notesOf(all []row, q query) []note {
 			}
 		}
 		if n > 0 {
-			notes = append(notes, note{formatInt(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.link()})
+			notes = append(notes, note{formatInt(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.top()})
 		}
 	}
 	return notes

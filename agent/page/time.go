@@ -13,6 +13,7 @@ type moment struct {
 	Text     string // in UTC, for people
 	Short    string // an abbreviated form, shown next to Relative
 	Relative string
+	Span     string // the distance from now, without its direction
 	Past     bool
 }
 
@@ -24,7 +25,7 @@ func momentOf(at *time.Time, now time.Time) moment {
 	utc := at.UTC()
 	return moment{
 		Known: true, Machine: utc.Format(time.RFC3339), Text: utc.Format("2 Jan 2006, 15:04"), Short: short(utc, now.UTC()),
-		Relative: relative(utc, now), Past: !utc.After(now),
+		Relative: relative(utc, now), Span: span(utc.Sub(now).Abs()), Past: !utc.After(now),
 	}
 }
 
@@ -92,6 +93,9 @@ type expiry struct {
 func expiryOf(r row, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}
+	}
+	if fault := passwordFaultOf(r, now); fault != noPasswordFault {
+		return expiry{Word: string(fault), Tone: toneOf(r.State, severityOf(r))}
 	}
 	if r.Expiry == nil || r.Expiry.IsZero() {
 		return expiry{Word: "date unknown", Tone: toneQuiet}

@@ -50,7 +50,7 @@ func TestEverythingIsReachableByKeyboard(t *testing.T) {
 		"index": {
 			"/?size=25", desktop,
 			[]string{
-				"ap-prod", "2 critical", "gl-prod", "See them by date", "q", "state", "Show", "State", "Rotation", "gl-reports",
+				"ap-prod", "2 critical", "q", "state", "Show", "gl-prod", "1 warning", "See them by date", "State", "Rotation", "gl-reports",
 				"Next", "Metrics",
 			},
 		},

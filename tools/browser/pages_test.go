@@ -5,7 +5,9 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
@@ -37,6 +39,8 @@ func kinds() []kind {
 		{"fleet", fleet, "/", nil},
 		{"fleet-found", fleet, "/?q=treasury+prod+emea", []display{phone.withDark(true)}},
 		{"fleet-one", fleet, one + "gl-us-prod", []display{desktop.withDark(true)}},
+		{"fleet-locked", fleetWithLastEvent(account.ReasonLocked, 47*time.Minute), one + "gl-uk-prod", []display{desktop}},
+		{"fleet-expired", fleetWithLastEvent(account.ReasonExpired, 5*time.Hour), one + "ar-uk-prod", nil},
 		{"many", many, "/", nil},
 		{"many-page", many, "/?size=25&sort=-expiry&page=150", nil},
 		{"many-steps", many, "/?step=open&page=40", nil},

@@ -12,7 +12,9 @@ import (
 )
 
 // screenshotPages are the kinds of pages that TestPictures takes screenshots of.
-var screenshotPages = []string{"empty", "healthy", "mixed", "fleet", "fleet-one", "one", "many", "moving", "moving-steps", "moving-one"}
+var screenshotPages = []string{
+	"empty", "healthy", "mixed", "fleet", "fleet-one", "fleet-locked", "fleet-expired", "many", "moving", "moving-steps", "moving-one",
+}
 
 // TestPictures takes screenshots of pages on a desktop, a phone and paper, in both colour schemes. If SCREENSHOTS names a folder,
 // it saves the first screen and the full length of each page there. Without SCREENSHOTS or SOAK it tests one page.

@@ -26,7 +26,7 @@ type display struct {
 }
 
 var (
-	desktop = display{width: 1280, height: 900}
+	desktop = display{width: 1440, height: 900}
 	phone   = display{width: 390, height: 844, phone: true}
 	paper   = display{width: 1032, height: 1400, print: true} // the printable width of A4 in landscape, at 96 dpi
 )

@@ -125,6 +125,26 @@ func manyDirectories() []Fields {
 	return all
 }
 
+// EveryReason returns an agent with an integration for each reason, named after it, and a directory and a signer in each state.
+func EveryReason(t testing.TB) Agent {
+	var all, directories []Fields
+	for _, reason := range account.Reasons() {
+		all = append(all, OK(string(reason)).With(Because(reason)))
+	}
+	all[0]["modules"] = Fields{"GL": Fields{"result": "forbidden"}, "AP": Fields{"result": "not_found"}, "AR": Fields{"result": "error"}}
+	for _, state := range estate.DirectoryStates() {
+		directories = append(directories, Directory(string(state)).With(Fields{"state": state}))
+	}
+	signers := []Fields{Signer("disabled").With(Fields{"disabled": true})}
+	for _, state := range []account.SignerState{account.SignerOK, account.SignerUnproven, account.SignerRefused, account.SignerUnreachable} {
+		signers = append(signers, Signer(string(state)).With(Fields{"state": state}))
+	}
+	for name, left := range map[string]time.Duration{"expired": -day, "expiring": day} {
+		signers = append(signers, Signer(name).With(Fields{"certificates": []Fields{{"phase": "current", "not_after": In(left)}}}))
+	}
+	return Agent{Mounts: []estate.Mount{MountWith(t, "oracle-financials", Fields{"directories": directories, "signers": signers}, all...)}}
+}
+
 // Many returns an agent with n integrations, some of which have problems.
 func Many(t testing.TB, n int) Agent {
 	all := make([]Fields, 0, n)
@@ -207,11 +227,11 @@ func History() []estate.Event {
 // Hostile returns an agent in which every string that comes from a user or from Oracle contains text.
 func Hostile(t testing.TB, text string) Agent {
 	one := OK("gl-prod").With(Fields{
-		"name": text, "message": text, "username": text, "server_url": text, "policy": text, "reason": text,
+		"name": text, "message": text, "action": text, "username": text, "server_url": text, "policy": text, "reason": text,
 		"owner": text, "description": text, "directory": text, "auto_rotate": false,
 		"roles_change":     Fields{"time": In(-time.Hour), "added": []string{text}, "removed": []string{text}},
 		"modules_selected": []string{text}, "modules": Fields{text: Fields{"result": text, "http_status": 200, "probe": text}},
-		"warnings": []string{text}, "last_rotation_error": text, "rotation_phase": text, "confidence": text, "severity": "warning",
+		"warnings": []string{text, "`" + text + "`"}, "last_rotation_error": text, "rotation_phase": text, "confidence": text, "severity": "warning",
 		"password_set_source": text, "checklist": Fields{text: text}, "directory_view": Fields{text: text, "roles": []string{text}},
 		"excess_modules": []string{text}, "rules": Fields{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "source": text},
 		"standby": Fields{"username": text, "message": text, "state": text, "reason": text, "directory_view": Fields{"lock_reason": text}},
@@ -226,9 +246,10 @@ func Hostile(t testing.TB, text string) Agent {
 	three := one.With(Fields{"name": "three", "state": "unreachable"})
 	four := three.With(Fields{"name": text + "4", "message": text + "4"})
 	directory := Directory(text).With(Fields{
-		"state": text, "message": text, "type": text, "url": text, "last_rotation_error": text, "rotation_phase": text,
+		"state": text, "message": text, "action": text, "warnings": []string{text},
+		"type": text, "url": text, "last_rotation_error": text, "rotation_phase": text,
 	})
-	signer := Signer(text).With(Fields{"state": text, "message": text, "url": text})
+	signer := Signer(text).With(Fields{"state": text, "message": text, "action": text, "warnings": []string{text}, "url": text})
 	refused := signer.With(Fields{"name": text + "2", "state": "refused"})
 	m := MountWith(t, "team/"+text, Fields{"directories": []Fields{directory}, "signers": []Fields{signer, refused}}, one, two, three, four, stranger)
 	m.Version = text

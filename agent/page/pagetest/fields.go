@@ -62,6 +62,12 @@ func OK(name string) Fields {
 	}
 }
 
+// Because returns the fields that give an integration or its token the reason, with the state and severity that follow from it.
+func Because(reason account.Reason) Fields {
+	state, severity := reason.ShownAs()
+	return Fields{"state": state, "severity": severity, "reason": reason, "state_since": In(-10 * time.Minute), "message": "The diagnosis."}
+}
+
 // Locked returns the fields that turn an OK integration into a locked one.
 func Locked() Fields {
 	return Fields{
@@ -111,7 +117,10 @@ func ReadBy(names ...string) Fields {
 			"time": In(-time.Hour - time.Duration(i)*day),
 		})
 	}
-	return Fields{"usage": Fields{"since": In(-9 * day), "password_last_read_time": In(-time.Hour), "password_readers": readers}}
+	return Fields{"usage": Fields{
+		"since": In(-9 * day), "last_read_time": In(-time.Hour), "reads_24h": 23, "readers_24h": 1,
+		"password_last_read_time": In(-time.Hour), "password_readers": readers,
+	}}
 }
 
 // Directory returns a directory without problems.

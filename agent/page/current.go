@@ -1,0 +1,123 @@
+package page
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// A status mixes the current state with dates that follow from a password's age, and with results of earlier checks. The functions in
+// this file decide which of those still hold, so that the page shows nothing that contradicts the state.
+
+// loginWorks reports whether the state says that the pod accepts a login.
+func loginWorks(r row) bool {
+	return r.State == account.StateOK || r.State == account.StateLimited || r.State == account.StateExpiring
+}
+
+// A passwordFault is the reason why a password does not last until its expiry date. Its value is shown in place of that date.
+type passwordFault string
+
+const (
+	noPasswordFault    passwordFault = ""
+	passwordExpired    passwordFault = "already expired"
+	passwordMustChange passwordFault = "must be changed now"
+	passwordRefused    passwordFault = "password does not work"
+	passwordUnknown    passwordFault = "current password unknown"
+)
+
+// passwordFaultOf returns why the expiry date does not apply. A date in the past always applies.
+func passwordFaultOf(r row, now time.Time) passwordFault {
+	if r.Access == account.AccessToken || r.Expiry != nil && !now.Before(*r.Expiry) {
+		return noPasswordFault
+	}
+	switch r.Reason { //nolint:exhaustive // the others say nothing about the password
+	case account.ReasonExpired, account.ReasonRefusedPastAge:
+		return passwordExpired
+	case account.ReasonMustChange:
+		return passwordMustChange
+	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser, account.ReasonPasswordsEnded,
+		account.ReasonPasswordTrouble:
+		return passwordRefused
+	case account.ReasonUnresolved, account.ReasonUnsettled:
+		return passwordUnknown
+	case account.ReasonLocked, account.ReasonInactive: // these hide an expiry that the directory shows too
+		if r.Directory != "" && parseDetails(r.Status).View["expired"] == true {
+			return passwordExpired
+		}
+	}
+	return noPasswordFault
+}
+
+// passwordEnd returns the time by which passwords are sorted and counted: the expiry date, now if Oracle has ended the password before
+// that date, or nil if there is no date that applies.
+func passwordEnd(r row, now time.Time) *time.Time {
+	switch passwordFaultOf(r, now) {
+	case noPasswordFault:
+		return r.Expiry
+	case passwordExpired, passwordMustChange:
+		return new(now)
+	case passwordRefused, passwordUnknown:
+	}
+	return nil
+}
+
+// aboutPassword reports whether the reason concerns the password alone, so that tokens may still work.
+func aboutPassword(reason account.Reason) bool {
+	switch reason { //nolint:exhaustive // the others can stop tokens too
+	case account.ReasonExpired, account.ReasonRefusedPastAge, account.ReasonMustChange, account.ReasonWrongPassword, account.ReasonSetElsewhere,
+		account.ReasonPasswordsEnded, account.ReasonUnresolved, account.ReasonUnsettled, account.ReasonUnverified, account.ReasonUnconfirmed:
+		return true
+	}
+	return false
+}
+
+// tokenInDoubt reports whether the integration has a problem that its token's last success does not rule out. A refused login without
+// a known cause is such a problem, because the user may be locked, and a token that was issued before the lock may still be accepted.
+func tokenInDoubt(r row) bool {
+	return r.Token != nil && r.Token.Severity != account.SeverityCritical && needsAttention(r) && !loginWorks(r) && !aboutPassword(r.Reason)
+}
+
+// stepRepair replaces a step of the move to tokens while the integration has a problem that must be repaired first.
+const stepRepair estate.Step = "repair"
+
+// steps returns the steps that the page shows, in their order.
+func steps() []estate.Step {
+	return append([]estate.Step{stepRepair}, estate.Steps()...)
+}
+
+// stepOf returns the next step of the move to tokens. It returns stepRepair in place of a step that says that the token works while
+// applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
+func stepOf(r row, now time.Time) estate.Step {
+	step := r.NextStep(now)
+	tokenWorks := step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
+	failing := r.Critical() || needsAttention(r) && !loginWorks(r)
+	if tokenWorks && failing && r.Reason != account.ReasonPasswordsEnded {
+		return stepRepair
+	}
+	return step
+}
+
+// badgeSince returns when the condition in the badge began. That is known only if the badge names the state, because a state can be much
+// older than its present reason.
+func badgeSince(r row) *time.Time {
+	if badgeOf(r).Word != stateWord(r.State) {
+		return nil
+	}
+	return r.Since
+}
+
+// attemptsLeft returns the failed logins that remain before a lockout, or nil if that is unknown or the account is locked already.
+func attemptsLeft(r row) *int {
+	if r.State == account.StateLocked || r.Reason == account.ReasonInactive {
+		return nil
+	}
+	return r.AttemptsLeft
+}
+
+// viewOutdated reports whether a login has worked since the directory was last read, and the state still says so.
+func viewOutdated(r row, s details) bool {
+	text, _ := s.View["observed_time"].(string)
+	observed, err := time.Parse(time.RFC3339, text)
+	return err == nil && loginWorks(r) && r.LastSuccess != nil && r.LastSuccess.After(observed)
+}

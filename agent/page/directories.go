@@ -1,0 +1,49 @@
+package page
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// directoriesOf returns the directories of all mounts, the worst first, and the number that have a problem.
+func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, inTrouble int) {
+	for _, m := range mounts {
+		for _, d := range m.mount.Directories {
+			severity := directoryTone(d.Standing())
+			_, failure := estate.ParseRotationError(d.RotationError)
+			view := directoryLine{
+				Mark: mark{Tone: severity, Word: directoryWord(d.Standing()), Says: string(severity)}, Name: d.Name, Mount: m.Path,
+				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), diagnosis: diagnosisOf(d.Message, d.Action, d.Warnings),
+				RotationError: cmp.Or(failure, d.RotationError), LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
+				Stale: m.Stale,
+			}
+			if d.Phase != "" && d.Phase != account.PhaseIdle {
+				view.Rotation = phaseWords(d.Phase)
+			}
+			if view.Trouble() {
+				inTrouble++
+			}
+			lines = append(lines, view)
+		}
+	}
+	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
+	return lines, inTrouble
+}
+
+type directoryLine struct {
+	diagnosis
+	Mark                    mark
+	Name, Mount, Type, Host string
+	Rotation, RotationError string // both empty unless a rotation is in progress or has failed
+	LastSuccess, HeldSince  moment
+	Stale                   string
+}
+
+// Trouble reports whether the directory needs attention.
+func (d directoryLine) Trouble() bool {
+	return d.Mark.Tone == toneCritical || d.Mark.Tone == toneWarning
+}

@@ -1,0 +1,153 @@
+package page
+
+import "vault-plugin-secrets-oracle-financials/account"
+
+// verdictWords describes the integration's state in one sentence.
+func verdictWords(r row) string {
+	if words := reasonWords(r.Reason); words != "" {
+		return words
+	}
+	switch r.State {
+	case account.StateUnresolved:
+		return "It is not known which password is current."
+	case account.StateLocked:
+		return "The account is locked."
+	case account.StateDisabled:
+		return "The account is not active."
+	case account.StateMustChange:
+		return "Oracle requires this user to set a new password first."
+	case account.StateExpired:
+		return "The password has expired."
+	case account.StateRejected:
+		return "Oracle rejects the login."
+	case account.StateUnverified:
+		return "A new password was set, but no login has verified it yet."
+	case account.StateUnreachable:
+		return "The pod is unreachable."
+	case account.StateLimited:
+		return "The login works, but not every selected module is available."
+	case account.StateExpiring:
+		if r.Severity == account.SeverityCritical {
+			return "The password is past its expiry date, but still works."
+		}
+		return "The password expires soon."
+	case account.StateOK:
+		if r.Severity != account.SeverityOK {
+			return "The login works, but there is another problem."
+		}
+		if r.Failures > 0 || r.RotationError != "" || len(r.Warnings) > 0 {
+			return "The last login worked."
+		}
+		return "No problems."
+	case account.StateUnchecked:
+		return "The login has not been verified yet."
+	case account.StatePaused:
+		return "The integration is paused."
+	}
+	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
+}
+
+// reasonWords returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
+func reasonWords(reason account.Reason) string {
+	switch reason { //nolint:exhaustive // the state describes the others
+	case account.ReasonDisabled:
+		return "The integration is disabled in Vault."
+	case account.ReasonSignerDisabled:
+		return "Its signer is disabled in Vault."
+	case account.ReasonUnsettled:
+		return "A password change got no answer, and it is not known yet which password is current."
+	case account.ReasonUnconfirmed:
+		return "Oracle has not confirmed a password change yet."
+	case account.ReasonFirewall:
+		return "Oracle's firewall blocks the engine's requests."
+	case account.ReasonBlocked:
+		return "The engine's requests are forbidden, and nothing shows that they reach Fusion."
+	case account.ReasonPastMaxAge:
+		return "The password is older than its policy allows, but Oracle does not expire it."
+	case account.ReasonHostNotAllowed:
+		return "The mount's settings do not allow the host of this pod."
+	case account.ReasonUnlockedWaiting:
+		return "Oracle may refuse this account for a while longer."
+	case account.ReasonForeignFailures:
+		return "Another client fails to log in as this user."
+	case account.ReasonLoginsHeld:
+		return "The engine has stopped checking and rotating this password."
+	case account.ReasonRotationStopped:
+		return "The login works, but the engine has stopped rotating the password."
+	case account.ReasonStandby:
+		return "The login works, but the standby account has a problem."
+	case account.ReasonTokenTrouble:
+		return "Its password works, but its tokens do not."
+	case account.ReasonStorageFailing:
+		return "Vault cannot store the results of checks."
+	case account.ReasonAllModulesForbidden:
+		return "The login works, but every selected module is forbidden."
+	case account.ReasonPasswordTrouble:
+		return "Its tokens work, but its password does not."
+	case account.ReasonConfiguration:
+		return "The login works, but its configuration needs a change."
+	case account.ReasonPasswordsEnded:
+		return "Oracle no longer accepts the password of this user, but it accepts the user's tokens."
+	case account.ReasonTokenRefused:
+		return "The pod rejects its token."
+	case account.ReasonTokenDenied, account.ReasonNotSigned:
+		return "There is no token for this user."
+	case account.ReasonSigner:
+		return "Its signer gets no tokens."
+	case account.ReasonCertificateExpiring:
+		return "The certificate of its signer expires soon, and the next one is not trusted yet."
+	case account.ReasonCertificateExpired:
+		return "The certificate of its signer has expired."
+	}
+	return ""
+}
+
+// effectWords describes how the integration's state affects applications.
+func effectWords(r row) string {
+	switch r.Reason { //nolint:exhaustive // the state describes the others
+	case account.ReasonPasswordsEnded:
+		return "Applications that read its password cannot log in. Applications that read its token can."
+	case account.ReasonDisabled:
+		return "Vault gives applications no password and no token. Oracle still accepts those that were read before."
+	case account.ReasonSigner, account.ReasonSignerDisabled:
+		return "Applications that read its token lose access when their current token expires."
+	case account.ReasonTokenRefused, account.ReasonTokenDenied, account.ReasonNotSigned, account.ReasonCertificateExpired:
+		return "Applications that read its token cannot log in."
+	case account.ReasonHostNotAllowed:
+		return "The login cannot be verified. Applications may still work."
+	case account.ReasonFirewall, account.ReasonBlocked:
+		return "The login cannot be verified. Applications at other addresses may still work."
+	case account.ReasonStorageFailing:
+		return "A lock or a refused password may go unnoticed."
+	case account.ReasonAllModulesForbidden:
+		return "Applications that use it get no data."
+	case account.ReasonPasswordTrouble:
+		return "Applications that read its token can log in. None has read its password in the last 35 days."
+	}
+	switch r.State {
+	case account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected:
+		if r.Token != nil && aboutPassword(r.Reason) {
+			return "Applications that read its password cannot log in."
+		}
+		return "Applications that use it cannot log in."
+	case account.StateUnresolved:
+		return "Applications may not be able to log in."
+	case account.StateUnreachable:
+		if r.Severity == account.SeverityCritical {
+			return "Applications probably cannot reach the pod either."
+		}
+		return "The login cannot be verified until the pod answers."
+	case account.StateUnverified:
+		if r.Severity == account.SeverityCritical {
+			return "Applications may be reading a password that Oracle rejects."
+		}
+		return "Applications may be reading a password that has not been verified."
+	case account.StateLimited, account.StateExpiring, account.StateOK:
+		if r.Reason == account.ReasonTokenTrouble || r.Token != nil && r.Token.Severity == account.SeverityCritical {
+			return "Applications that read its password can log in. Applications that read its token cannot."
+		}
+		return "Applications that use it can log in."
+	case account.StateUnchecked, account.StatePaused:
+	}
+	return ""
+}

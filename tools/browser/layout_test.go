@@ -1,0 +1,109 @@
+package browser_test
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
+)
+
+// onFirstScreen counts the elements that match the selector and are wholly inside the window.
+func onFirstScreen(t testing.TB, b *tab, selector string) int {
+	t.Helper()
+	return evaluate[int](t, b, `[...document.querySelectorAll('`+selector+`')].map(e => e.getBoundingClientRect())
+		.filter(r => r.height > 0 && r.top >= 0 && r.bottom <= innerHeight && r.right <= innerWidth).length`)
+}
+
+// refusedOnSixPods returns 100 users, six of which have the longest diagnosis of fleet. Their problems are not grouped.
+func refusedOnSixPods(t testing.TB) pagetest.Agent {
+	var all []fields
+	for i := range 100 {
+		user := pagetest.OK(fmt.Sprint("cm-", i)).With(fields{"access": "password", "owner": "Treasury"})
+		if i < 6 {
+			user = user.With(fleetProblems()[3]).With(fields{"server_url": fmt.Sprintf("https://fa-eqxz-dev%d.fa.ocs.oraclecloud.com", i)})
+		}
+		all = append(all, user)
+	}
+	return pagetest.Agent{Mounts: []estate.Mount{pagetest.Mount(t, "oracle-financials", nil, all...)}}
+}
+
+func TestFirstScreenShowsSearchAndSixProblems(t *testing.T) {
+	t.Parallel()
+	root, show := startServer(t)
+	b := newTab(t, root)
+	for name, agent := range map[string]pagetest.Agent{"a bad day": fleet(t), "long messages": refusedOnSixPods(t)} {
+		show(agent)
+		b.visit(t, "/", desktop)
+		problems := onFirstScreen(t, b, ".trouble")
+		t.Logf("%s: %d problems are on the first screen", name, problems)
+		if problems < 6 {
+			t.Error("want at least 6")
+		}
+		for _, device := range []display{desktop, phone} {
+			b.emulate(t, device)
+			if onFirstScreen(t, b, "form[role=search]") != 1 {
+				t.Errorf("%s, %s: the search and the filters are not on the first screen", name, device)
+			}
+		}
+	}
+}
+
+// brokenBadges returns the words in badges that take more than one line, and the badges whose text is cut off.
+func brokenBadges(t testing.TB, b *tab) []string {
+	t.Helper()
+	found := evaluate[[]string](t, b, `[...document.querySelectorAll('.mark, .chip')].flatMap(badge => {
+		const broken = [], walk = document.createTreeWalker(badge, NodeFilter.SHOW_TEXT), range = document.createRange()
+		for (let n; n = walk.nextNode();) {
+			if (n.parentElement.closest('.unseen')) continue
+			for (const word of n.data.matchAll(/\S+/g)) {
+				range.setStart(n, word.index)
+				range.setEnd(n, word.index + word[0].length)
+				const parts = range.getClientRects(), edge = n.parentElement.getBoundingClientRect().right
+				if (parts.length > 1 || parts.length && parts[0].right > Math.min(edge, badge.getBoundingClientRect().right) + 1) broken.push(word[0])
+			}
+		}
+		return broken
+	})`)
+	return slices.Compact(slices.Sorted(slices.Values(found)))
+}
+
+func TestNoWordIsBrokenInBadge(t *testing.T) {
+	t.Parallel()
+	b := open(t, serve(t, pagetest.EveryReason(t)), "/?size=100", desktop)
+	devices := []display{paper, {width: 703, height: 1000, print: true}} // A4 in landscape and upright
+	for _, width := range []int64{320, 641, 897, 1273, 1440} {           // the narrowest window of each layout, and a usual one
+		devices = append(devices, display{width: width, height: 900})
+	}
+	for _, device := range devices {
+		b.emulate(t, device)
+		if broken := brokenBadges(t, b); len(broken) > 0 {
+			t.Errorf("%s, %d pixels wide: broken are %q", device, device.width, broken)
+		}
+		if wide := overflowing(t, b); len(wide) > 0 && !device.print {
+			t.Errorf("%d pixels wide: wider than the page are %q", device.width, wide)
+		}
+	}
+}
+
+func TestClickSelectsWholeCommand(t *testing.T) {
+	t.Parallel()
+	const action = `read -rs P && printf %s "$P" | vault patch 'team  b/oracle-financials/integrations/gl-prod' password=- && echo '<done>'`
+	agent := pagetest.Agent{}
+	agent.Mounts = append(agent.Mounts, pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(pagetest.Locked()).With(fields{"action": action})))
+	root := serve(t, agent)
+	b := newTab(t, root)
+	for _, path := range []string{"/", "/integrations/m/gl"} {
+		b.visit(t, path, display{width: 360, height: 1200})
+		if onFirstScreen(t, b, ".command code") != 1 {
+			t.Fatalf("%s does not show one command", path)
+		}
+		b.do(t, chromedp.Click(chromedp.CSS(".command code")))
+		if got := evaluate[string](t, b, "getSelection().toString()"); got != action {
+			t.Errorf("%s: a click selects %q", path, got)
+		}
+	}
+}
