@@ -80,7 +80,7 @@ func askScimEngine(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 	view := look.Status
-	said := fmt.Sprintf("%s; active: %s, id: %s, roles: %d", look.Answer.Outcome, factWord(view.Active), yesNo(view.ID != ""), len(view.Roles))
+	said := fmt.Sprintf("%s; active: %s, id: %s, roles: %d", lookUpResult(look), factWord(view.Active), yesNo(view.ID != ""), len(view.Roles))
 	return judge(view.Found == oracle.Yes && view.ID != "" && view.Active != oracle.NotKnown && view.RolesKnown, said, nil)
 }
 
@@ -94,6 +94,14 @@ func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address
 		return look.Login, look.Answer
 	})
 	return look, err
+}
+
+// lookUpResult says whether the directory has the user, or else how the request ended.
+func lookUpResult(look oracle.LookUp) string {
+	if look.Status.Found == oracle.Yes {
+		return "the user was found"
+	}
+	return "the user was not found: " + string(look.Answer.Outcome)
 }
 
 func factWord(fact oracle.Fact) string {
@@ -126,7 +134,7 @@ func askDomainEngine(ctx context.Context, s *session) finding {
 			unknownFacts = append(unknownFacts, fact.name)
 		}
 	}
-	said := string(look.Answer.Outcome)
+	said := lookUpResult(look)
 	if len(unknownFacts) > 0 {
 		said += "; not known: " + strings.Join(unknownFacts, ", ")
 	}
