@@ -200,7 +200,7 @@ release: ## Build what is published into bin/release: five platforms, each twice
 
 # For another machine: make package GOOS=linux GOARCH=arm64. The packaging tool itself is built for this machine.
 .PHONY: package
-package: ## Build one archive for one machine into bin/: the programs, the manual, checksums and REGISTER.md
+package: ## Build one archive for one machine into bin/: the programs, the manual and checksums
 	platform="$$(go env GOOS)_$$(go env GOARCH)"; GOOS='' GOARCH='' go run -C tools/release . -once -only "$$platform" \
 		-version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin'
 

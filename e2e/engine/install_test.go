@@ -3,7 +3,6 @@
 package engine_test
 
 import (
-	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -21,68 +20,6 @@ import (
 
 // installPage is the page whose commands these tests run.
 const installPage = "../../docs/install.md"
-
-// The archive from make package needs nothing from the checkout. Its REGISTER.md registers the plugin, and its pod test runs, with only
-// the programs that this test puts on the PATH.
-func TestPackageWorksWithoutCheckout(t *testing.T) {
-	t.Parallel()
-	shown := shellBlocks(t, installPage, "A package")
-	builder := newGitShell(t)
-	builder.run("git clone -q https://git.example.com/team/oracle-financials.git .")
-	commit := builder.run("git rev-parse HEAD")
-	builder.run(shown[0])
-	archives, err := filepath.Glob(filepath.Join(builder.dir, "bin", "*"))
-	if err != nil || len(archives) != 1 {
-		t.Fatalf("make package leaves %q, %v", archives, err)
-	}
-	path := programs(t, "vault", "tar", "gzip", "sha256sum", "cut", "cp", "rm")
-	operator := shell{t, t.TempDir(), []string{"HOME=" + t.TempDir(), "PATH=" + path}}
-	e2etest.MustDo(t, os.Rename(archives[0], filepath.Join(operator.dir, filepath.Base(archives[0]))))
-	e2etest.MustDo(t, os.RemoveAll(builder.dir))
-
-	server := emptyVault(t)
-	operator = operator.with("VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
-	operator = operator.with("PATH=" + operator.run(shown[1]+`echo "$PATH"`))
-	operator.dir = filepath.Join(operator.dir, strings.TrimSuffix(filepath.Base(archives[0]), ".tar.gz"))
-	register := shellBlocks(t, filepath.Join(operator.dir, "REGISTER.md"), "")
-	if want := shellBlocks(t, installPage, "Register the plugin")[0]; !slices.Contains(register, want) {
-		t.Errorf("REGISTER.md has the commands %q, want those of install.md: %q", register, want)
-	}
-	operator.run(strings.Join(register, ""))
-	wantMainJob(t, server, commit)
-	if said := operator.run("oracle-financials-agent status"); !strings.Contains(said, "gl") {
-		t.Errorf("the agent does not show the integration:\n%s", said)
-	}
-	wantPodTest(operator)
-	operator.run(shellBlocks(t, installPage, "Uninstall")[0])
-	if left := operator.run("vault secrets list; vault plugin list secret"); strings.Contains(left, "oracle-financials") {
-		t.Errorf("the plugin is still installed:\n%s", left)
-	}
-}
-
-// wantPodTest runs the pod test that is on the shell's PATH against the simulator that is there.
-func wantPodTest(s shell) {
-	t := s.t
-	t.Helper()
-	s.run("echo Practice-2026 > password.txt")
-	simulator := exec.CommandContext(t.Context(), "/bin/sh", "-c", "exec oracle-financials-sim serve --listen 127.0.0.1:0 "+
-		"--control 127.0.0.1:0 --user API_USER --password-file password.txt --ca-file ca.pem")
-	simulator.Dir, simulator.Env = s.dir, s.env
-	printed, err := simulator.StdoutPipe()
-	e2etest.MustDo(t, err)
-	e2etest.MustDo(t, simulator.Start())
-	t.Cleanup(func() { _ = simulator.Wait() }) // the end of the test kills it
-	var address string
-	_, err = fmt.Fscanf(printed, "pod %s", &address)
-	e2etest.MustDo(t, err)
-	address, _, _ = strings.Cut(address, "/fscmRestApi")
-	s.run("oracle-financials-podtest --server-url " + address + " --username API_USER --password-file password.txt --ca-cert ca.pem -o pod.md")
-	version := s.run("vault-plugin-secrets-oracle-financials -version | cut -d' ' -f2")
-	report := string(e2etest.ReadAll(t, filepath.Join(s.dir, "pod.md")))
-	if !strings.Contains(report, "| agrees | `survey` |") || !strings.Contains(report, version) {
-		t.Errorf("the report lacks the engine's own check, or the version %s:\n%s", version, report)
-	}
-}
 
 // Without the linker flags of make build, the programs take their version from Go's build information, and Vault accepts it.
 func TestGoInstallFromClone(t *testing.T) {

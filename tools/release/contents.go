@@ -38,11 +38,6 @@ func (r release) contents(t target, source string) ([]entry, error) {
 	for _, program := range programs() {
 		files = append(files, entry{"bin/" + t.file(program), filepath.Join(r.out, t.String(), t.file(program)), 0o755})
 	}
-	register, err := r.register(t)
-	if err != nil {
-		return nil, err
-	}
-	files = append(files, register)
 	files = append(files, r.terms()...)
 	for _, page := range pages() {
 		err := filepath.WalkDir(filepath.Join(source, page), func(path string, file fs.DirEntry, err error) error {

@@ -132,7 +132,7 @@ func (r release) makeOnce(ctx context.Context) error {
 	}
 	archives, err := r.pack(r.source, into)
 	for _, archive := range archives {
-		fmt.Printf("%s: unpack it where Vault runs, and follow its REGISTER.md\n", archive.from)
+		fmt.Printf("%s: unpack it where Vault runs, and follow its docs/install.md\n", archive.from)
 	}
 	return err
 }

@@ -56,8 +56,8 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 		t.Parallel()
 		files := unpacked(t, filepath.Join(out, here.archive("v9.8.7")))
 		for _, name := range []string{
-			"bin/" + here.file(agent), "bin/" + here.file(podTest), "bin/" + here.file(simulator), registerFile, "LICENSE", noticesFile, sbomFile,
-			"README.md", "SECURITY.md", "docs/agent.md", "deploy/policies/application.hcl", "deploy/systemd/oracle-financials-agent.service",
+			"bin/" + here.file(agent), "bin/" + here.file(podTest), "bin/" + here.file(simulator), "LICENSE", noticesFile, sbomFile,
+			"README.md", "SECURITY.md", "docs/install.md", "deploy/policies/application.hcl", "deploy/systemd/oracle-financials-agent.service",
 		} {
 			if files[here.folder("v9.8.7")+"/"+name] == "" {
 				t.Errorf("it lacks %s", name)
