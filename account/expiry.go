@@ -3,6 +3,7 @@ package account
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -116,7 +117,7 @@ func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
 	if d.action != "" { // the step belongs to the first cause
 		d.causes[0] += " " + orRun("To rotate it", d.action)
 	}
-	return d.causes
+	return append(d.causes, d.notes...)
 }
 
 // configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
@@ -125,7 +126,13 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 	if !s.Integration.NoPassword {
 		d = s.DirectoryPassword.directoryExpiring(s.Mount, s.Integration.Directory, now)
 	}
-	d.causes = append(d.causes, s.Violations...)
+	for _, violation := range s.Violations {
+		if strings.Contains(violation, runs) {
+			d = d.note(s.Mount.Fill(violation))
+		} else {
+			d.causes = append(d.causes, violation)
+		}
+	}
 	if s.Token != nil && s.Token.StandbyNotServed != nil {
 		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
 	}

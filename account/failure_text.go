@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"strings"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -21,6 +22,29 @@ func RotationErrorText(i Integration) string {
 // RefusedToRotate returns the message for a requested rotation that did not start.
 func RefusedToRotate(i Integration, why Failure) string { return errorText(why, i) }
 
+// FailureAdvice returns the end of an error or warning about a rotation that failed: the command for the next step, with shell.AnyMount for
+// the mount. It returns "" if no command helps. The directory is the one that sets the password, if any.
+func (o Owner) FailureAdvice(why Failure, directory string) string {
+	switch why { //nolint:exhaustive // the text of the others names the repair
+	case NoWay:
+		if o.Kind == OwnerIntegration {
+			return "; to add a directory, run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
+		}
+	case NeverLoggedIn:
+		if o.Kind == OwnerIntegration {
+			return "; to check it, run `" + shell.AnyMount.Write("check/"+o.Name) + "`"
+		}
+		return o.statusAdvice()
+	case DirectorySilent, DirectoryRefused, DirectoryForbids:
+		if directory != "" {
+			return "; to see the directory, run `" + shell.AnyMount.Read("directories/"+directory) + "`"
+		}
+	case LoginsCharged, LoginHeldBack, NotOwnPassword, NotProved, CurrentRefused, OutcomeUnknown:
+		return o.statusAdvice()
+	}
+	return ""
+}
+
 var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
 
 func errorText(why Failure, i Integration) string {
@@ -30,11 +54,11 @@ func errorText(why Failure, i Integration) string {
 		return "nothing can set this password: add a directory to the integration, or let the user set its own with self_managed"
 	case NeverLoggedIn:
 		return "no stored password of this user has worked on this server yet: " +
-			"run a check first, because a rotation could otherwise take over somebody else's account"
+			"check it first, because a rotation could otherwise take over somebody else's account"
 	case LoginsCharged:
-		return "a login of this account failed or got no answer: read the status, and solve that first (with a directory, a rotation by a person solves it too)"
+		return "a login of this account failed or got no answer: solve that first (with a directory, a rotation by a person solves it too)"
 	case LoginHeldBack:
-		return "the lockout guard allows no login now: read the status"
+		return "the lockout guard allows no login now"
 	case TooManyCandidates:
 		return fmt.Sprintf("%d requests to set a password got no answer within a day, and Oracle may still carry them out: "+
 			"wait until the oldest is a day old",
@@ -82,7 +106,7 @@ func errorText(why Failure, i Integration) string {
 	case CurrentRefused:
 		return "Oracle refused the stored password, which the user needs to set the new one"
 	case OutcomeUnknown:
-		return "it is unclear which password is valid: read the status"
+		return "it is unclear which password is valid"
 	case StoppedByPerson:
 		return "a person ended it with reconcile"
 	case RotationPaused:

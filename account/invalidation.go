@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -124,8 +125,8 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	case t.Integration.NotServed != nil:
 		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.NotServed)
 	case t.Integration.DirectoryState == DirectoryHeld || t.Integration.DirectoryState == DirectoryRejected:
-		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: read directories/%s",
-			t.Username, t.Integration.Directory))
+		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
+			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, t.Integration.Directory))
 	case t.LoginsEnded:
 		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
 	case len(t.Ledger.Charges) > 0:
@@ -139,7 +140,7 @@ func (t ResetTarget) result(result ResetResult, complete bool, message string) R
 }
 
 func (t ResetTarget) releaseAdvice() string {
-	return fmt.Sprintf("patch integrations/%s with forget_former_users=%s", t.Integration.Name, t.Username)
+	return "run `" + shell.AnyMount.Patch("integrations/"+t.Integration.Name, "forget_former_users="+shell.Quote(t.Username)) + "`"
 }
 
 // Failed returns the result for a user whose password was not set.
@@ -151,7 +152,7 @@ func (t ResetTarget) Failed(why Failure, detail string) Reset {
 		detail = ", " + detail
 	}
 	return t.result(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): "+
-		"read directories/%s, then repeat the command", t.Username, why, detail, t.Integration.Directory))
+		"run `vault read MOUNT/directories/%s` and repair what it names, then repeat the command", t.Username, why, detail, t.Integration.Directory))
 }
 
 // Unverified returns the result for a user whose new password was sent, but is not proved for the given reason.
@@ -173,7 +174,7 @@ func (t ResetTarget) Proved(v Verification) Reset {
 		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
 	case v.Refused():
 		return t.Unverified("the pod refused the new password; the user may be locked, the pod may check logins in another directory, " +
-			"or it may have ended password logins (then set password_end_date in config)")
+			"or it may have ended password logins (then run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
 	case v.Decision.Denial != Allowed:
 		return t.Unverified("no login was sent: " + Denied(v.Decision))
 	}

@@ -219,6 +219,22 @@ func refusalsOfOtherPassword(s *account.Snapshot) {
 	}
 }
 
+func TestDeniedAddressesTheAccount(t *testing.T) {
+	t.Parallel()
+	d := account.Decision{Denial: account.DenyInARow}
+	gl, scim := account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, account.Owner{Kind: account.OwnerDirectory, Name: "scim"}
+	for want, got := range map[string]string{
+		"MOUNT/reconcile/gl account=standby action=release": gl.Denied(d, account.SideStandby),
+		"MOUNT/directories/scim/reconcile action=release":   scim.Denied(d, account.SideCurrent),
+		"`vault read MOUNT/status/gl`":                      gl.Denied(d, ""),
+		"verify_connection=false":                           gl.DeniedNew(d, account.SideCurrent),
+	} {
+		if !strings.Contains(got, want) {
+			t.Errorf("%q lacks %q", got, want)
+		}
+	}
+}
+
 // Every denial has a message that names a remedy.
 func TestDenied(t *testing.T) {
 	t.Parallel()
@@ -226,19 +242,23 @@ func TestDenied(t *testing.T) {
 	for denial, says := range map[account.Denial]string{
 		account.DenyInFlight:     "until 2026-03-02T07:00:00Z",
 		account.DenyHeld:         "or until another password is written",
-		account.DenyWaits:        "action=release",
+		account.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
 		account.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
 		account.DenyUnanswered:   "action=release",
 		account.DenyRejected:     "verify_connection=false",
-		account.DenyLocked:       "remove it from the integration",
-		account.DenyLastAttempt:  "remove it from the integration",
-		account.DenyUnable:       "read the status",
+		account.DenyLocked:       "`vault patch MOUNT/integrations/gl directory=null`",
+		account.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
+		account.DenyUnable:       "`vault read MOUNT/status/gl`",
 		account.DenyUnlocked:     "unlock_delay",
-		account.DenyInARow:       "then write reconcile with action=release count_reset=true",
+		account.DenyInARow:       "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
 		account.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
-		if got := account.Denied(account.Decision{Denial: denial, Until: until, Since: until}); !strings.Contains(got, says) {
+		decision := account.Decision{Denial: denial, Until: until, Since: until}
+		if got := (account.Owner{Kind: account.OwnerIntegration, Name: "gl"}).Denied(decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
+		}
+		if got := account.Denied(decision); strings.Contains(got, "MOUNT") {
+			t.Errorf("%s: the text for storage has a command: %q", denial, got)
 		}
 	}
 	if got := account.Denied(account.Decision{}); got != "" {
@@ -420,11 +440,11 @@ func TestExpiringPasswordMessages(t *testing.T) {
 
 // expectedAdvice holds the next step that each failure's message must name. Other failures only state the cause.
 var expectedAdvice = map[account.Failure]string{
-	account.NoWay: "self_managed", account.NeverLoggedIn: "run a check first", account.LoginsCharged: "solve that first",
-	account.LoginHeldBack: "read the status", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
+	account.NoWay: "self_managed", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
+	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
 	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
 	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "correct username", account.PolicyRefused: "password_length",
-	account.OutcomeUnknown: "read the status", account.SharedAccount: "its own user",
+	account.OutcomeUnknown: "MOUNT/status/gl", account.SharedAccount: "its own user",
 }
 
 func TestEveryRotationFailureHasMessage(t *testing.T) {
@@ -448,6 +468,7 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 				t.Errorf("%s and %s say the same", why, other)
 			}
 			seen[words] = why
+			words += account.Owner{Kind: account.OwnerIntegration, Name: "gl"}.FailureAdvice(why, directory)
 			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
 				t.Errorf("%s does not name %q: %q", why, expectedAdvice[why], words)
 			}
@@ -469,7 +490,7 @@ func TestDeniedDuringRotation(t *testing.T) {
 	if !strings.Contains(until, "2026-03-02T06:00:00Z") {
 		t.Error(until)
 	}
-	if words := account.Denied(account.Decision{Denial: account.DenyRotating}); !strings.Contains(words, "read the status") || strings.Contains(words, "0001") {
+	if words := account.Denied(account.Decision{Denial: account.DenyRotating}); words == "" || strings.Contains(words, "0001") {
 		t.Error(words)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -84,7 +85,8 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 	for _, p := range parts {
 		switch r := p.record; {
 		case r.LastCheck.Before(since):
-			return fmt.Sprintf("the check had no result for %s, which could not be sent now: read the status", p.name)
+			return fmt.Sprintf("the check had no result for %s, which could not be sent now: to see why, run `%s`",
+				p.name, shell.AnyMount.Read("status/"+s.Integration.Name))
 		case r.Failures > 0:
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, failureText(s, r))
 		}

@@ -55,10 +55,11 @@ func (s Snapshot) PolicyWarning() string {
 		return ""
 	}
 	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
-	advice := fmt.Sprintf("let the client of directories/%s read PasswordPolicies, for example with the app role %s", s.Integration.Directory, policyRole)
+	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s", s.Integration.Directory, policyRole)
 	switch {
 	case status.Rules == oracle.Rules{}:
-		return unread + "password_max_age: " + advice + ", or set password_max_age in the policy to Oracle's value"
+		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
+			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
 	case s.Ledger.Observation.RulesKept:
 		return unread + "the rules that were last read: " + advice
 	}

@@ -23,7 +23,7 @@ type Snapshot struct {
 	ConfigModified time.Time
 	PasswordsEnd   time.Time // the mount's password_end_date, or zero
 
-	Violations        []string // a message, with advice, for each validation rule that the stored entry breaks
+	Violations        []string // a sentence for each validation rule that the stored entry breaks, and for a command that repairs it
 	StorageFailing    bool     // the last attempt to write to storage, or to store this integration's results, failed
 	Usage             Usage
 	DirectoryPassword PasswordAge // the age of a fusion directory's own password

@@ -72,7 +72,11 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	}
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != account.Allowed {
-		markNoResult(answer, "no login was sent: "+account.Denied(decision))
+		side := options.Side
+		if snapshot.Standby == nil {
+			side = account.SideCurrent
+		}
+		markNoResult(answer, "no login was sent: "+account.Owner{Kind: account.OwnerIntegration, Name: req.name}.Denied(decision, side))
 	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
 		markNoResult(answer, why)
 	}
@@ -95,7 +99,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, options rotation.C
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+account.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}))
+		markNoResult(answer, "no check was made: "+owner.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr
 }

@@ -76,7 +76,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
-		if err := notRotated(account.Integration{Directory: req.name}, outcome); err != nil {
+		if err := notRotated(owner, account.Integration{Directory: req.name}, outcome); err != nil {
 			return nil, err
 		}
 	}
@@ -101,7 +101,7 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 		if outcome.Detail != "" {
 			words += " (" + outcome.Detail + ")"
 		}
-		answer.AddWarning("not rotated: " + words)
+		answer.AddWarning("not rotated: " + words + account.Owner{Kind: account.OwnerDirectory, Name: req.name}.FailureAdvice(outcome.Error, ""))
 	}
 	return answer, nil
 }

@@ -149,7 +149,8 @@ func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 		snapshot = *snapshot.Standby
 	}
 	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
-		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", account.Denied(decision))
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
+		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, side))
 	}
 	return nil
 }
@@ -205,7 +206,7 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != account.Allowed:
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(result.Decision))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
 	}
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -170,10 +171,13 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`", name)
 	}
 	snapshot.Integration.Disabled = false // ignore the flag, so that a disabled integration's leaked password can be removed
-	if token := account.TokenVerdict(snapshot, now); !snapshot.OpenedModule() || token.Severity == account.SeverityCritical {
-		return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s", token.Message)
+	snapshot.Mount = shell.AnyMount
+	token := account.TokenVerdict(snapshot, now)
+	if snapshot.OpenedModule() && token.Severity != account.SeverityCritical {
+		return nil
 	}
-	return nil
+	return usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s Next, run `%s`.",
+		token.Message, cmp.Or(token.Action, snapshot.Mount.Write(nounCheck+"/"+name)))
 }
 
 // answer returns the response of retire/, with a warning for each user that is skipped or unverified.

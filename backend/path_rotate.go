@@ -70,7 +70,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
 		outcome, err := b.engine.PlanRotation(ctx, owner)
-		if err := cmp.Or(err, notRotated(snapshot.Integration, outcome)); err != nil {
+		if err := cmp.Or(err, notRotated(owner, snapshot.Integration, outcome)); err != nil {
 			return nil, err
 		}
 		return b.statusOf(req)
@@ -94,7 +94,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return nil, err
 	}
 	if after, _ := b.cache.Snapshot(req.name); err == nil && after.Integration.Rotation.Phase == account.PhaseIdle {
-		if err := notRotated(after.Integration, outcome); err != nil {
+		if err := notRotated(owner, after.Integration, outcome); err != nil {
 			return nil, err
 		}
 	}
@@ -115,7 +115,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 
 // notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
 // notRotated returns nil if the password changed or may have changed.
-func notRotated(i account.Integration, outcome rotation.Outcome) error {
+func notRotated(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
 	}
@@ -129,6 +129,7 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if outcome.Denial != account.Allowed {
 		words += "; no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
+	words += owner.FailureAdvice(outcome.Error, i.Directory)
 	return &usererror.Error{
 		Code: usererror.RotationFailed, Text: "nothing was rotated: " + words, Throttled: outcome.Throttled, Failure: string(outcome.Error),
 	}
@@ -157,7 +158,8 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 				why += " (" + outcome.Detail + ")"
 			}
 		}
-		answer.AddWarning("not rotated: " + why)
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		answer.AddWarning("not rotated: " + why + owner.FailureAdvice(outcome.Error, snapshot.Integration.Directory))
 		if outcome.Denial != account.Allowed {
 			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}

@@ -42,7 +42,8 @@ func (w *Writer) planToken(ctx context.Context, req Write, m *IntegrationChange)
 	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight || m.Verification {
 		return nil
 	}
-	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s", account.Denied(decision))
+	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",
+		w.denied(req.Name, m.Entry.ToAccount(req.Name), decision))
 }
 
 // planCommit is the dry run of commit. It sets m.Planned and m.NextRotation as if Oracle had accepted the logins.

@@ -113,7 +113,7 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 			return w.movedDirectory(move, ref.Name, old)
 		})
 		if err == nil && req.DryRun && change.Verification {
-			return w.checkBudget(move, change.Entry.User, w.cache.DirectoryPolicy(change.Entry))
+			return w.checkBudget(move, ref, change.Entry.User, w.cache.DirectoryPolicy(change.Entry))
 		}
 		return err
 	}
@@ -134,22 +134,26 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 	}
 	policy, _ := w.cache.Policy(change.Entry.Policy)
 	if change.Verification {
-		err = w.checkBudget(move, change.Entry.Username, policy)
+		err = w.checkBudget(move, ref, change.Entry.Username, policy)
 	}
 	if err == nil && change.StandbyVerification {
-		err = standbyError(w.checkBudget(move, change.Entry.Standby.Username, policy))
+		err = standbyError(w.checkBudget(move, ref, change.Entry.Standby.Username, policy))
 	}
 	return err
 }
 
 // checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
-func (w *Writer) checkBudget(move store.Move, user string, policy account.Policy) error {
+func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
 	decision := account.Allow(ledger, policy, account.ByPerson, time.Now())
 	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight { // a running login would be awaited
 		return nil
 	}
-	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", account.Denied(decision))
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: ref.Name}
+	if ref.Kind == store.KindDirectory {
+		owner.Kind = account.OwnerDirectory
+	}
+	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, ""))
 }
 
 // entryOf returns the cached integration or directory.

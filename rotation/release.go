@@ -127,7 +127,8 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 		return err
 	}
 	if decision.Denial != account.Allowed {
-		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(decision))
+		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(decision, account.SideCurrent))
 	}
 	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil || look.Login != oracle.LoginRefused {
 		return err

@@ -105,7 +105,12 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	default:
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(decision))
+		owner := account.Owner{Kind: account.OwnerDirectory, Name: directory.Name}
+		text := owner.DeniedNew(decision, account.SideCurrent)
+		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User {
+			text = owner.Denied(decision, account.SideCurrent)
+		}
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 	}
 	return &look, directoryRefusal(m.Entry, look)
 }

@@ -80,8 +80,8 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
-			account.Denied(verification.Decision)) // the denial may also mean that a concurrent rotation replaced the password
+		// The denial may also mean that a concurrent rotation replaced the password.
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", w.denied(req.Name, integration, verification.Decision))
 	}
 	if req.DryRun {
 		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
@@ -95,6 +95,23 @@ func (w *Writer) verifyAccount(
 	}
 	m.Warnings = append(m.Warnings, moduleWarnings(verification.Findings)...)
 	return &verification, nil
+}
+
+// denied explains why a write to the named integration may not log in to an account.
+func (w *Writer) denied(name string, i account.Integration, d account.Decision) string {
+	owner, side := account.Owner{Kind: account.OwnerIntegration, Name: name}, account.SideCurrent
+	stored, _ := w.cache.EntryOf(name)
+	user := stored.Username
+	if i.Rotation.Standby {
+		side, user = account.SideStandby, ""
+		if stored.Standby != nil {
+			user = stored.Standby.Username
+		}
+	}
+	if !strings.EqualFold(user, i.Username) {
+		return owner.DeniedNew(d, side)
+	}
+	return owner.Denied(d, side)
 }
 
 // checkSoon records that the stored password works, and schedules an immediate check to update the status. It is called when a write

@@ -22,6 +22,7 @@ var (
 	inBackticks = regexp.MustCompile("`([^`]*)`")
 	operations  = map[string]logical.Operation{
 		"read": logical.ReadOperation, "write": logical.UpdateOperation, "write -f": logical.UpdateOperation, "patch": logical.PatchOperation,
+		"list": logical.ListOperation, "delete": logical.DeleteOperation,
 	}
 )
 

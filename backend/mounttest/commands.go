@@ -12,13 +12,7 @@ import (
 // command matches a vault command in backticks, and captures its verb, path and fields.
 var command = regexp.MustCompile("`vault ([a-z-]+)(?: -\\S+)* ([^ `]+)([^`]*)`")
 
-var (
-	fieldName = regexp.MustCompile(` (\w+)=`)
-	verbs     = map[string]logical.Operation{
-		"read": logical.ReadOperation, "list": logical.ListOperation, "write": logical.UpdateOperation,
-		"patch": logical.PatchOperation, "delete": logical.DeleteOperation,
-	}
-)
+var fieldName = regexp.MustCompile(` (\w+)=`)
 
 // checkCommands fails the test if an answer or error advises a command that lacks the mount, or whose path, verb or fields do not exist.
 func (m *Mount) checkCommands(req *logical.Request, answer *logical.Response, err error) {
@@ -47,5 +41,5 @@ func supports(path *framework.Path, verb, fields string) bool {
 			return false
 		}
 	}
-	return verb == "path-help" || path.Operations[verbs[verb]] != nil
+	return verb == "path-help" || path.Operations[operations[verb]] != nil
 }

@@ -151,7 +151,8 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {
 		if !existsLocked(c, ref) || ref.Kind == policyPrefix && c.damagedPolicies[ref.Name] {
-			found = append(found, fmt.Sprintf("The %s %s is damaged or missing: delete %s/%[2]s and write it again.", ref.Noun(), ref.Name, ref.plural()))
+			found = append(found, fmt.Sprintf("The %s %s is damaged or missing, and has to be created again.", ref.Noun(), ref.Name),
+				fmt.Sprintf("To remove what is left of the %s first, run `vault delete MOUNT/%s`.", ref.Noun(), ref.Path()))
 		}
 	}
 	add := func(err error) {

@@ -177,7 +177,8 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 		users = slices.Insert(users, 0, user)
 	}
 	if len(users) == 0 {
-		return SignerTrial{[]string{account.NoTrialUser(name)}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+		advice := account.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
+		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 			return s.WithoutUser(clock.Now()), true
 		})
 	}
