@@ -38,8 +38,11 @@ func (t messageInput) reopened(d diagnosis, step string) diagnosis {
 	if t.verdict.byToken {
 		return d.do(step, t.checkCommand()).note("Until then, the identity domain may refuse new tokens.")
 	}
-	return d.do(step, t.target().release()).note(fmt.Sprintf(
-		"The engine notices that and logs in %s later, or at once if you release the hold.", formatDuration(t.Policy.UnlockDelay)))
+	when := "at its next check"
+	if t.Policy.UnlockDelay > 0 {
+		when = formatDuration(t.Policy.UnlockDelay) + " later"
+	}
+	return d.do(step, t.target().release()).note("The engine notices that and logs in " + when + ", or at once if you release the hold.")
 }
 
 func (t messageInput) mustChange() diagnosis {
@@ -207,8 +210,6 @@ func refusedLogins(n int) string {
 // formatDuration formats d as whole days, hours or minutes if possible.
 func formatDuration(d time.Duration) string {
 	switch {
-	case d == 0:
-		return "no time"
 	case d%Day == 0 && d > Day:
 		return fmt.Sprintf("%d days", d/Day)
 	case d%time.Hour == 0:

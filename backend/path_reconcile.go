@@ -42,7 +42,7 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 				"use_pending or use_previous (name the valid password), or adopt (store a password that was set by hand). Required.",
 		},
 		"password": {
-			Type: framework.TypeString, Description: "For adopt: the password that was set by hand in Oracle. Write-only.",
+			Type: framework.TypeString, Description: "For adopt: the password that is valid in Oracle, which may be the stored one. Write-only.",
 			DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 		},
 		"count_reset": {

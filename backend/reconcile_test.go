@@ -87,6 +87,22 @@ func TestOnlyReleaseIsRetriedAfterUnlockDelay(t *testing.T) {
 	}
 }
 
+// The action after an unexplained refusal asks for the valid password, which is the stored one if the account was only locked.
+func TestStoredPasswordCanBeAdoptedAfterUnlock(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+	before := m.Check()
+	action, _ := mounttest.ParseCommand(before["action"].(string))
+	action.Fields[action.Secret] = mounttest.Password
+	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+	m.Ok(action.Operation, action.Path, action.Fields)
+	mounttest.AssertFields(t, "adopted", m.Read("status/gl"), map[string]any{
+		"state": "ok", "credential_version": 1, "password_expiry_time": before["password_expiry_time"],
+	})
+}
+
 func TestOperatorLoginsStayWithinBudget(t *testing.T) {
 	t.Parallel()
 	for name, ask := range map[string]func(*mounttest.Mount) *logical.Response{
