@@ -4,7 +4,7 @@ func monitoring() chapter {
 	const agent = "oracle-financials-agent "
 	return chapter{title: "The agent monitors the integrations", steps: []step{
 		{
-			say: "Vault itself sends no notifications about these states. A separate program does, the agent. Its Vault policy allows it to " +
+			say: "Vault itself sends no notifications about these states, but the agent does. Its Vault policy allows it to " +
 				"read every state and to start checks, but not to read or choose passwords.",
 			run: agent + "policy", show: []string{"path"}, want: []string{`path "oracle-financials/report"`},
 		},

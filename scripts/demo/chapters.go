@@ -14,7 +14,7 @@ const opening = "Programs that talk to Oracle Fusion Financials log in as an int
 
 const closing = "Vault, the plugin and the simulator are stopped, and their files are deleted."
 
-const nextSteps = `make dev                      keeps the same Vault and simulator running for you
+const nextSteps = `make dev                      starts such a Vault and simulator for you to use
 docs/tutorial.md              leads you from there to an e-mail about a locked user
 docs/move-off-passwords.md    shows how to replace passwords by tokens
 `

@@ -125,12 +125,14 @@ func TestDemoShowsMainJob(t *testing.T) {
 func wantMainJob(t *testing.T, output string) {
 	t.Helper()
 	output = strings.Join(strings.Fields(output), " ")
+	output = strings.ReplaceAll(output, `"$`, `"`) // a variable in an action is no prompt
 	// Each pattern stays within the output of one command, which ends at the next prompt.
 	for part, pattern := range map[string]string{
 		"a refused write":    `\$ vault write \S+/integrations/gl-prod [^$]* nothing was stored`,
 		"a verified write":   `\$ vault write \S+/integrations/gl-prod [^$]* credential_version 1 [^$]*state ok`,
 		"a scheduled check":  `\$ vault read [^$]*/history/ap-prod [^$]*"actor": "engine", [^$]{0,80}"to_state": "locked"`,
 		"a reported lockout": `\$ vault read \S+/status/ap-prod [^$]* severity critical state locked`,
+		"a repair command":   `\$ vault read \S+/status/ap-prod action vault write \S+/reconcile/ap-prod`,
 		"an expiry warning":  `\$ vault read \S+/status/gl-prod [^$]* severity warning state expiring`,
 		"a reported expiry":  `\$ vault write -f \S+/check/gl-prod [^$]* severity critical state expired`,
 	} {

@@ -32,9 +32,9 @@ func expiring(f facts) chapter {
 			want: []string{"state expiring"},
 		},
 		{
-			say: "The status has a warning, and describes what to do.",
-			run: "vault read " + statusPath, show: []string{"state", "severity", "message", "days_until_expiry"},
-			want: []string{"state expiring", "severity warning", "days_until_expiry 9"},
+			say: "The status has a warning. Its message says what to do, and its action is the command for that, ready to paste.",
+			run: "vault read " + statusPath, show: []string{"state", "severity", "message", "action", "days_until_expiry"},
+			want: []string{"state expiring", "severity warning", "days_until_expiry 9", "vault patch " + integrationPath},
 		},
 		{
 			say: "The report counts the states of all integrations for monitoring systems.",
@@ -44,7 +44,7 @@ func expiring(f facts) chapter {
 }
 
 func expired(f facts) chapter {
-	status := []string{"state", "severity", "confidence", "message", "refused_logins", "held"}
+	status := []string{"state", "severity", "confidence", "message", "action", "refused_logins", "held"}
 	return chapter{title: "11 more days: Oracle refuses the login", steps: []step{
 		{say: "Nobody acts, and 11 more days pass. In Oracle the password has now expired.", run: simulator("clock advance 11d")},
 		{

@@ -99,6 +99,7 @@ func TestFault(t *testing.T) {
 		"exit code":   {step{}, "expected exit code 0, got 2"},
 		"not there":   {step{exit: 2, want: []string{"state expired"}}, `expected "state expired" in its output`},
 		"too little":  {step{exit: 2, rows: 3}, "expected 3 lines of output, got 2"},
+		"none shown":  {step{exit: 2, show: []string{"action"}}, `expected a line that begins with one of ["action"]`},
 	}
 	for name, test := range tests {
 		if got := test.step.fault(result); got != test.want {

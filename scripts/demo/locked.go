@@ -9,8 +9,11 @@ const (
 	lockedCheck       = stage.EngineName + "/check/ap-prod"
 )
 
+// lockedRepair is the command that the status offers while the user is locked.
+const lockedRepair = "vault write " + stage.EngineName + "/reconcile/ap-prod action=release"
+
 func locked(f facts) chapter {
-	verdict := []string{"state", "reason", "confidence", "message", "held", "refused_logins"}
+	verdict := []string{"state", "reason", "confidence", "message", "action", "held", "refused_logins"}
 	return chapter{title: "A scheduled check reports a lockout", steps: []step{
 		{
 			say: "Oracle answers 401 without a reason, whether the password is wrong or the user is locked, expired or disabled. The " +
@@ -45,7 +48,11 @@ func locked(f facts) chapter {
 			say: "Nobody asks for a check. The demo only reads the status, for about a minute at most, until the schedule has started one. " +
 				"A check queries the directory first. The directory confirms the lock, so the engine does not log in.",
 			run: "vault read " + lockedStatus, until: "state locked", show: append(verdict, "severity"),
-			want: []string{"state locked", "severity critical", "confidence confirmed", "refused_logins 0"},
+			want: []string{"state locked", "severity critical", "confidence confirmed", "refused_logins 0", "action " + lockedRepair},
+		},
+		{
+			say: "The agent, a separate program, shows the same status for people. It can also send it by e-mail.",
+			run: "oracle-financials-agent status ap-prod", exit: 2, want: []string{"AP_USER", lockedRepair},
 		},
 		{
 			say: "The integration returns to hourly checks.",

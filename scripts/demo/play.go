@@ -112,6 +112,9 @@ func (s step) fault(result stage.Result) string {
 			return fmt.Sprintf("expected %q in its output", want)
 		}
 	}
+	if kept, left := pick(splitLines(result.Stdout), s.show); len(kept) == 0 && left > 0 {
+		return fmt.Sprintf("expected a line that begins with one of %q", s.show)
+	}
 	if rows := strings.Count(strings.TrimSpace(result.Stdout), "\n") + 1; s.rows != 0 && rows != s.rows {
 		return fmt.Sprintf("expected %d lines of output, got %d", s.rows, rows)
 	}

@@ -46,9 +46,9 @@ func rotating(f facts) chapter {
 			want: []string{"state ok", "credential_version 4", "rotation_phase idle"},
 		},
 		{
-			say:  "The history shows both rotations.",
+			say:  "The history ends with both rotations.",
 			run:  "vault read -field=events -format=json " + stage.EngineName + "/history/gl-prod",
-			show: []string{`"kind": "rotation"`, `"credential_version": 4`}, want: []string{`"kind": "rotation"`},
+			show: []string{`"credential_version":`, `"kind":`}, want: []string{`"kind": "rotation"`},
 		},
 	}}
 }

@@ -51,7 +51,7 @@ func tokens(f facts) chapter {
 		},
 		{
 			say: "Oracle rejects the password, but the token of the same user works. No application reads this password, so it is only a warning.",
-			run: "vault write -f " + stage.EngineName + "/check/cm-prod", show: []string{"access", "severity", "reason", "message"},
+			run: "vault write -f " + stage.EngineName + "/check/cm-prod", show: []string{"access", "severity", "reason", "message", "action"},
 			want: []string{"severity warning", "reason password_logins_ended"},
 		},
 		{
