@@ -163,23 +163,24 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 			if result.Outcome != outcome {
 				continue
 			}
+			label := result.Name
 			if withMounts {
-				result.Name = result.Mount + "/" + result.Name
+				label = result.Mount + "/" + result.Name
 			}
-			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(result.Name), outcome, output.Line(result.Message))
+			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(label), outcome, output.Line(result.Message))
 			for _, warning := range result.Warnings {
-				warnings.add(warning, result.Name)
+				warnings.add(warning, withoutName(warning, result.Name), label)
 			}
-			actions.add(result.Action, result.Name)
+			actions.add(result.Action, result.Action, label)
 		}
 	}
 	_ = table.Flush() // a strings.Builder cannot fail
 	text.WriteString("\n")
-	for _, warning := range warnings.texts {
-		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warnings.names[warning])+": "+warning))
+	for _, warning := range warnings.all {
+		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warning.names)+": "+warning.text))
 	}
-	for _, action := range actions.texts {
-		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.Line(Abbreviate(actions.names[action])), output.Command(action))
+	for _, action := range actions.all {
+		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.Line(Abbreviate(action.names)), output.Command(action.text))
 	}
 	if len(summary) > 0 {
 		fmt.Fprintf(&text, "%s.\n", strings.Join(summary, ", "))
@@ -194,23 +195,40 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	return err
 }
 
-// sharedTexts collects distinct texts in the order of their first use, each with the names of the results that have it.
+// sharedTexts collects distinct texts in the order of their first use.
 type sharedTexts struct {
-	texts []string
-	names map[string][]string
+	all       []*sharedText
+	byPattern map[string]*sharedText
 }
 
-func (s *sharedTexts) add(text, name string) {
+// sharedText is a text with the names of the results that have it.
+type sharedText struct {
+	text  string
+	names []string
+}
+
+// add records that the named result has text. Different texts with the same pattern are replaced by that pattern.
+func (s *sharedTexts) add(text, pattern, name string) {
 	if text == "" {
 		return
 	}
-	if s.names == nil {
-		s.names = map[string][]string{}
+	if s.byPattern == nil {
+		s.byPattern = map[string]*sharedText{}
 	}
-	if s.names[text] == nil {
-		s.texts = append(s.texts, text)
+	shared := s.byPattern[pattern]
+	switch {
+	case shared == nil:
+		shared = &sharedText{text: text}
+		s.all, s.byPattern[pattern] = append(s.all, shared), shared
+	case shared.text != text:
+		shared.text = pattern
 	}
-	s.names[text] = append(s.names[text], name)
+	shared.names = append(shared.names, name)
+}
+
+// withoutName returns text with NAME at the end of each Vault path that ends in name.
+func withoutName(text, name string) string {
+	return strings.NewReplacer("/"+name+" ", "/NAME ", "/"+name+"`", "/NAME`").Replace(text)
 }
 
 // Abbreviate joins the first five names, and counts the rest.
