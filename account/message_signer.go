@@ -125,7 +125,7 @@ func DirectoryFailure(directory string, answer oracle.Answer) string {
 	advice := "look at the state of the directory " + directory
 	switch {
 	case answer.Outcome.MayLackPrivilege():
-		advice = "allow its client to manage certificates, with the app role Identity Domain Administrator"
+		advice = "allow its client to manage certificates, with the app role Security Administrator"
 	case answer.Outcome == oracle.Refused:
 		advice = "the domain refuses its client's login, so store the current client_secret in the directory " + directory
 	case answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Timeout:
