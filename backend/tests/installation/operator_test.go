@@ -134,7 +134,11 @@ func (w *world) paste(name string, c mounttest.Command) {
 	case c.Secret != "":
 		c.Fields[c.Secret] = w.newSecret(name, c)
 	}
-	w.run(c.Operation, c.Path, c.Fields)
+	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
+	if err != nil && strings.Contains(err.Error(), "try again after") {
+		w.tried[c.Line]--
+	}
+	w.repairDirectory(err)
 }
 
 // newSecret sets the secret that a command asks for in Oracle, and returns it.
@@ -152,12 +156,16 @@ func (w *world) newSecret(name string, c mounttest.Command) string {
 	return w.setByHand(w.readStatus("integrations/" + name).Username)
 }
 
-// run sends a request. If it fails because of a directory, the person follows that directory's advice.
+// run sends a request that may fail.
 func (w *world) run(operation logical.Operation, path string, data fields) {
-	if _, err := w.asPerson(operation, path, data); err != nil {
-		if directory := directoryInError.FindStringSubmatch(err.Error()); directory != nil {
-			w.follow("", w.readStatus("directories/"+directory[1]))
-		}
+	_, err := w.asPerson(operation, path, data)
+	w.repairDirectory(err)
+}
+
+// repairDirectory follows the advice of the directory that err names, if any.
+func (w *world) repairDirectory(err error) {
+	if directory := directoryInError.FindStringSubmatch(fmt.Sprint(err)); directory != nil {
+		w.follow("", w.readStatus("directories/"+directory[1]))
 	}
 }
 

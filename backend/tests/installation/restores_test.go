@@ -4,7 +4,6 @@ package installation_test
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -54,7 +53,7 @@ func (w *world) restoreAfterRotations() {
 		w.configure(write, "directories/fusion/rotate", nil)
 		w.advance(time.Minute)
 		w.start(w.copyOf(snapshot))
-		if _, err := w.asPerson(write, "rotate/gl", nil); err == nil || !strings.Contains(err.Error(), "directories/fusion") {
+		if _, err := w.asPerson(write, "rotate/gl", nil); err == nil || !directoryInError.MatchString(err.Error()) {
 			w.fail("guarantee 3: Oracle refuses the directory's own password, and rotate/ answers: %v", err)
 		}
 		w.wantTrueStatus(1)
