@@ -211,10 +211,10 @@ func tokenFields(s estate.Status) []field {
 
 // furtherAdvice returns the advice for a standby or token, without what the view already shows for s itself.
 func furtherAdvice(s estate.Status, message, action string, warnings []string) []field {
-	var fields []field
-	if !strings.Contains(s.Message, message) {
-		fields = append(fields, field{text: message})
-	}
+	unsaid := slices.DeleteFunc(strings.SplitAfter(message, ". "), func(sentence string) bool {
+		return strings.Contains(s.Message, strings.TrimSpace(sentence))
+	})
+	fields := []field{{text: strings.Join(unsaid, "")}}
 	if action != s.Action {
 		fields = append(fields, field{text: action, command: true})
 	}

@@ -75,6 +75,9 @@ func TestViewAgreesWithState(t *testing.T) {
 		"standby with the same action": {
 			warning, account.StateOK, `"action":"repair B","standby":{"state":"locked","severity":"critical","action":"repair B"}`, "repair B", "B: ok",
 		},
+		"standby with the same diagnosis": {
+			warning, account.StateOK, `"standby":{"state":"locked","severity":"critical","message":"What to do about gl. Wait."}`, " Wait.\n", "gl. Wait",
+		},
 		"token with further advice": {
 			warning, account.StateOK, `"token":{"state":"rejected","severity":"critical","warnings":["repair fin"]}`, "repair fin\n", "no password",
 		},
