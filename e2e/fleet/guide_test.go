@@ -54,11 +54,12 @@ type company struct {
 
 func newCompany(t *testing.T) *company {
 	c := &company{shell: newShell(t, "2"), pods: map[string]*oraclesim.Server{}, users: map[string]user{}}
+	c.tokens["operator and import"] = c.tokens["operator"] // The shell's operator has both policies.
 	c.values = []string{
 		"oracle-financials/", c.Path + "/", "secret/", c.kv + "/", "allowed_usernames=", "ca_cert=@ca.pem allowed_usernames=",
 		" import ", " import --set ca_cert=@ca.pem ",
 	}
-	sheet, authorities := "\uFEFFProduction users;;\r\n\r\nAccount;Password;Owner\r\n", ""
+	sheet, authorities := "\uFEFFProduction users;;\r\n\r\nAccount;Password;Modules;Owner\r\n", ""
 	for name, count := range map[string]int{"dev": 30, "test": 30, "prod": 40} {
 		secret := e2etest.NewPassword()
 		pod, err := oraclesim.Start(oraclesim.Config{Domain: true, Clients: []oraclesim.Client{{ID: "1b2c3d", Secret: secret}}})
@@ -75,12 +76,17 @@ func newCompany(t *testing.T) *company {
 				age = 72 // due for rotation under the guide's policy
 			}
 			u := oraclesim.User{Name: fmt.Sprintf("INT_%d", i), Password: e2etest.NewPassword(), PasswordSet: time.Now().AddDate(0, 0, -age)}
+			modules := "GL,AP"
+			if i%2 == 1 { // The import refuses this user unless it reads the modules from the source.
+				modules, u.Access = "AP", map[oraclesim.Module]oraclesim.Access{oraclesim.Payables: oraclesim.AccessGranted}
+			}
 			e2etest.MustDo(t, pod.Pod().AddUser(u))
 			c.users[fmt.Sprintf("%s-int_%d", name, i)] = user{u, pod, age > 10}
 			if name == "prod" {
-				sheet += u.Name + ";" + u.Password + ";Treasury\r\n"
+				sheet += u.Name + ";" + u.Password + ";" + modules + ";Treasury\r\n"
 			} else {
-				c.put("2", fmt.Sprintf("oracle/%s/int_%d", name, i), e2etest.Fields{"url": pod.URL(), "username": u.Name, "password": u.Password})
+				login := e2etest.Fields{"url": pod.URL(), "username": u.Name, "password": u.Password, "modules": modules}
+				c.put("2", fmt.Sprintf("oracle/%s/int_%d", name, i), login)
 			}
 		}
 	}
@@ -105,7 +111,7 @@ func (c *company) trustSigners() {
 
 // opens reports whether the pod accepts a token, or without one the user's original password.
 func (u user) opens(t *testing.T, token string) bool {
-	request, err := http.NewRequest(http.MethodGet, u.pod.URL()+"/fscmRestApi/resources/latest/ledgersLOV?limit=1", nil)
+	request, err := http.NewRequest(http.MethodGet, u.pod.URL()+"/fscmRestApi/resources/latest/invoices?limit=1", nil)
 	e2etest.MustDo(t, err)
 	request.SetBasicAuth(u.Name, u.Password)
 	if token != "" {

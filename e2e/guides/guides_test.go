@@ -28,17 +28,14 @@ const (
 func TestGuidesInOrder(t *testing.T) {
 	t.Parallel()
 	r := newReader(t, vaultdev.StartDev)
-	r.install()
-	policies, setup := cut(t, r.steps("docs/setup.md"), "Allow your pods")
-	r.follow(asInstaller(policies))
-	r.wantIn(r.follow(setup), r.password)
+	r.setUp()
 	r.follow(r.steps("docs/oracle-administrator.md"))
 	r.follow(r.steps("docs/directories.md"))
 	r.rotate()
-	r.follow(r.steps("docs/lockout-guard.md"))
 	r.moveOffPasswords()
 	r.useProxy()
 	r.renewKey()
+	r.follow(r.steps("docs/audit.md"))
 	r.run("agent", "oracle-financials-agent status") // Exits with 0 only if everything is ok.
 	for _, user := range r.oracle.Pod().States() {
 		if n := e2etest.Refusals(r.oracle, user.Name); n > 0 {
@@ -55,6 +52,14 @@ func TestGuidesInOrder(t *testing.T) {
 // install registers and mounts the plugin. The programs are on the reader's PATH already.
 func (r *reader) install() {
 	r.follow(section(r.t, readSteps(r.t, installPage, installer), "Register the plugin"))
+}
+
+// setUp installs the plugin and follows the setup page, which writes the Vault policies and stores gl-prod.
+func (r *reader) setUp() {
+	r.install()
+	policies, setup := cut(r.t, r.steps("docs/setup.md"), "Allow your pods")
+	r.follow(asInstaller(policies))
+	r.wantIn(r.follow(setup), r.password)
 }
 
 // steps returns the steps of a guide. Those that name no role run without a Vault token.

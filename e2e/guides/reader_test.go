@@ -117,10 +117,13 @@ func (r *reader) createFiles() {
 	e2etest.MustDo(r.t, os.WriteFile(filepath.Join(r.dir, "ca.pem"), r.oracle.CACertPEM(), 0o600))
 }
 
-// token returns a Vault token with the role's policy, which the setup page must have written.
+// token returns a Vault token with the role's policy, which the setup page must have written. The role "A and B" has both policies.
 func (r *reader) token(role string) string {
 	if _, found := r.tokens[role]; !found {
-		request := &api.TokenCreateRequest{Policies: []string{"oracle-financials-" + role}}
+		request := &api.TokenCreateRequest{}
+		for name := range strings.SplitSeq(role, " and ") {
+			request.Policies = append(request.Policies, "oracle-financials-"+name)
+		}
 		created, err := r.vault.Client().Auth().Token().CreateWithContext(r.t.Context(), request)
 		e2etest.MustDo(r.t, err)
 		r.tokens[role] = created.Auth.ClientToken
