@@ -141,6 +141,24 @@ func TestEveryCommandWorks(t *testing.T) {
 	}
 }
 
+// TestGreetingServesScripts does what a script does that starts the program and reads only its output.
+func TestGreetingServesScripts(t *testing.T) {
+	t.Parallel()
+	d := start(t, os.Args[0])
+	script := strings.Join(regexp.MustCompile(`(?m)^  (export|cd) .*\n`).FindAllString(d.text, -1), "") +
+		"vault read oracle-financials/creds/gl-prod\noracle-financials-sim user show API_USER "
+	control := regexp.MustCompile(`--control \S+`).FindString(d.text)
+	if !strings.Contains(script, "VAULT_ADDR=") || control == "" {
+		t.Errorf("the greeting lacks Vault's address or the control port:\n%s", d.text)
+	} else if out, err := exec.CommandContext(t.Context(), "/bin/sh", "-euc", script+control).CombinedOutput(); err != nil {
+		t.Errorf("%v\n%s", err, out)
+	}
+	if err := d.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	d.end(t)
+}
+
 // `go run` exits on SIGTERM without passing the signal on.
 func TestEndsWithParentProcess(t *testing.T) {
 	t.Parallel()

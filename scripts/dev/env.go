@@ -6,9 +6,9 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
@@ -17,28 +17,29 @@ const pageAddress = "127.0.0.1:9720"
 
 // envScript returns the shell commands that prepare a terminal for docs/tutorial.md and docs/move-off-passwords.md.
 func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
-	variables := slices.Concat(s.Variables(), []string{
-		"POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost", "CA=" + stage.CAFile,
-		"ORACLE_USER=" + tutorialUser, "DIRECTORY_CLIENT=" + directoryClient,
-		"SMTP_SERVER=" + smtpServer, "SMTP_TLS=none", "SMTP_USER=", "MAIL_FROM=vault@example.com", "MAIL_TO=you@example.com",
-		"CLIENT_ID=" + stage.Application, "SCOPE=" + s.Scope(),
-	})
+	lines := [][]string{
+		s.Variables(),
+		{"POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost"},
+		{"CA=" + stage.CAFile, "ORACLE_USER=" + tutorialUser, "DIRECTORY_CLIENT=" + directoryClient, "CLIENT_ID=" + stage.Application},
+		{"SCOPE=" + s.Scope()},
+		{"SMTP_SERVER=" + smtpServer, "SMTP_TLS=none", "SMTP_USER=", "MAIL_FROM=vault@example.com", "MAIL_TO=you@example.com"},
+	}
 	if taken(ctx, pageAddress) {
-		variables = append(variables, "ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0")
+		lines = append(lines, []string{"ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0"})
 	}
 	var script strings.Builder
-	script.WriteString("# make dev wrote this file, and deletes it when it ends.\n")
 	script.WriteString("unset VAULT_AGENT_ADDR VAULT_NAMESPACE\n") // they would direct commands to another Vault
-	for _, variable := range variables {
-		name, value, _ := strings.Cut(variable, "=")
-		fmt.Fprintf(&script, "export %s=%s\n", name, quote(value))
+	for _, variables := range lines {
+		script.WriteString("export")
+		for _, variable := range variables {
+			name, value, _ := strings.Cut(variable, "=")
+			fmt.Fprintf(&script, " %s=%s", name, shell.Quote(value))
+		}
+		script.WriteString("\n")
 	}
-	fmt.Fprintf(&script, "export PATH=%s:\"$PATH\"\ncd %s\n", quote(s.BinDir()), quote(s.WorkDir()))
+	fmt.Fprintf(&script, "export PATH=%s:\"$PATH\"\ncd %s\n", shell.Quote(s.BinDir()), shell.Quote(s.WorkDir()))
 	return script.String()
 }
-
-// quote returns text as one word of a shell.
-func quote(text string) string { return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'" }
 
 // taken reports whether a server cannot listen on the address.
 func taken(ctx context.Context, address string) bool {

@@ -11,6 +11,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
@@ -27,16 +28,20 @@ const commandsFile = "commands.txt"
 //go:embed commands.txt
 var commands []byte
 
+// greeting is also read by scripts, which evaluate the indented export and cd lines and take the address after --control.
 const greeting = `
-Vault        %s, with the engine at %s/
-Oracle       %s, simulated
+Vault        %s, with the engine at %s/ and the example gl-prod
+Oracle       %s, simulated, with --control %s
 Mail server  %s, which shows mail here and adds it to %s
 
+The file %s holds these commands, so you need not copy them:
+
+%s
 In a second terminal, enter this line. Then follow docs/tutorial.md from step 2.
 
-    source %s
+    source %[7]s
 
-It changes to a temporary folder, where %s has more to try.
+It changes to a temporary folder, where %[9]s has more to try.
 Ctrl-C stops all servers and deletes their files.
 `
 
@@ -83,7 +88,9 @@ func serve(ctx context.Context, out io.Writer, envFile string) (err error) {
 	}
 	defer func() { err = errors.Join(err, removeEnv(envFile, script)) }()
 
-	fmt.Fprintf(out, greeting, s.VaultAddress(), stage.EngineName, s.OracleURL(), smtpServer, inboxFile, envFile, commandsFile)
+	indented := regexp.MustCompile(`(?m)^.`).ReplaceAllString(script, "  $0")
+	fmt.Fprintf(out, greeting, s.VaultAddress(), stage.EngineName, s.OracleURL(), s.ControlAddress(), smtpServer, inboxFile,
+		envFile, indented, commandsFile)
 	select {
 	case <-ctx.Done():
 		return nil
@@ -94,7 +101,7 @@ func serve(ctx context.Context, out io.Writer, envFile string) (err error) {
 	}
 }
 
-// prepare mounts the engine, which stays empty, and creates the users and the client in Oracle. API_USER has one privilege too many.
+// prepare mounts the engine, creates the users and the client in Oracle, and stores gl-prod, whose user has one privilege too many.
 func prepare(ctx context.Context, s *stage.Stage) error {
 	if err := s.Mount(ctx); err != nil {
 		return err
@@ -109,5 +116,8 @@ func prepare(ctx context.Context, s *stage.Stage) error {
 		simulator+"client add "+directoryClient+" --roles user_administrator,security_administrator --secret-file "+stage.ClientSecretFile,
 		// A reader of the tutorial would otherwise have to wait for an hour after the unlock.
 		simulator+"switch set no_api_lock_lag=true",
+		"vault write oracle-financials/config allowed_hosts=localhost",
+		"vault write oracle-financials/integrations/gl-prod server_url="+s.OracleURL()+" username=API_USER password=@"+stage.PasswordFile+
+			" ca_cert=@"+stage.CAFile+" modules=GL,AP",
 	)
 }

@@ -62,7 +62,7 @@ func (s *Stage) RunAll(ctx context.Context, lines ...string) error {
 func (s *Stage) Variables() []string {
 	return []string{
 		"VAULT_ADDR=" + s.VaultAddress(), "VAULT_TOKEN=" + s.RootToken(),
-		"ORACLE_FINANCIALS_SIM_CONTROL=" + strings.TrimPrefix(s.oracle.control, "http://"),
+		"ORACLE_FINANCIALS_SIM_CONTROL=" + s.ControlAddress(),
 	}
 }
 

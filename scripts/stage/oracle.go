@@ -149,6 +149,9 @@ func (o *oracle) stop() error {
 // OracleURL returns the pod's address.
 func (s *Stage) OracleURL() string { return s.oracle.url }
 
+// ControlAddress returns the host and port at which the simulator takes commands.
+func (s *Stage) ControlAddress() string { return strings.TrimPrefix(s.oracle.control, "http://") }
+
 // DomainURL returns the address of the pod's identity domain.
 func (s *Stage) DomainURL() string { return s.oracle.domain }
 
