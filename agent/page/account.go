@@ -69,7 +69,7 @@ func outdate(facts []fact) {
 // an item that only a login can pass is shown as a past result.
 func (s details) items(loginWorks bool) []checkItem {
 	words := map[string]string{
-		"account_active": "The account is not locked, inactive or expired", "role_assigned": "A role is assigned",
+		"account_active": "The account is usable", "role_assigned": "A role is assigned",
 		"rest_privilege": "The user can use the REST API", "api_tested": "A REST call succeeds",
 		"modules_accessible": "Every selected module is available", "base_url_confirmed": "The server address is correct",
 	}
@@ -111,7 +111,7 @@ func moduleLines(r row) []moduleLine {
 	}
 	var lines []moduleLine
 	for _, code := range codes {
-		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not checked yet", Tone: toneUnknown}
+		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not known", Tone: toneUnknown}
 		if m, asked := r.Modules[code]; asked {
 			l.Result, l.HTTP, l.Probe = resultWords(m.Result), m.HTTPStatus, m.Probe
 			switch {

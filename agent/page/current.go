@@ -86,13 +86,17 @@ func steps() []estate.Step {
 	return append([]estate.Step{stepRepair}, estate.Steps()...)
 }
 
+// needsWorkingToken reports whether an integration reaches the step only after its token has worked.
+func needsWorkingToken(step estate.Step) bool {
+	return step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
+}
+
 // stepOf returns the next step of the move to tokens. It returns stepRepair in place of a step that says that the token works while
 // applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
 func stepOf(r row, now time.Time) estate.Step {
 	step := r.NextStep(now)
-	tokenWorks := step == estate.StepReaders || step == estate.StepWait || step == estate.StepRemove || step == estate.StepDone
 	failing := r.Critical() || needsAttention(r) && !loginWorks(r)
-	if tokenWorks && failing && r.Reason != account.ReasonPasswordsEnded {
+	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordsEnded {
 		return stepRepair
 	}
 	return step

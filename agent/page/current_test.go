@@ -104,3 +104,20 @@ func TestAgeOfStateIsNotShownAsAgeOfProblem(t *testing.T) {
 		}
 	}
 }
+
+func TestLockOfPasswordAndTokenHasOneCommand(t *testing.T) {
+	lock := pagetest.Because(account.ReasonLocked)
+	gl := readyToRetire().With(lock).With(fields{"action": "release", "token": lock.With(fields{"action": "check"})})
+	if got := byClass(fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl"), "command"); len(got) != 1 {
+		t.Errorf("the page has %d commands", len(got))
+	}
+}
+
+func TestTokenCountsAsWorkingDespiteExpiryButNotDespiteLock(t *testing.T) {
+	for reason, want := range map[account.Reason]string{account.ReasonExpired: "1", account.ReasonLocked: "0"} {
+		v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", nil, readyToRetire().With(pagetest.Because(reason)))))
+		if got := v.Move.Figures[0].Count; got != want {
+			t.Errorf("%s: %s tokens work, want %s", reason, got, want)
+		}
+	}
+}

@@ -70,6 +70,9 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	if r.Access != "" {
 		step := adviceOf(r, now, len(r.Usage.Readers))
 		step.Action.Plain = step.Action.Plain || r.Action != "" || needsAttention(r) // a repair comes before the move
+		if step.aboutToken() && r.Token.Reason == r.Reason {
+			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
+		}
 		v.Step = &step
 	}
 	if c := r.RolesChange; c != nil {

@@ -48,7 +48,7 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 			"Last accepted login 23 Nov 2026, 07:41",
 		},
 		"Modules":   {"GL General Ledger", "11.13.18.05/ledgersLOV?limit=1", "AR Receivables"},
-		"Checklist": {"inactive or expired fail", "A role is assigned pass", "Every selected module is available unknown"},
+		"Checklist": {"The account is usable fail", "A role is assigned pass", "Every selected module is available unknown"},
 		"Last data from the directory": {
 			"Locked yes", "Expired no", "Login attempts 5", "Lock reason failed_logins", "Locked since 23 Nov 2026, 08:54",
 			"Observed 23 Nov 2026, 09:19",

@@ -67,13 +67,17 @@ const (
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	counts, readers := map[estate.Step]int{}, map[readerID]int{}
-	known, passwords, read := 0, 0, 0
+	known, passwords, read, withToken := 0, 0, 0, 0
 	for _, r := range all {
 		if r.Access == "" {
 			continue
 		}
 		known++
-		counts[stepOf(r, now)]++
+		step := stepOf(r, now)
+		counts[step]++
+		if needsWorkingToken(step) || step == stepRepair && aboutPassword(r.Reason) {
+			withToken++
+		}
 		if r.Access == account.AccessToken {
 			continue
 		}
@@ -88,7 +92,6 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		return nil
 	}
 	done := counts[estate.StepDone]
-	withToken := done + counts[estate.StepReaders] + counts[estate.StepWait] + counts[estate.StepRemove]
 	m := move{
 		Figures: []figure{
 			{Count: formatInt(withToken), Of: formatInt(known), Word: "integrations have a working token"},

@@ -42,11 +42,14 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		n.More = len(still) - len(n.Readers)
 	}
 	n.Message, n.Action = stepAdvice(r, n.Step)
-	if n.Step == estate.StepToken || n.Step == estate.StepVerify {
+	if n.aboutToken() {
 		n.Warnings = r.Token.Warnings
 	}
 	return n
 }
+
+// aboutToken reports whether the advice is the engine's diagnosis of the token.
+func (a advice) aboutToken() bool { return a.Step == estate.StepToken || a.Step == estate.StepVerify }
 
 // stepAdvice returns what to do at a step, and the command for it.
 func stepAdvice(r row, step estate.Step) (string, command) {

@@ -63,8 +63,8 @@ func fleet(t testing.TB) pagetest.Agent {
 			case pod.name == "test":
 				user = user.With(fields{
 					"state": "rejected", "severity": "critical", "reason": "password_set_elsewhere", "state_since": pagetest.In(-47 * time.Minute),
-					"message": fmt.Sprintf("Oracle refused the login on %s, because another password was set for %s on %s, by somebody else. "+
-						"Let the directory set a new password.", pagetest.In(-47*time.Minute), user["username"], pagetest.In(-3*time.Hour)),
+					"message": fmt.Sprintf("Oracle refused the login of %s on %s. Somebody set another password on %s. "+
+						"Let the directory set a new password.", user["username"], pagetest.In(-47*time.Minute), pagetest.In(-3*time.Hour)),
 					"action": "vault write -f oracle-financials/rotate/" + name,
 				})
 			case pod.name == "dev":
@@ -123,14 +123,15 @@ func fleetProblems() map[int]fields {
 			". Rotate it when all applications read it from Vault.", vault.Write("rotate/ap-us-prod")).
 			With(fields{"password_expiry_time": pagetest.In(5 * day)}),
 		3: problem(account.ReasonRefused, 3*time.Hour, "Oracle refused the login of svc_cm_us_prod on "+pagetest.In(-3*time.Hour)+
-			" without a reason: the password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required. "+
+			" and gave no reason. The password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required. "+
 			"Look at the account in Fusion's Security Console, unlock it if necessary, then enter the valid password.",
 			shell.WithSecret("Password", vault.Write("reconcile/cm-us-prod", "action=adopt", "password=-"))).
 			With(fields{"directory": nil, "directory_view": nil, "warnings": []string{
 				"If the stored password is right and you only had to repair the account, run `" + vault.Write("reconcile/cm-us-prod", "action=release") + "`.",
 			}}),
-		4: problem(account.ReasonModuleForbidden, 2*day, "The login works, but svc_fa_us_prod has no privilege for FA (Fixed Assets). "+
-			"Grant the privilege, set probes to a resource that the user may read, or deselect the module.", vault.Write("check/fa-us-prod")),
+		4: problem(account.ReasonModuleForbidden, 2*day, "The login works, but svc_fa_us_prod has no privilege for AP (Payables), the resource "+
+			"invoices, which needs AP_VIEW_PAYABLES_INVOICE_PRIV. Grant the privilege, set probes to a resource that the user may read, or deselect "+
+			"the module.", vault.Write("check/fa-us-prod")),
 		6: problem(account.ReasonForeignFailures, 35*time.Minute, "The login works, but Oracle refused 2 logins with the user svc_ap_emea_prod "+
 			"that the engine did not send. Find the client that uses another password before it locks the account. "+
 			"Failed logins left before the account locks: 3.", ""),
@@ -141,7 +142,10 @@ func fleetProblems() map[int]fields {
 			With(fields{"warnings": []string{"By the domain's rules, the lock ends on " + pagetest.In(23*time.Hour) + " at the latest."}}),
 		17: problem(account.ReasonExpired, 5*time.Hour, "The directory domain-prod reported on "+seen+
 			" that the password of svc_ar_uk_prod has expired. Let the directory set a new password.", vault.Write("rotate/ar-uk-prod")).
-			With(fields{"last_success_time": pagetest.In(-6 * time.Hour), "directory_view": fields{"observed_time": seen, "locked": false, "expired": true}}),
+			With(fields{
+				"last_success_time": pagetest.In(-6 * time.Hour), "directory_view": fields{"observed_time": seen, "locked": false, "expired": true},
+				"next_rotation_time": nil, "checklist": fields{"account_active": "fail", "api_tested": "fail"},
+			}),
 	}
 }
 
