@@ -101,10 +101,15 @@ func (t messageInput) neverChecked() diagnosis {
 			clock.Stamp(status.PasswordSet)))
 	}
 	switch decision := Allow(t.Ledger, t.Policy, ByEngine, t.now); {
-	case decision.Denial == Allowed || !decision.Until.IsZero():
+	case decision.Denial == Allowed || decision.Denial == DenyInFlight:
 		return d.do(scheduled, t.checkCommand())
 	case decision.Denial == DenyUnable:
 		return t.noSuchUser().after(d.causes[0])
+	case decision.Until.IsZero():
+	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == Allowed:
+		return d.do("The engine logs in after "+clock.Stamp(decision.Until)+", or at once if you release the hold.", t.target().release())
+	default:
+		return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(decision.Until)+"; the engine verifies it then.", "")
 	}
 	return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
 }

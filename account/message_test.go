@@ -69,8 +69,9 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]string{"by an administrator. Find out why, then unlock"},
 			"wrong password",
 		},
-		"locked by a reset": {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
-		"inactive":          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
+		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
+		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
+		"inactive":                          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
 			[]string{"must change the password", "erp/integrations/gl password=-)>"},
@@ -157,7 +158,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"never verified": {[]accounttest.Change{never}, []string{"The next scheduled check", "<vault write -f erp/check/gl>"}, ""},
 		"never verified, held": {
 			[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword},
-			[]string{"The next scheduled check"},
+			[]string{"The engine logs in after 2026-03-03T07:00:00Z", "<vault write erp/reconcile/gl action=release>"},
 			"",
 		},
 		"never verified, spent": {

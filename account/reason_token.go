@@ -51,13 +51,9 @@ func (t messageInput) signer() signerInput {
 func (t messageInput) unusedPassword() diagnosis {
 	v := passwordVerdict(t.Snapshot, t.now)
 	v.Expiry = t.Expiry()
-	password := inputFor(t.Snapshot, v, t.now).ofReason()
-	d := diagnosis{causes: password.causes}.after("Tokens work; the password does not, but nobody has read it for 35 days.").
-		do("Remove the password, or repair it.", removalCommand(t.Snapshot))
-	if password.action == "" {
-		return d.note(password.step)
-	}
-	return d.note(orRun("The password can be repaired too. "+password.step+" For that", password.action))
+	return inputFor(t.Snapshot, v, t.now).ofReason().
+		after("Tokens work, but the password does not; nobody has read it in the last 35 days.").
+		note(orRun("If no application needs the password any more", removalCommand(t.Snapshot)))
 }
 
 // passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
