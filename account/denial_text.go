@@ -62,12 +62,12 @@ func (o Owner) Denied(d Decision, side Side) string {
 		remedy = ", then run `" + t.releaseFromZero() + "`"
 	case DenyRejected:
 		remedy = "; if this one is right and the account was unlocked since, store it with verify_connection=false, then run `" + t.release() + "`"
-	case DenyLocked, DenyLastAttempt:
+	case DenyLastAttempt:
 		if o.Kind == OwnerIntegration {
 			return Denied(d) + "; if the directory is wrong, remove it with `" + t.mount.Patch(t.entry, "directory=null") + "`"
 		}
 		remedy = o.statusAdvice()
-	case DenyUnable, DenyRotating:
+	case DenyLocked, DenyUnable, DenyRotating:
 		remedy = o.statusAdvice()
 	}
 	if remedy != "" && side == "" {

@@ -118,6 +118,11 @@ func (t messageInput) neverChecked() diagnosis {
 // the action is one that works whether or not the password has changed.
 func (t messageInput) refused() diagnosis {
 	user, when := t.Integration.Username, refusedOn(t.Snapshot, t.record)
+	if r := t.Integration.Rotation; r.Phase == PhaseSent && !r.Pair && t.now.Before(r.Deadline) {
+		// The directory may already describe the new password, so it does not explain the refusal.
+		return because(fmt.Sprintf("Oracle refused the login of %s on %s.", user, when)).
+			do("A rotation is replacing that password, so wait for its result.", "")
+	}
 	d := because("The password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required.")
 	if t.pointsToSignOnPolicy() {
 		d = because(fmt.Sprintf("The directory %s counted no failed login, which points to a sign-on policy that asks for a second factor (MFA).",

@@ -41,6 +41,9 @@ func (t messageInput) reopened(d diagnosis, step string) diagnosis {
 	if t.verdict.byToken {
 		return d.do(step, t.checkCommand()).note("Until then, the identity domain may refuse new tokens.")
 	}
+	if t.now.Before(t.Integration.PausedUntil) {
+		return d.do(step, t.target().release()).note("Checks are paused, so the engine notices that only if you release the hold.")
+	}
 	when := "at its next check"
 	if t.Policy.UnlockDelay > 0 {
 		when = formatDuration(t.Policy.UnlockDelay) + " later"
@@ -83,7 +86,7 @@ func (t messageInput) foreignLogins() diagnosis {
 	}
 	d := because(fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
-		do("Find the client that uses another password before it locks the account.", "")
+		do("Find the client that sends an old or wrong password before it locks the account.", "")
 	if left, known := t.Ledger.attemptsLeft(); known {
 		return d.note(fmt.Sprintf("Failed logins left before the account locks: %d.", left))
 	}

@@ -69,6 +69,9 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]string{"by an administrator. Find out why, then unlock"},
 			"wrong password",
 		},
+		"locked, and paused": {
+			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"Checks are paused"}, "1h later",
+		},
 		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
 		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
 		"inactive":                          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
@@ -247,7 +250,7 @@ func TestDenied(t *testing.T) {
 		account.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
 		account.DenyUnanswered:   "action=release",
 		account.DenyRejected:     "verify_connection=false",
-		account.DenyLocked:       "`vault patch MOUNT/integrations/gl directory=null`",
+		account.DenyLocked:       "`vault read MOUNT/status/gl`",
 		account.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
 		account.DenyUnable:       "`vault read MOUNT/status/gl`",
 		account.DenyUnlocked:     "unlock_delay",
@@ -379,6 +382,14 @@ func TestRotationMessages(t *testing.T) {
 			[]accounttest.Change{rotatesMonthly, afterTenFailures},
 			[]string{"the pod did not answer the query about the user"},
 			"directories/",
+		},
+		"refused, and being replaced": {
+			[]accounttest.Change{
+				withRefusals(1), accounttest.WithView(accounttest.Counted(0)), inPhase(account.PhaseSent),
+				withRotation(func(r *account.RotationStatus) { r.Deadline = accounttest.Start.Add(accounttest.Shortly + time.Second) }),
+			},
+			[]string{"wait for its result. <>"},
+			"MFA",
 		},
 		"refused, and nothing else is kept": {[]accounttest.Change{refused}, []string{"enter the valid password"}, "use_"},
 		"refused, and one is kept": {

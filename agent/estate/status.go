@@ -39,6 +39,7 @@ type Status struct {
 
 	Rules        Rules      `json:"rules"`
 	Expiry       *time.Time `json:"password_expiry_time"`
+	SetSource    string     `json:"password_set_source"`
 	ExpiryDays   *int       `json:"days_until_expiry"`
 	LastCheck    *time.Time `json:"last_check_time"`
 	LastSuccess  *time.Time `json:"last_success_time"`

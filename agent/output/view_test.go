@@ -55,6 +55,7 @@ func TestViewAgreesWithState(t *testing.T) {
 		state               account.State
 		fields, has, hasNot string
 	}{
+		"age assumed":         {ok, account.StateOK, expiry + `"password_set_source":"assumed"`, "or earlier", "expired"},
 		"expired early":       {critical, account.StateExpired, expiry + `"reason":"password_expired"`, "expired", "77d"},
 		"replaced in Oracle":  {critical, account.StateRejected, expiry + `"reason":"password_set_elsewhere"`, "rejected", "77d"},
 		"certificate expired": {critical, account.StateExpired, expiry + token + `"reason":"certificate_expired"`, "3d ago", "77d"},

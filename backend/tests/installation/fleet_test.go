@@ -63,8 +63,10 @@ func (w *world) movePod() {
 		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
 	}
 	w.configure(write, "moves/pod", fields{"server_url": from, "new_server_url": w.podURL})
+	approved, err := w.asPerson(read, "moves/pod", nil)
+	w.must(err)
 	for range 2 {
-		answer, err := w.asPerson(write, "move/pod", nil)
+		answer, err := w.asPerson(write, "move/pod", fields{"id": approved.Data["id"]})
 		w.must(err)
 		w.note("%v", answer.Data)
 		if !strings.Contains(fmt.Sprint(answer.Data), "only one may run at a time") {
