@@ -114,7 +114,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	if err != nil {
 		return s, Failure(err)
 	}
-	deadline := time.Now().Add(settleTime)
+	waited, deadline := s.RotationOpen(), time.Now().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 	switch {
@@ -130,6 +130,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
 	case s.Version == before.Version && !before.RotationOpen():
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
+	case !before.RotationOpen() && once.OutcomeOf(before, s, waited) != once.Rotated: // after a resumed rotation, the history decides
+		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
 	}
 	return s, Resultf(Done, "rotated; the version is %d", s.Version)
 }

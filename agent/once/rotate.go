@@ -58,7 +58,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return !awaitsPerson(s)
 	}
 	now, err = AwaitRotation(ctx, e, name, now, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: now, Outcome: outcome(before, now, waited), Changed: now.Version != before.Version}, err
+	return Rotation{Status: now, Outcome: OutcomeOf(before, now, waited), Changed: now.Version != before.Version}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
@@ -99,9 +99,9 @@ func classifyError(ctx context.Context, e Engine, name Name, report func(Update)
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// outcome derives a rotation's outcome by comparing the current status with the status before the rotation. If the command has waited,
+// OutcomeOf derives a rotation's outcome by comparing the current status with the status before the rotation. If the command has waited,
 // a higher version proves nothing, because a person may have ended the rotation by storing a password.
-func outcome(before, now estate.Status, waited bool) Outcome {
+func OutcomeOf(before, now estate.Status, waited bool) Outcome {
 	switch {
 	case now.Phase == account.PhaseUnresolved:
 		return Unresolved
