@@ -49,7 +49,6 @@ type eventLine struct {
 	Reason    string
 	Version   int64
 	Actor     string
-	ByEngine  bool
 	SameState bool
 	Result    *mark // a rotation's result, or nil
 	Account   string
@@ -132,6 +131,17 @@ func standbyOf(r row, s details, now time.Time) *accountCard {
 	return &a
 }
 
+// actorWords describes who caused an event.
+func actorWords(actor string) string {
+	switch actor {
+	case account.ActorEngine:
+		return "the engine"
+	case "token": // Vault's display name for a token that was created without one
+		return "a Vault token without a name"
+	}
+	return actor
+}
+
 // eventLines returns the views of the events, the newest first.
 func eventLines(events []estate.Event, now time.Time) []eventLine {
 	events = slices.Clone(events)
@@ -141,7 +151,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 		to := markOf(e.ToState, usualSeverity(e.ToState))
 		o := eventLine{
 			Seq: e.Seq, At: momentOf(&e.Time, now), Kind: kindWords(e.Kind), To: &to, Reason: string(e.Reason), Version: e.CredentialVersion,
-			Actor: e.Actor, ByEngine: e.Actor == account.ActorEngine, SameState: e.FromState == e.ToState,
+			Actor: actorWords(e.Actor), SameState: e.FromState == e.ToState,
 			Account: e.Account, Roles: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(), Tone: to.Tone,
 		}
 		if e.Result != "" {

@@ -81,6 +81,7 @@ func TestIntegrationPageShowsAllDetails(t *testing.T) {
 
 func TestHistoryShowsNewestFirst(t *testing.T) {
 	f := mixed(t)
+	f.Events[0].Actor = "token"
 	got := elements(section(t, f.page(t, lockedPage), "History"), "li")
 	if len(got) != len(f.Events) {
 		t.Fatalf("it has %d events", len(got))
@@ -89,7 +90,7 @@ func TestHistoryShowsNewestFirst(t *testing.T) {
 		0: "23 Nov 2026, 08:54 47 minutes ago The engine stopped logging in OK → to Locked account_locked by the engine password 3 event 9",
 		1: "15 Nov 2026, 09:41 8 days ago The engine may log in again Rejected → to OK logged_in by ldap-hannah password 3 event 8",
 		7: "1 Oct 2026, 04:41 53 days ago Rotation stays OK logged_in by the engine password 2 event 2",
-		8: "24 Sep 2026, 09:41 60 days ago Written OK logged_in by ldap-hannah password 2 event 1",
+		8: "24 Sep 2026, 09:41 60 days ago Written OK logged_in by a Vault token without a name password 2 event 1",
 	} {
 		if text(got[i]) != want {
 			t.Errorf("event %d is %q", i, text(got[i]))
