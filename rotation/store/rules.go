@@ -64,10 +64,11 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
-// HostNotAllowed returns the error for an address whose host is not in allowed_hosts.
+// HostNotAllowed returns the error for an address whose host is not in allowed_hosts. The command's placeholder is not a valid host,
+// because pasting it unchanged would otherwise cut off every pod.
 func HostNotAllowed(field string) error {
 	return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: see the list with `vault read MOUNT/config`, "+
-		"and ask an administrator to extend it with `vault write MOUNT/config allowed_hosts=OLD_HOSTS,NEW_HOST`", field)
+		"and ask an administrator to write the whole list with the new host, as in `vault write MOUNT/config allowed_hosts=…`", field)
 }
 
 func checkExists(c *Cache, ref Reference) error {
