@@ -13,7 +13,9 @@ import (
 
 // announce adds the message for a new or changed incident.
 func (p *planner) announce(i Incident) {
+	i.Text = p.givesWay(i) + i.Text
 	e := p.openEntry(i, baseID(i, p.now))
+	e.Affected = affectedBy(i, p.ledger.Entries[i.Key])
 	p.ledger.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
 }
@@ -66,6 +68,9 @@ func (p *planner) announceGroup(all []Incident) {
 		return
 	case open: // an earlier group with this key still has members, so use a new key
 		group.Key = fmt.Sprintf("%s/%d", group.Key, p.now.Unix())
+	}
+	if earlier := p.givesWay(all[0]); !slices.ContainsFunc(all, func(i Incident) bool { return p.givesWay(i) != earlier }) {
+		group.Text = earlier + group.Text
 	}
 	e := p.openEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = keysOf(group.Members)
@@ -144,10 +149,11 @@ func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 
 // resolved returns the message for the end of an incident.
 func (p *planner) resolved(key string, e Entry) receiver.Message {
+	outcome, text := p.outcome(key, e)
 	return receiver.Message{
 		ID: e.ID + "/resolved", Thread: e.thread(), Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
-		Title: e.Title, Text: p.resolvedText(key, e), Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
-		MemberCount: len(e.Members), Was: e.alert(), About: e.About,
+		Title: e.Title, Text: text, Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
+		MemberCount: len(e.Members), Was: e.alert(), Outcome: outcome, About: e.About,
 	}
 }
 
@@ -156,35 +162,9 @@ func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	m := p.resolved(key, e)
 	m.Was, m.Time = ending.AlertClass, ending.At
 	if !e.Resolved {
-		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
+		m.Outcome, m.Text = receiver.Changed, fmt.Sprintf("The severity is %s now.", e.Severity)
 	}
 	return m
-}
-
-func (p *planner) resolvedText(key string, e Entry) string {
-	state, exists := p.seen.States[key]
-	switch {
-	case !p.seen.Mounts[e.Mount]:
-		return "The agent does not monitor this mount any more, so it sends no further notifications about it."
-	case e.Day != "" && e.Day <= p.now.UTC().Format(time.DateOnly):
-		return "The expiry date has been reached. If the password has expired, a separate notification says so."
-	case e.Day != "" && state == string(account.StatePaused):
-		return "The integration is paused, so the agent sends no reminders of its expiry date."
-	case e.Day != "":
-		return "The expiry date " + e.Day + " no longer applies."
-	case e.Name != "" && !exists:
-		return "It was deleted."
-	case e.Name != "" && state != string(account.StateOK):
-		return fmt.Sprintf("The state is %s now, about which this receiver gets no notifications. The problem (%s) began at %s.",
-			withSpaces(state), problemName(e.State, e.Reason), stamp(e.Since))
-	case e.Name != "":
-		return fmt.Sprintf("The state is ok now. The problem (%s) began at %s.", problemName(e.State, e.Reason), stamp(e.Since))
-	case e.State == StateSourceDown:
-		return "The mount can be read again."
-	case e.State == StateSweepLate:
-		return "The overdue checks and rotations have run."
-	}
-	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", problemName(e.State, e.Reason), stamp(e.Since))
 }
 
 func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
@@ -224,6 +204,19 @@ func keysOf(members []Member) []string {
 	}
 	slices.Sort(keys)
 	return keys
+}
+
+// affectedBy returns the value of Entry.Affected for i: its members, and those that the entry has recorded if it is still open.
+func affectedBy(i Incident, e Entry) []string {
+	if !i.isGroup() {
+		return nil
+	}
+	keys := keysOf(i.Members)
+	if !e.Resolved {
+		keys = append(keys, e.Affected...)
+		slices.Sort(keys)
+	}
+	return slices.Compact(keys)
 }
 
 func groupTitle(server string, n int, state string) string {

@@ -144,7 +144,7 @@ func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) En
 	e.Own = false
 	e.Fingerprint = StateExpiry + "/" + day
 	e.Day = day
-	e.State = m.State
+	e.State, e.Reason = m.State, m.Reason
 	e.Severity = m.Severity
 	e.Title = m.Title
 	e.Mount = m.Mount

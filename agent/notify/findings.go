@@ -50,7 +50,9 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 
 // Look returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
-	seen := Findings{Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}}
+	seen := Findings{
+		Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}, Pauses: map[string]string{},
+	}
 	for _, mount := range snapshot.Mounts {
 		seen.Mounts[mount.Path] = true
 		if mount.Revision == "" {
@@ -79,6 +81,9 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	lag := time.Duration(mount.Sweep.Lag) * time.Second
 	since, known := down[mount.Path]
+	if !mount.Up { // it is unknown whether the checks are still late
+		f.Covered[keyOf("sweep", mount.Path)] = keyOf("source", mount.Path)
+	}
 	switch {
 	case !mount.Up && known && now.Sub(since) >= SourceDownAfter:
 		f.Incidents = append(f.Incidents, Incident{
@@ -119,6 +124,9 @@ func (f *Findings) addStorage(mount estate.Mount) {
 func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
+	if status.State == account.StatePaused {
+		f.Pauses[key] = status.Message
+	}
 	if threshold, near := reachedThreshold(status.Expiry, now); near && status.State != account.StatePaused {
 		text, action := expiryAdvice(status)
 		f.Expiries = append(f.Expiries, Expiring{
@@ -152,9 +160,6 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
-	}
-	if status.Reason == account.ReasonForeignFailures && status.AttemptsLeft != nil {
-		incident.Text += fmt.Sprintf(" Failed logins left before Oracle locks the account: %d.", *status.AttemptsLeft)
 	}
 	if status.State == account.StateUnreachable {
 		host := hostOf(status.ServerURL)

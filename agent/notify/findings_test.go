@@ -47,7 +47,7 @@ func TestLookFindsIncidents(t *testing.T) {
 			snapshotOf(integration("gl", ok, 1, func(s *estate.Status) {
 				s.Severity, s.Reason, s.AttemptsLeft = account.SeverityWarning, account.ReasonForeignFailures, &left
 			})), 0, "gl: foreign failed logins", account.SeverityWarning,
-			"What to do about gl. Failed logins left before Oracle locks the account: 2.",
+			"What to do about gl.",
 		},
 		"a directory that is well":         {snapshot: directory(account.DirectoryOK, account.PhaseIdle)},
 		"a directory that was never asked": {snapshot: directory(account.DirectoryUnchecked, account.PhaseIdle)},

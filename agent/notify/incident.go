@@ -85,7 +85,8 @@ type Findings struct {
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
 	// Covered maps the key of an integration, directory or signer to the key of a wider incident that hides its state. The wider incident
-	// is an unreachable host or a failing signer. While a key is in Covered, an earlier incident with that key stays open.
+	// is an unreachable host or a failing signer. An unreadable mount likewise hides its late checks. While a key is in Covered, an earlier
+	// incident with that key stays open.
 	Covered map[string]string
 	// Unread is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
 	Unread map[string]bool
@@ -93,6 +94,8 @@ type Findings struct {
 	Mounts map[string]bool
 	// States are the states of all integrations, directories and signers that exist, by key.
 	States map[string]string
+	// Pauses holds the engine's message about each paused integration, by key. It says until when and why.
+	Pauses map[string]string
 }
 
 // severityRank orders severities. An unrecognized severity ranks as SeverityUnknown.

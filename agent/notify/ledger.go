@@ -55,6 +55,8 @@ type Entry struct {
 	Own bool `json:"own,omitempty"`
 	// Members is set if the entry is for a group of similar incidents. It holds the keys of the incidents that the group began with.
 	Members []string `json:"members,omitempty"`
+	// Affected is set if the entry is for an unreachable host. It holds the keys of all that were unreachable during the incident.
+	Affected []string `json:"affected,omitempty"`
 	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
 	// Ended lists recently resolved alerts. The messages that resolved them are resent, in case the receiver missed them.

@@ -100,9 +100,9 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		},
 		"below min_severity": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day,
-			"The state is unchecked now, about which this receiver gets no notifications.",
+			"The state is unchecked now. It is not known whether the problem (locked) is over.",
 		},
-		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted."},
+		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted"},
 		"its mount is not watched": {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},
 		"somebody else's logins": {
 			snapshotOf(integration("gl", ok, 1, foreign)), snapshotOf(integration("gl", ok, 2)), day,
@@ -121,8 +121,8 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 			"The expiry date 2026-03-09 no longer applies.",
 		},
 		"an expiry during a pause": {
-			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon)), day,
-			"is paused",
+			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon, untilMay)), day,
+			"Paused until",
 		},
 	} {
 		_, told := notify.Next(notify.Ledger{}, notify.Look(row.before, nil, start), defaultReceiver(), start)

@@ -60,8 +60,8 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 // consider decides whether a current incident needs an announcement, a reminder or no message.
 func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
-	if known && (!e.Gone.IsZero() || e.About != i.About) {
-		e.Gone, e.About = time.Time{}, i.About
+	if known {
+		e.Gone, e.About, e.Affected = time.Time{}, i.About, affectedBy(i, e)
 		p.ledger.Entries[i.Key] = e
 	}
 	switch {
@@ -130,7 +130,7 @@ func (p *planner) endings() {
 		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], e.Day != "" && p.stillDue(key, e.Day):
 		case !e.hasOwnAlert():
 			e.Resolved, e.At = true, p.now
-			p.ledger.Entries[key] = e
+			p.ledger.Entries[key] = p.rearmed(key, e)
 		default:
 			p.end(key, e)
 		}
@@ -150,7 +150,7 @@ func (p *planner) end(key string, e Entry) {
 	case e.flapping() && elapsed(e.Gone, p.now) < FlapCooldown:
 		return
 	}
-	e = e.markSent(resolvedFingerprint, p.now)
+	e = p.rearmed(key, e).markSent(resolvedFingerprint, p.now)
 	e.Resolved = true
 	if p.to.SendResolved {
 		e.Ended = e.withEnding(e.alert(), p.now)

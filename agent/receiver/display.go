@@ -1,6 +1,7 @@
 package receiver
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -59,7 +60,7 @@ func (m Message) facts() []fact {
 func (m Message) severityText() string {
 	switch m.Kind {
 	case Resolved:
-		return "resolved"
+		return cmp.Or(string(m.Outcome), "resolved")
 	case Test:
 		return "test"
 	case Trouble, Reminder, Expiry, Roles:
@@ -69,7 +70,7 @@ func (m Message) severityText() string {
 
 func (m Message) icon() string {
 	switch {
-	case m.Kind == Resolved:
+	case m.Kind == Resolved && m.Outcome == "":
 		return "✅"
 	case m.Kind == Test:
 		return "🔔"
@@ -85,7 +86,8 @@ func (m Message) icon() string {
 func (m Message) heading() string {
 	switch m.Kind {
 	case Resolved:
-		return m.icon() + " Resolved: " + m.Title
+		word := m.severityText()
+		return m.icon() + " " + strings.ToUpper(word[:1]) + word[1:] + ": " + m.Title
 	case Reminder:
 		return m.icon() + " Still: " + m.Title
 	case Test:

@@ -18,12 +18,25 @@ const (
 	Reminder Kind = "reminder"
 	// Expiry warns that a password expires within 30, 14, 7, 3 or 1 days.
 	Expiry Kind = "expiry"
-	// Resolved announces the end of a problem.
+	// Resolved ends the alert about a problem. Message.Outcome says whether the problem itself is over.
 	Resolved Kind = "resolved"
 	// Roles announces that a user's roles in Oracle have changed. It is sent once and never resolved.
 	Roles Kind = "roles"
 	// Test checks that messages arrive.
 	Test Kind = "test"
+)
+
+// Outcome says why a Resolved message ends an alert although the problem is not known to be over. People see it instead of "resolved".
+type Outcome string
+
+// The values of Outcome.
+const (
+	Paused         Outcome = "paused"          // an operator paused the checks
+	Deleted        Outcome = "deleted"         // the integration, directory or signer was deleted
+	Unchecked      Outcome = "unchecked"       // nothing was verified since the problem
+	Changed        Outcome = "changed"         // another problem took its place
+	PartlyResolved Outcome = "partly resolved" // the problem is over for only some members of a group
+	Closed         Outcome = "closed"          // any other cause
 )
 
 // StateSourceDown is the state in a message about a mount that cannot be read.
@@ -58,6 +71,8 @@ type Message struct {
 
 	// Was is set in a Resolved message to the kind and severity of the alert that has ended. It is zero if they are unknown.
 	Was AlertClass `json:"was,omitzero"`
+	// Outcome is empty in a Resolved message only if the problem is known to be over.
+	Outcome Outcome `json:"outcome,omitempty"`
 }
 
 // AlertClass distinguishes Alertmanager alerts that have the same Message.Key.

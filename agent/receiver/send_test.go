@@ -98,6 +98,25 @@ func TestChatMessagesMarkResolution(t *testing.T) {
 	}
 }
 
+func TestPauseClosesAlertWithoutSayingResolved(t *testing.T) {
+	t.Parallel()
+	m := locked()
+	m.Kind, m.Severity, m.Outcome = receiver.Resolved, "ok", receiver.Paused
+	if got := received(t, m)[0]; !strings.HasPrefix(got.Get("Subject"), "[paused] ") || strings.Contains(got.Body, "resolved") {
+		t.Errorf("got\n%s", got.Text())
+	}
+	for _, kind := range httpTypes() {
+		to, fake := withFake(t, kind)
+		if err := to.Send(t.Context(), m); err != nil {
+			t.Fatal(err)
+		}
+		got, chat := fake.Delivered()[0], kind == config.ReceiverSlack || kind == config.ReceiverTeams
+		if got.Resolved == chat || chat && got.Title != "⚪ Paused: gl-prod: locked" {
+			t.Errorf("%s: %+v", kind, got)
+		}
+	}
+}
+
 func TestMarkupAndControlCharactersAreEscaped(t *testing.T) {
 	t.Parallel()
 	for _, kind := range httpTypes() {

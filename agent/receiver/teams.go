@@ -122,7 +122,7 @@ func teamsLine(runs ...teamsRun) teamsBlock {
 // teamsColor returns the colour of the heading. The severity is also shown as a word and an icon.
 func (m Message) teamsColor() string {
 	switch {
-	case m.Kind == Resolved:
+	case m.Kind == Resolved && m.Outcome == "":
 		return "Good"
 	case m.Kind == Test:
 		return "Accent"

@@ -1,0 +1,146 @@
+package notify
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// provesOver reports whether the state now is evidence that a problem with the state before is over. The states limited and expiring
+// prove that the login works, but may hide a problem that does not concern the login.
+func provesOver(before, now string) bool {
+	loginWorks := []account.State{account.StateOK, account.StateLimited, account.StateExpiring}
+	return now == string(account.StateOK) || slices.Contains(loginWorks, account.State(now)) && !slices.Contains(loginWorks, account.State(before))
+}
+
+// subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
+func (e Entry) subjects(key string) []string {
+	if e.Name != "" {
+		return []string{key}
+	}
+	return slices.Concat(e.Members, e.Affected)
+}
+
+// outcomeFor returns why one subject of e no longer has its problem, or "" if the problem is known to be over.
+func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
+	state, exists := p.seen.States[subject]
+	switch {
+	case !exists:
+		return receiver.Deleted
+	case state == string(account.StatePaused):
+		return receiver.Paused
+	case e.Day != "", provesOver(e.State, state):
+		return ""
+	case state == string(account.StateUnchecked):
+		return receiver.Unchecked
+	}
+	return receiver.Changed
+}
+
+// rearmed returns e without its cooldown if a pause or a deletion ended it. Such a problem did not come and go, so it is announced as
+// soon as it is seen again.
+func (p *planner) rearmed(key string, e Entry) Entry {
+	if slices.ContainsFunc(e.subjects(key), func(subject string) bool {
+		outcome := p.outcomeFor(subject, e)
+		return outcome == receiver.Paused || outcome == receiver.Deleted
+	}) {
+		e.Recent = maps.Clone(e.Recent)
+		delete(e.Recent, e.Fingerprint)
+	}
+	return e
+}
+
+// outcome returns the outcome and the text of the message that ends an incident.
+func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
+	switch {
+	case !p.seen.Mounts[e.Mount]:
+		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
+	case e.Day != "" && e.Day <= p.now.UTC().Format(time.DateOnly):
+		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
+	case e.State == StateSourceDown:
+		return "", "The mount can be read again."
+	case e.State == StateSweepLate:
+		return "", "Checks and rotations are no longer late."
+	case key == keyOf("storage", e.Mount):
+		return "", "The engine no longer reports that results cannot be stored."
+	}
+	subjects := e.subjects(key)
+	open := slices.DeleteFunc(slices.Clone(subjects), func(subject string) bool { return p.outcomeFor(subject, e) == "" })
+	problem, began := problemName(e.State, e.Reason), stamp(e.Since)
+	unknown := fmt.Sprintf("It is not known whether the problem (%s) is over. It began at %s.", problem, began)
+	switch {
+	case len(subjects) == 0: // the entry was stored without Affected
+		return receiver.Closed, unknown
+	case len(open) == len(subjects):
+		outcome, text := p.explain(open, e)
+		return outcome, text + " " + unknown
+	case len(open) > 0:
+		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is resolved for %d of %d. That is not known for the rest: %s. It began at %s.",
+			problem, len(subjects)-len(open), len(subjects), p.countStates(open), began)
+	case e.Day != "":
+		return "", "The expiry date " + e.Day + " no longer applies."
+	case len(subjects) == 1:
+		return "", fmt.Sprintf("The state is %s now. The problem (%s) began at %s.", withSpaces(p.seen.States[subjects[0]]), problem, began)
+	}
+	return "", fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", problem, began)
+}
+
+// explain says what happened to subjects whose problem is not known to be over.
+func (p *planner) explain(subjects []string, e Entry) (receiver.Outcome, string) {
+	first := subjects[0]
+	outcome, pause := p.outcomeFor(first, e), p.seen.Pauses[first]
+	for _, subject := range subjects {
+		if p.outcomeFor(subject, e) != outcome {
+			outcome = receiver.Closed
+		}
+		if p.seen.Pauses[subject] != pause {
+			pause = ""
+		}
+	}
+	switch {
+	case pause != "":
+		return outcome, pause
+	case len(subjects) > 1:
+		return outcome, "Their states have changed: " + p.countStates(subjects) + "."
+	case outcome == receiver.Deleted:
+		return outcome, "It was deleted from Vault."
+	}
+	return outcome, fmt.Sprintf("The state is %s now.", withSpaces(p.seen.States[first]))
+}
+
+// countStates returns a list such as "1 deleted, 2 paused".
+func (p *planner) countStates(subjects []string) string {
+	counts := map[string]int{}
+	for _, subject := range subjects {
+		state, exists := p.seen.States[subject]
+		if !exists {
+			state = string(receiver.Deleted)
+		}
+		counts[state]++
+	}
+	var list []string
+	for _, state := range slices.Sorted(maps.Keys(counts)) {
+		list = append(list, fmt.Sprintf("%d %s", counts[state], withSpaces(state)))
+	}
+	return strings.Join(list, ", ")
+}
+
+// givesWay returns a sentence, followed by a space, about the more severe problem that i replaces. It returns "" if there is none.
+func (p *planner) givesWay(i Incident) string {
+	before, known := p.ledger.Entries[i.Key]
+	problem := problemName(before.State, before.Reason)
+	switch {
+	case !known, before.Resolved, before.Day != "", severityRank(before.Severity) <= severityRank(i.Severity):
+		return ""
+	case problem == problemName(i.State, i.Reason):
+		return "The problem is less severe than before. "
+	case provesOver(before.State, i.State):
+		return fmt.Sprintf("The earlier problem (%s) is resolved. ", problem)
+	}
+	return fmt.Sprintf("It is not known whether the earlier problem (%s) is over. ", problem)
+}
