@@ -74,7 +74,9 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
 		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
-		"inactive":                          {[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, ""},
+		"inactive": {
+			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, "",
+		},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
 			[]string{"must change the password", "erp/integrations/gl password=-)>"},

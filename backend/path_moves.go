@@ -204,7 +204,8 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	case err != nil:
 		return move, err
 	case !time.Now().Before(move.Expires):
-		return move, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
+		return move, usererror.New(usererror.NotPermitted,
+			"the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
 	case get(req.fields, "id", move.ID) != move.ID:
 		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: to see it, run `vault read MOUNT/moves/%s`", req.name)
 	case changes.Any && !req.fields.has("id"):

@@ -41,7 +41,7 @@ var noSuchField = map[string]string{
 }
 
 const (
-	noAPIToken     = "the engine stores no API token, because Fusion's REST API takes a user name and password" //nolint:gosec // not a secret
+	noAPIToken     = "the engine stores no API token, because Fusion's REST API takes a user name and password"
 	alwaysVerified = "the engine always verifies certificates, and takes a private authority as ca_cert"
 )
 

@@ -29,7 +29,8 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	}
 	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
 	if len(names) == 0 {
-		return nil, nil, usererror.New(usererror.MissingReference, "no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
+		return nil, nil, usererror.New(usererror.MissingReference,
+			"no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {

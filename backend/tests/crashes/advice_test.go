@@ -31,7 +31,8 @@ func (tr *trial) follow() string {
 	}
 	message := mounttest.AdviceOf(status) + " " + mounttest.AdviceOf(shown)
 	for _, action := range h.validActions(keys, live) {
-		if strings.Contains(message, action) && strings.Contains(message, "/gl") || action == actWrite && strings.Contains(message, "patch oracle-financials/integrations/gl") {
+		if strings.Contains(message, action) && strings.Contains(message, "/gl") ||
+			action == actWrite && strings.Contains(message, "patch oracle-financials/integrations/gl") {
 			tr.needsCountReset = strings.Contains(message, "count_reset=true")
 			tr.perform(action, user, live)
 			return action
