@@ -149,8 +149,8 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verific
 	a := Attempt{
 		Subject: p.subject, IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint,
 		Fingerprint: fingerprint, Policy: cred.Policy, PasswordSet: p.set, Stored: p.stored, Rotation: !p.fresh, Released: p.released,
-		// The stored password may have been refused only because the account was locked.
-		NotIfRejected: p.fresh && !p.password.Equal(p.passwords.Stored),
+		// Outside a rotation, the stored password may have been refused only because the account was locked.
+		NotIfRejected: p.fresh && (cred.Progress.InPhase() != account.PhaseIdle || !p.password.Equal(p.passwords.Stored)),
 		BeforeSend:    func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: p.passwords.Username, Password: p.password})

@@ -192,7 +192,7 @@ func shellBlocks(t *testing.T, page, heading string) (blocks []string) {
 	text := string(e2etest.ReadAll(t, page))
 	if heading != "" {
 		_, text, _ = strings.Cut(text, "## "+heading+"\n")
-		text, _, _ = strings.Cut(text, "\n##")
+		text, _, _ = strings.Cut(text, "\n## ")
 	}
 	for _, found := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(text, -1) {
 		blocks = append(blocks, found[1])

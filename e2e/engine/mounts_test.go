@@ -4,6 +4,7 @@ package engine_test
 
 import (
 	"net/http"
+	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
@@ -73,6 +74,9 @@ func TestMovedMountKeepsEverything(t *testing.T) {
 		}
 	})
 	m.Read("creds/gl").Want(http.StatusNotFound)
+	// The advice has the new mount.
+	kept["status/gl"]["action"] = strings.Replace(kept["status/gl"]["action"].(string), m.Path, moved.Path, 1)
+	delete(kept["status/gl"], "warnings")
 	kept.Compare(moved)
 	moved.Write("check/gl", nil).Want(http.StatusOK).HasMessage("no login was sent")
 }

@@ -238,7 +238,7 @@ func TestPathHelpShowsAnExampleOnEveryPath(t *testing.T) {
 		if _, verb, found := strings.Cut(below, "{name}/"); found {
 			noun += "/[^/ ]+/" + verb
 		}
-		example := regexp.MustCompile(`(?m)^ *vault (read|write|list|patch) .*\boracle-financials/` + noun + `\b`)
+		example := regexp.MustCompile(`(?m)^ *vault (read|write|list|patch) .*\b` + m.Path + "/" + noun + `\b`)
 		if !example.MatchString(help.Help) {
 			t.Errorf("the help of %s has no example of it:\n%s", below, help.Help)
 		}
@@ -247,7 +247,7 @@ func TestPathHelpShowsAnExampleOnEveryPath(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !strings.Contains(help.Help, "vault write oracle-financials/integrations/") {
+	if !strings.Contains(help.Help, "vault write "+m.Path+"/integrations/") {
 		t.Errorf("the help of the mount has no example:\n%s", help.Help)
 	}
 }
