@@ -25,9 +25,10 @@ func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
 	named := "If you know that the new password is valid" + runs + t.reconcile("action=use_pending") + "`; " +
 		"use action=use_current for the one before"
 	if hasPrevious {
-		named += " or action=use_previous for the one before that"
+		named += ", action=use_previous for the one before that"
 	}
-	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named + ".")
+	named += ", or action=adopt with password=@FILE for one that was set by hand."
+	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named)
 }
 
 func (t messageInput) unverified() diagnosis {

@@ -194,12 +194,15 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 	for path, was := range before {
 		is := after[path]
 		if was["reason"] == "storage_failing" && (is["severity"] == "ok" || is["severity"] == "unknown") {
-			for _, field := range []string{"state", "severity", "reason", "confidence", "message"} {
+			for _, field := range []string{"state", "severity", "reason", "confidence"} {
 				was[field] = is[field]
 			}
 		}
-		if message, found := was["message"]; found {
-			was["message"], _, _ = strings.Cut(message, " Vault's storage refuses")
+		if strings.Contains(was["message"]+was["warnings"], "Vault's storage refuses") {
+			for _, field := range []string{"message", "action", "warnings"} {
+				delete(was, field)
+				delete(is, field)
+			}
 		}
 	}
 	if diff := cmp.Diff(before, after); diff != "" {

@@ -229,7 +229,7 @@ func (w *world) judgeRecovery() {
 		return
 	}
 	status, _ := w.operate(logical.ReadOperation, "status/gl", nil)
-	message, _ := status["message"].(string)
+	message := mounttest.AdviceOf(status)
 	var spent bool
 	w.locked(func() { spent = w.budgetWasSpent(w.paused) })
 	if spent && w.repair(message) {

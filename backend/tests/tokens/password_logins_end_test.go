@@ -83,7 +83,7 @@ func TestTokenFailureAfterPasswordLoginsEndNamesSigner(t *testing.T) {
 		m.Advance(10 * day)
 		status := m.Read("status/gl")
 		mounttest.AssertFields(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
-		if text := status["message"].(string); !strings.Contains(text, "signers/fin") || strings.Contains(text, "right password") {
+		if text := mounttest.AdviceOf(status); !strings.Contains(text, "signers/fin") || strings.Contains(text, "right password") {
 			t.Errorf("it says %q", text)
 		}
 		m.AssertLogins(1)

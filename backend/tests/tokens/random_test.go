@@ -110,7 +110,7 @@ func (h *history) repair() {
 	h.m.Storage.(*mounttest.ProcessStorage).Disarm()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.advance(2 * day)
-	if text := fmt.Sprint(h.m.Read("status/gl")["message"]); strings.Contains(text, "action=release") {
+	if text := fmt.Sprint(h.m.Read("status/gl")["action"]); strings.Contains(text, "action=release") {
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	}
 	h.advance(2 * day)

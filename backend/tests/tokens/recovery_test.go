@@ -29,7 +29,7 @@ func TestRemovingPasswordEndsHold(t *testing.T) {
 			status := m.Read("status/gl")
 			mounttest.AssertFields(t, "without a password", status,
 				map[string]any{"state": "ok", "held": false, "held_since": nil, "held_until": nil, "refused_logins": 0})
-			if text := status["message"].(string); strings.Contains(text, "release") {
+			if text := mounttest.AdviceOf(status); strings.Contains(text, "release") {
 				t.Errorf("it says %q", text)
 			}
 			listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)

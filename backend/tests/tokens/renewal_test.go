@@ -142,7 +142,7 @@ func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 				signer := m.Read("signers/fin")
 				mounttest.AssertFields(t, "restored", signer, map[string]any{"state": "refused"})
 				for _, part := range []string{"signers/fin/certificate", first} {
-					if !strings.Contains(signer["message"].(string), part) {
+					if !strings.Contains(mounttest.AdviceOf(signer), part) {
 						t.Errorf("it says %q, without %q", signer["message"], part)
 					}
 				}
@@ -178,7 +178,7 @@ func TestDiscardNextReplacesNextKey(t *testing.T) {
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, leaked) {
 			t.Errorf("it warns %q", text)
 		}
-		if text := answer.Data["message"].(string); !strings.Contains(text, leaked+": remove it") {
+		if text := mounttest.AdviceOf(answer.Data); !strings.Contains(text, leaked+": remove it") {
 			t.Errorf("it says %q", text)
 		}
 		for _, k := range keysOf(m.Storage) {

@@ -157,7 +157,7 @@ func TestDomainRefusalNamesCause(t *testing.T) {
 		"another scope": {func(m *mounttest.Mount, _ string) error {
 			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"})
 			return nil
-		}, []string{"scope", "copy it again"}},
+		}, []string{"scope", "Copy the scope again"}},
 		"a user who is not there": {func(m *mounttest.Mount, _ string) error {
 			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "NOBODY"})
 			return nil
