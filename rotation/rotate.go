@@ -138,9 +138,9 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 		return Outcome{}, nil, err
 	}
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
-	// If the pod does not answer, no login could verify a first rotation, and applications would keep reading the replaced password.
-	untestable := cred.Awaited() && s.Current().Failures > 0 && !s.PasswordUnusable(clock.Now())
-	if found && !untestable && s.OwnsPassword(status, fingerprint, clock.Now()) {
+	// Until a login verifies a first rotation, applications keep reading the replaced password. So test first that a login is possible.
+	testsPod := cred.Awaited() && !s.PasswordUnusable(clock.Now())
+	if found && !testsPod && s.OwnsPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}
 	result, err := r.verify(ctx, cred, verification{

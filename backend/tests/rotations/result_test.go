@@ -85,7 +85,7 @@ func TestFailedRotationIsRecorded(t *testing.T) {
 		before := f.Read("status/gl")
 		f.failChanges(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401})
 		f.rotateOnSchedule()
-		f.expect("", "idle | old | directory_refused")
+		f.expect("+", "idle | old | directory_refused")
 		mounttest.AssertFields(f.T, "event", f.lastEvent(before["event_seq"]), fields{"kind": "rotation", "actor": account.ActorEngine})
 		f.setPolicy(fields{"rotation_period": "1h"})
 		status := f.Read("status/gl")

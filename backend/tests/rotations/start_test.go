@@ -22,11 +22,14 @@ func TestScheduledRotationReplacesOnlyOwnPassword(t *testing.T) {
 	}{
 		"same date":                {domain, "", "+", "idle | new1 previous=old"},
 		"new date, same password":  {domain, "old", "++", "idle | new1 previous=old"},
-		"new date, other password": {domain, "other", "-", "idle | old | password_not_own"},
+		"new date, other password": {domain, "other", "-", "idle | old previous=older | password_not_own"},
 		"no date, other password":  {fusion, "other", "-", "idle | old | password_not_own"},
 		"other standby password":   {pair, "other", "-", "idle | old | old2 | password_not_own"},
 	} {
 		runTest(t, name, tt.mode, func(f *fixture) {
+			if tt.mode == domain {
+				f.rotateOnce() // the first rotation logs in whatever the date
+			}
 			if tt.inOracle != "" {
 				f.setInOracle(tt.inOracle)
 			}

@@ -41,7 +41,7 @@ func TestUnverifiedRotation(t *testing.T) {
 		wait                    time.Duration
 		laterLogins, laterState string
 	}{
-		"reply lost":         {domain, []step{failingLogin(1, lostReply)}, "+", pending, soon, "+", rotated},
+		"reply lost":         {domain, []step{failingLogin(2, lostReply)}, "++", pending, soon, "+", rotated},
 		"request lost":       {domain, []step{proven, failingLogin(1, lostRequest)}, "", inUse, soon, "+", rotated},
 		"unavailable":        {fusion, []step{failingLogin(2, unavailable)}, "+", pending, soon, "+", rotated},
 		"unavailable, pair":  {pair, []step{proven, failingLogin(2, unavailable)}, "+", pairs, soon, "+", swapped},

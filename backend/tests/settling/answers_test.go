@@ -20,7 +20,12 @@ func TestAcceptedChangeIsVerified(t *testing.T) {
 		},
 		{
 			name: "domain", mode: domain,
-			trace: "set new1 accepted, 5s, login new1 accepted",
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
+			state: "idle: new1 was old",
+		},
+		{
+			name: "domain, after a verified rotation", mode: domain, given: given(rotateOnce),
+			trace: "set new1 accepted, login new1 accepted",
 			state: "idle: new1 was old",
 		},
 		{
@@ -70,7 +75,7 @@ func TestRefusedChange(t *testing.T) {
 		},
 		{
 			name: "by the rules, twice", mode: domain, given: given(failChanges(breaksRules, breaksRules)),
-			trace: "set new1 policy, set new2 policy, set new3 accepted, 5s, login new3 accepted",
+			trace: "login old accepted, set new1 policy, login old accepted, set new2 policy, login old accepted, set new3 accepted, 5s, login new3 accepted",
 			state: "idle: new3 was old",
 		},
 		{
@@ -92,12 +97,12 @@ func TestRefusedChange(t *testing.T) {
 		{
 			name: "by the rules, and the next request is lost", mode: domain,
 			given: given(failChanges(breaksRules, requestLost)),
-			trace: "set new1 policy, set new2 unknown",
+			trace: "login old accepted, set new1 policy, login old accepted, set new2 unknown",
 			state: "idle (not_applied): old or new2",
 		},
 		{
 			name: "401 for the client", mode: domain, given: given(failChanges(unauthorized, unauthorized)),
-			trace: "set new1 denied",
+			trace: "login old accepted, set new1 denied",
 			state: "idle (directory_refused): old",
 		},
 		{
@@ -180,6 +185,10 @@ func TestRotationFailsBeforeChange(t *testing.T) {
 			state: "idle (directory_unanswered): old",
 		},
 		{
+			name: "first rotation, pod in maintenance", mode: domain, given: given(inject(mounttest.Unavailable)),
+			state: "idle (pod_unanswered): old", trace: "login old unproved",
+		},
+		{
 			name: "self-managed, login refused", mode: selfManaged, given: given(setForeignPassword),
 			trace: "login old refused",
 			state: "idle (current_refused): old",
@@ -224,7 +233,7 @@ func TestCandidateIsSentAgain(t *testing.T) {
 		},
 		{
 			name: "newest of two", mode: domain, given: given(keep(time.Hour, "older", "newer")),
-			trace: "set newer accepted, 5s, login newer accepted",
+			trace: "login old accepted, set newer accepted, 5s, login newer accepted",
 			state: "idle: newer was old or older or newer",
 		},
 		{
@@ -239,12 +248,12 @@ func TestCandidateIsSentAgain(t *testing.T) {
 		},
 		{
 			name: "lost again", mode: domain, given: given(one, failChanges(requestLost)),
-			trace: "set kept unknown",
+			trace: "login old accepted, set kept unknown",
 			state: "idle (not_applied): old or kept",
 		},
 		{
 			name: "404", mode: domain, given: given(one, failChanges(notFound)),
-			trace: "set kept not_done",
+			trace: "login old accepted, set kept not_done",
 			state: "idle (not_done): old or kept",
 		},
 		{
@@ -274,27 +283,27 @@ func TestChangedPasswordRules(t *testing.T) {
 	runScenarios(t, []scenario{
 		{
 			name: "changed", mode: domain, given: given(rules(10)),
-			trace: "set new2 accepted, 5s, login new2 accepted",
+			trace: "login old accepted, set new2 accepted, 5s, login new2 accepted",
 			state: "idle: new2 was old",
 		},
 		{
 			name: "unchanged", mode: domain, given: given(rules(10), check),
-			trace: "set new1 accepted, 5s, login new1 accepted",
+			trace: "login old accepted, set new1 accepted, 5s, login new1 accepted",
 			state: "idle: new1 was old",
 		},
 		{
 			name: "changed after the password was sent", mode: domain, given: given(keep(time.Hour, "kept"), rules(1)),
-			trace: "set kept accepted, 5s, login kept accepted",
+			trace: "login old accepted, set kept accepted, 5s, login kept accepted",
 			state: "idle: kept was old or kept",
 		},
 		{
 			name: "impossible, then corrected", mode: domain, given: given(rules(tooMany), check, rules(2)),
-			trace: "set new2 accepted, 5s, login new2 accepted",
+			trace: "login old accepted, set new2 accepted, 5s, login new2 accepted",
 			state: "idle: new2 was old",
 		},
 		{
 			name: "impossible, then removed", mode: domain, given: given(rules(tooMany), check, rules(0), hideRules),
-			trace: "set new2 accepted, 5s, login new2 accepted",
+			trace: "login old accepted, set new2 accepted, 5s, login new2 accepted",
 			state: "idle: new2 was old",
 		},
 		{
@@ -303,6 +312,7 @@ func TestChangedPasswordRules(t *testing.T) {
 		},
 		{
 			name: "changed to impossible", mode: domain, given: given(rules(tooMany)),
+			trace: "login old accepted",
 			state: "idle (generator_failed): old",
 		},
 	})

@@ -151,10 +151,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 
 // An identity domain shows when a password was set. If that date is unchanged, the engine needs no login.
 func TestUnansweredChangeInDomain(t *testing.T) {
-	const (
-		lost    = "set new1 unknown, 5s, ping, "
-		undated = "login old accepted, " + lost
-	)
+	const lost = "login old accepted, set new1 unknown, 5s, ping, "
 	lock := func(f *fixture) { mounttest.Must(f.t, f.pod.Lock(f.user)) }
 	failFourLogins := func(f *fixture) {
 		for range 4 {
@@ -171,12 +168,12 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 	runScenarios(t, []scenario{
 		{
 			name: "request lost", mode: domain, given: given(failChanges(requestLost)),
-			trace: "set new1 unknown",
+			trace: "login old accepted, set new1 unknown",
 			state: "idle (not_applied): old or new1",
 		},
 		{
 			name: "request delayed", mode: domain, given: given(failChanges(oraclesim.Fault{Kind: oraclesim.FaultLate})),
-			trace: "set new1 unknown",
+			trace: "login old accepted, set new1 unknown",
 			state: "idle (not_applied): old or new1",
 		},
 		{
@@ -192,17 +189,17 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 		},
 		{
 			name: "no dates, request lost", mode: domain, given: given(hideDates, failChanges(requestLost)),
-			trace: undated + "login new1 refused, login old accepted",
+			trace: lost + "login new1 refused, login old accepted",
 			state: "idle (not_applied): old or new1",
 		},
 		{
 			name: "no dates, reply lost", mode: domain, given: given(hideDates, failChanges(replyLost)),
-			trace: undated + "login new1 accepted",
+			trace: lost + "login new1 accepted",
 			state: "idle: new1 was old or new1",
 		},
 		{
 			name: "no dates, budget of one", mode: domain, given: given(hideDates, failChanges(requestLost), budget(1)),
-			trace: undated + "login new1 refused",
+			trace: lost + "login new1 refused",
 			state: "unresolved new1 (outcome_unknown): old",
 		},
 		{
@@ -225,12 +222,12 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 		{
 			name: "one more refusal would lock", mode: domain,
 			given: given(failChanges(replyLost), at("after set", 1, failFourLogins)),
-			trace: "set new1 unknown",
+			trace: "login old accepted, set new1 unknown",
 			state: "sent new1 (outcome_unknown): old",
 		},
 		{
 			name: "locked", mode: domain, given: given(failChanges(replyLost), at("after set", 1, lock)),
-			trace: "set new1 unknown",
+			trace: "login old accepted, set new1 unknown",
 			state: "sent new1 (outcome_unknown): old",
 		},
 		{
