@@ -3,6 +3,7 @@ package account
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -35,6 +36,7 @@ type Directory struct {
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact host:port values
+	Pods                  []string    // the addresses of an identity domain's own pods; see PermitsAddress
 	AllowedIntegrations   []string    // patterns; an empty list allows all
 	Mount                 shell.Mount // for commands in advice
 }
@@ -76,6 +78,19 @@ func (d Directory) Permits(username, serverURL string) error {
 // Serves returns an error if this integration may not use the directory for a user.
 func (d Directory) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
+}
+
+// ErrNotOwnPod is wrapped by the errors of Directory.PermitsAddress.
+var ErrNotOwnPod = errors.New("the directory sets passwords only for its own pods")
+
+// PermitsAddress returns an error if the directory must not set a password for a user at serverURL. The engine logs in there with the
+// new password, which also opens the real pod. So once the directory has a pod, any other address must be listed exactly.
+func (d Directory) PermitsAddress(serverURL string) error {
+	if len(d.Pods) == 0 || listsAddress(d.Pods, serverURL) || listsAddress(d.AllowedServerHosts, serverURL) {
+		return nil
+	}
+	return fmt.Errorf("%w: if %s is one of them, ask an administrator to add exactly that to allowed_server_hosts of the directory %s",
+		ErrNotOwnPod, oracle.Host(serverURL), d.Name)
 }
 
 // matchesAny reports whether one of the globs matches the user name. It ignores case, as Oracle does.

@@ -59,6 +59,7 @@
 //	                                  Snapshot.Due adds rotations
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/design/evidence.md lists the functions
+//	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses
 //	restores and copies               ownership.go; rotation/startup_lookups.go looks accounts up after a start
 //	the ttl of a password             ttl.go
 //	which passwords are kept          passwords.go and credential.go

@@ -115,7 +115,7 @@ func (s Snapshot) rotates() bool {
 // scheduled only if the engine can set the password and has logged in as this user before.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if !s.rotates() || !r.KnownUser || r.Shared || !s.HostAllowed || s.Integration.NotServed != nil || s.Integration.NoPassword || s.PasswordLoginsEnded() {
+	if !s.rotates() || !s.Integration.rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
 		return time.Time{}
 	}
 	basis := s.RotationBasis()

@@ -63,6 +63,8 @@ func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 		return NoWay
 	case c.Shared:
 		return SharedAccount
+	case c.Integration.NotOwnPod != nil:
+		return DirectoryForbids
 	case !passwords.KnownUser:
 		return NeverLoggedIn
 	case passwords.full(now):

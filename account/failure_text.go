@@ -74,7 +74,7 @@ func errorText(why Failure, i Integration) string {
 		return "Oracle refuses the stored password, so another Vault or a person may have set a newer one: " +
 			"unless this Vault is a copy, request a rotation"
 	case PodSilent:
-		return "the pod did not answer the login that shows whether the stored password is still valid: check whether it is up"
+		return "the pod did not answer the login that must precede the rotation: check whether it is up"
 	case DirectoryRefused:
 		if i.DirectoryState == DirectoryRejected {
 			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", directory)
@@ -87,6 +87,9 @@ func errorText(why Failure, i Integration) string {
 			"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
 			"or of the user if it sets its own"
 	case DirectoryForbids:
+		if i.NotOwnPod != nil {
+			return i.NotOwnPod.Error()
+		}
 		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
 	case NoSuchUser:
 		return "the directory does not know the user: correct username, spelled as in Fusion"

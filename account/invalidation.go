@@ -122,8 +122,8 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	case t.Integration.Directory == "":
 		return skip(false, "was not reset, because there is no directory, so its old password may still log in: reset it in Fusion, then %s",
 			t.releaseAdvice())
-	case t.Integration.NotServed != nil:
-		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.NotServed)
+	case t.Integration.DirectoryForbids() != nil:
+		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.DirectoryForbids())
 	case t.Integration.DirectoryState == DirectoryHeld || t.Integration.DirectoryState == DirectoryRejected:
 		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, t.Integration.Directory))

@@ -13,8 +13,7 @@ const directoryStep = "Let the directory set a new password."
 
 // directoryCanReplace reports whether the integration's directory may replace a password that Oracle refuses.
 func (s Snapshot) directoryCanReplace() bool {
-	i := s.Integration
-	return i.Rotation.Method == MethodDirectory && i.NotServed == nil && i.Rotation.KnownUser && !i.Rotation.Shared
+	return s.Integration.Rotation.Method == MethodDirectory && s.Integration.rotatable()
 }
 
 // replaced returns d with the cheapest way to replace a bad password. That is a rotation if a directory can carry it out, and otherwise

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -26,6 +27,7 @@ type Integration struct {
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
 	NotServed              error // why the directory's settings no longer allow this user, or nil
+	NotOwnPod              error // why the directory sets no password at this address, or nil
 	DirectoryKind          oracle.DirectoryKind
 	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time
@@ -90,6 +92,15 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 // Subject returns the key that links a login's result to the stored password.
 func (i Integration) Subject() Subject {
 	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
+}
+
+// DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
+func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServed, i.NotOwnPod) }
+
+// rotatable reports whether the engine has a way to set the password, and may use it for this user.
+func (i Integration) rotatable() bool {
+	r := i.Rotation
+	return r.Method != MethodNone && r.KnownUser && !r.Shared && !i.NoPassword && i.DirectoryForbids() == nil
 }
 
 // Account returns the ID of the integration's Oracle user.

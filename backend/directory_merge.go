@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -168,9 +169,14 @@ func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f
 			"list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
 	case m.Entry.Kind == oracle.FusionDirectory && len(hosts) > 0:
 		return usererror.BadRequest("a directory of type fusion serves only its own host: omit allowed_server_hosts")
+	case slices.ContainsFunc(hosts, isPattern) && !slices.ContainsFunc(hosts, matchesAll): // which has its own warning
+		m.Warnings = append(m.Warnings, "allowed_server_hosts has a pattern, so the directory takes the first address that accepts a login "+
+			"for its pod, and sets passwords at no other address unless it is listed exactly: list the hosts of your pods")
 	}
 	return nil
 }
+
+func isPattern(host string) bool { return strings.Contains(host, "*") }
 
 // breaksSCIMFilter reports whether a user name contains a character that has a special meaning in a SCIM filter.
 func breaksSCIMFilter(name string) bool { return strings.ContainsAny(name, `"\`) }

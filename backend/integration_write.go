@@ -117,6 +117,9 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
 		m.Warnings = append(m.Warnings, warning)
 	}
+	if err := snapshot.Integration.NotOwnPod; err != nil {
+		m.Warnings = append(m.Warnings, err.Error())
+	}
 	if warning := snapshot.PolicyWarning(); warning != "" {
 		m.Warnings = append(m.Warnings, warning)
 	}

@@ -28,7 +28,8 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "identity_domain: hosts of the pods whose users are in this domain. " +
-				"Required for this type. A fusion directory serves only its own host.",
+				"Required for this type. Passwords are set only for the first address that accepted a login, for the targets of moves, " +
+				"and for hosts that are listed exactly, with their port unless that is 443. A fusion directory serves only its own host.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
 		"policy": textField("Name of the policy for the directory's own password. " +

@@ -245,8 +245,8 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Shared && r.Method != account.MethodNone {
 		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
 	}
-	if s.Integration.NotServed != nil && !s.Integration.NoPassword {
-		warnings = append(warnings, "not rotated: "+s.Integration.NotServed.Error())
+	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
+		warnings = append(warnings, "not rotated: "+err.Error())
 	}
 	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning()} {
 		if warning != "" {

@@ -79,6 +79,7 @@ type CheckOptions struct {
 // of earlier unanswered change requests, which Oracle may have applied late.
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
+	defer e.store.TryPinPods(ctx, entry.Directory)
 	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && options.Side == ""

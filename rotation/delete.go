@@ -49,7 +49,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 				"for the next step, run `vault read MOUNT/status/%s`; "+
 				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
-		if err := w.tokens.PinPod(ctx, entry.Signer); err != nil {
+		if err := w.pinPods(ctx, entry); err != nil {
 			return err
 		}
 		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {

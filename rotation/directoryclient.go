@@ -74,6 +74,7 @@ var errDirectoryHeld = errors.New("the lockout guard holds the directory's own l
 func isPermission(err error) bool {
 	for _, forbids := range []error{
 		account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed,
+		account.ErrNotOwnPod,
 	} {
 		if errors.Is(err, forbids) {
 			return true

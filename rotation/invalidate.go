@@ -31,8 +31,8 @@ func (e *Engine) CheckInvalidate(name string) error {
 	case s.Integration.Directory == "":
 		return usererror.BadRequest("invalidate needs a directory: add one with `vault patch MOUNT/integrations/%s directory=DIRECTORY`, "+
 			"or omit invalidate and reset the password in Fusion", name)
-	case s.Integration.NotServed != nil:
-		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.NotServed)
+	case s.Integration.DirectoryForbids() != nil:
+		return usererror.New(usererror.NotPermitted, "directory: %v", s.Integration.DirectoryForbids())
 	case s.Integration.Rotation.Shared:
 		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give it another user first")
 	}
@@ -161,6 +161,9 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	cred, err := e.store.LoadCredential(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name})
 	if err != nil {
 		return account.Reset{}, account.NoFailure, err
+	}
+	if cred.ServerURL != target.Integration.ServerURL { // the directory's permission is checked for the target's address
+		return account.Reset{}, account.NoFailure, store.ErrOvertaken
 	}
 	cred.Current = account.Passwords{Username: target.Username}
 	cred.Standby = nil

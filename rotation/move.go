@@ -173,7 +173,7 @@ func (w *Writer) movedIntegration(move store.Move, name string, old store.Integr
 	idle := old.Rotation.Phase() == account.PhaseIdle
 	s, _ := w.cache.Snapshot(name)
 	change := IntegrationChange{
-		Entry: old.Clone(),
+		Entry: old.Clone(), Moves: true,
 		// A pair rotates its standby, so the current account can be tested meanwhile.
 		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()),
 		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),

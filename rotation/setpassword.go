@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 
@@ -129,9 +130,15 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	return setting, nil // return Oracle's answer even if the ledger could not be updated
 }
 
+// permittedToSet is like permitted, but also returns an error if the directory sets no passwords at the integration's address.
+func (c *DirectoryClient) permittedToSet(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
+	d, target, policy, err := c.permitted(ctx, i)
+	return d, target, policy, cmp.Or(err, d.PermitsAddress(i.ServerURL))
+}
+
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
 func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
-	d, target, policy, err := c.permitted(ctx, i)
+	d, target, policy, err := c.permittedToSet(ctx, i)
 	if err != nil {
 		return oracle.Setting{Result: oracle.SetNotDone}, err
 	}
@@ -143,7 +150,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
-		if d, target, policy, err = c.permitted(ctx, i); err != nil { // reload: the directory's password may have changed while waiting for the lock
+		if d, target, policy, err = c.permittedToSet(ctx, i); err != nil { // reload: the password may have changed while waiting for the lock
 			return Attempt{}, err
 		}
 		return Attempt{

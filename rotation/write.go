@@ -46,6 +46,7 @@ type IntegrationChange struct {
 	RemovesPassword     bool // the integration keeps only token access
 	AgeAssumed          bool // the request did not state when the password was set
 	ModulesAssumed      bool // the request creates the integration, and names no modules
+	Moves               bool // the write carries out a move that an administrator has permitted
 	Warnings            []string
 	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
 
@@ -69,7 +70,7 @@ func (w *Writer) WriteIntegration(
 		return IntegrationChange{}, err
 	}
 	if !req.DryRun {
-		if err := cmp.Or(w.tokens.PinPod(ctx, old.Signer), w.tokens.PinPod(ctx, m.Entry.Signer)); err != nil {
+		if err := cmp.Or(w.pinPods(ctx, old), w.pinPods(ctx, m.Entry)); err != nil {
 			return IntegrationChange{}, err
 		}
 	}
@@ -102,6 +103,11 @@ func (w *Writer) WriteIntegration(
 		return IntegrationChange{}, err
 	}
 	return m, nil
+}
+
+// pinPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
+func (w *Writer) pinPods(ctx context.Context, entry store.IntegrationEntry) error {
+	return cmp.Or(w.tokens.PinPod(ctx, entry.Signer), w.store.PinPods(ctx, entry.Directory))
 }
 
 // verifications holds the results of a write's logins. A field is nil if its login was skipped.
@@ -147,6 +153,11 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		if err := w.checkUnchanged(ctx, req, seen, m.Entry); err != nil {
 			return err
 		}
+		if m.Moves {
+			if err := tx.AddPod(ctx, m.Entry.Directory, m.Entry.ServerURL); err != nil {
+				return err
+			}
+		}
 		now := time.Now().UTC()
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
 		m.assignRevisions(verifications)
@@ -164,6 +175,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		}
 		tx.AfterUnlock(func() {
 			w.tokens.TryPinPod(ctx, m.Entry.Signer)
+			w.store.TryPinPods(ctx, m.Entry.Directory)
 			if m.NewPassword && verifications.current == nil {
 				w.permitTry(ctx, m.Entry.PasswordsEntry, m, name)
 			}

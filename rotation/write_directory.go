@@ -173,6 +173,10 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
 			return err
 		}
+		m.Entry.Pods = stored.Pods // the engine may have added one meanwhile
+		if seen.ID == "" && m.Entry.Kind == oracle.IdentityDomain {
+			m.Entry.Pods = []string{}
+		}
 		now := time.Now().UTC()
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
 		if err := tx.PutDirectory(ctx, name, m.Entry); err != nil {

@@ -172,6 +172,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
 		directory := known.Entry.ToAccount(entry.Directory)
 		integration.NotServed = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
+		integration.NotOwnPod = directory.PermitsAddress(entry.ServerURL)
 		integration.DirectoryState = known.Health.StateOf(directory)
 	}
 	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())

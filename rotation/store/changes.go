@@ -101,7 +101,7 @@ var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
 	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
-	"former_users", "invalidation", "logins_ended", "age",
+	"former_users", "invalidation", "logins_ended", "age", "pods",
 }
 
 // fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.

@@ -41,6 +41,9 @@ type DirectoryEntry struct {
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call PasswordSet instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
+	// Pods lists the addresses of an identity domain's own pods. It is nil if an earlier release wrote the entry, and empty until a
+	// pod has accepted a login.
+	Pods []string `json:"pods,omitzero"`
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -96,7 +99,7 @@ func (e DirectoryEntry) Clone() DirectoryEntry {
 func (e DirectoryEntry) ToAccount(name string) account.Directory {
 	return account.Directory{
 		Name: name, ID: e.ID, LoginRevision: e.LoginRevision, Kind: e.Kind, URL: e.URL, User: e.User,
-		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts, AllowedIntegrations: e.AllowedIntegrations,
+		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts, AllowedIntegrations: e.AllowedIntegrations, Pods: e.Pods,
 		Phase: e.Rotation.Phase(), Rotating: e.OpenRotation(), RotatingSince: e.Rotation.progress().Began, ProbeUser: ProbeUser(e),
 	}
 }

@@ -16,8 +16,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// golden is a mount's storage as an earlier release wrote it, with {{pod}}, {{domain}} and {{ca}} in place of the simulator's
-// addresses and certificate. A new storage format adds a file, and keeps the others.
+// golden is a mount's storage as an earlier release wrote it, with {{pod}}, {{alias}}, {{domain}} and {{ca}} in place of the
+// simulator's addresses and certificate. A new storage format adds a file, and keeps the others.
 type golden struct {
 	Written  time.Time                  `json:"written"`
 	Entries  map[string]json.RawMessage `json:"entries"`
@@ -78,9 +78,19 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 	mounttest.Must(t, err)
 	var written golden
 	mounttest.Must(t, json.Unmarshal(text, &written))
+	// Requests that were in flight can no longer arrive after five minutes.
+	age := time.Since(written.Written).Truncate(time.Second) - 5*time.Minute
+	dates := map[string]time.Time{} // of the passwords in the identity domain, by user
+	for key, entry := range written.Entries {
+		if user, ledger, ok := mounttest.DecodeLedger(&logical.StorageEntry{Key: key, Value: entry}); ok && !ledger.LoggedInSet.IsZero() {
+			dates[mounttest.UserOf(user)] = ledger.LoggedInSet.Add(age)
+		}
+	}
 	var users []oraclesim.User
 	for name, live := range written.Live {
-		users = append(users, oraclesim.User{Name: name, Password: live, IdentityAdmin: name == mounttest.AdminUser || name == "API_SELF"})
+		users = append(users, oraclesim.User{
+			Name: name, Password: live, PasswordSet: dates[name], IdentityAdmin: name == mounttest.AdminUser || name == "API_SELF",
+		})
 	}
 	sim, err := oraclesim.Start(oraclesim.Config{
 		Domain: true, Users: users,
@@ -91,10 +101,9 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 
 	ca, err := json.Marshal(strings.TrimSpace(string(sim.CACertPEM())))
 	mounttest.Must(t, err)
-	here := strings.NewReplacer("{{ca}}", strings.Trim(string(ca), `"`),
+	here := strings.NewReplacer("{{ca}}", strings.Trim(string(ca), `"`), "{{alias}}", strings.Replace(sim.URL(), "https://localhost", "127.0.0.1", 1),
 		"{{pod}}", strings.TrimPrefix(sim.URL(), "https://"), "{{domain}}", strings.TrimPrefix(sim.DomainURL(), "https://"))
 	m := &mounttest.Mount{T: t, Sim: sim, Storage: &logical.InmemStorage{}}
-	age := time.Since(written.Written) - 5*time.Minute // requests that were in flight can no longer arrive after five minutes
 	for key, entry := range written.Entries {
 		value := []byte(here.Replace(shiftTimes(t, string(entry), age)))
 		var stored struct{ Account string }

@@ -5,14 +5,26 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// TestStorageOf511a03eOpens opens a mount that commit 511a03e stored. It has a single account with a signer and a proxy, a pair whose
-// directory has rotated its own password, a retired password, and a hold.
-func TestStorageOf511a03eOpens(t *testing.T) {
+// TestStorageOfReleasesOpens opens the mounts that released commits stored. Each has a single account with a signer and a proxy, a pair
+// whose directory has rotated its own password, a retired password, and a hold.
+func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	m, written := openGolden(t, "testdata/storage-511a03e.json")
+	for _, commit := range []string{"511a03e", "6d67d466"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			openRelease(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func openRelease(t *testing.T, file string) {
+	t.Helper()
+	m, written := openGolden(t, file)
 	trustStoredCertificates(m)
 	write := func(path string) map[string]any { return m.Ok(logical.UpdateOperation, path, nil).Data }
 	wantServed := func(name string, version int) {
@@ -42,5 +54,31 @@ func TestStorageOf511a03eOpens(t *testing.T) {
 		if user.RefusedInARowMax > 0 {
 			t.Errorf("Oracle refused a login of %s", user.Name)
 		}
+	}
+}
+
+// In this mount, only patterns in allowed_server_hosts admit the two addresses of the identity domain's integrations.
+func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
+	t.Parallel()
+	m, written := openGolden(t, "testdata/storage-6d67d466.json")
+	trustStoredCertificates(m)
+	m.Ok(logical.DeleteOperation, "integrations/retired", nil)
+	second := mounttest.NewMount(t).Sim
+	m.Ok(logical.UpdateOperation, "integrations/second", m.Fields(map[string]any{
+		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
+	}))
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/second", nil, "allowed_server_hosts")
+	for month := range 2 {
+		m.SkipTime(31 * account.Day)
+		m.Sweep()
+		m.Sweep() // a check may have been due first
+		for _, name := range []string{"gl", "other"} {
+			creds := m.Read("creds/" + name)
+			if !m.Sim.Pod().HasPassword(creds["username"].(string), creds["password"].(string)) ||
+				creds["credential_version"] != written.Versions[name]+month+1 {
+				t.Fatalf("the schedule did not rotate %s in month %d: %v", name, month+1, m.Read("status/"+name))
+			}
+		}
+		m.Backend.Cleanup(t.Context())
 	}
 }

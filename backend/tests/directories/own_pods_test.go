@@ -1,0 +1,106 @@
+package directories_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+const madeUpPassword = "Made-Up-Horse-4"
+
+// secondServer starts a server that accepts a made-up password for the integration user, and returns the fields that point at it. The
+// directory's allowed_server_hosts admits it, as another port of the listed host.
+func secondServer(t *testing.T) (*oraclesim.Server, map[string]any) {
+	t.Helper()
+	second, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: mounttest.User, Password: madeUpPassword}}})
+	mounttest.Must(t, err)
+	t.Cleanup(second.Close)
+	return second, map[string]any{
+		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "password": madeUpPassword, "directory": "domain",
+	}
+}
+
+func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
+	t.Parallel()
+	for name, arrange := range map[string]func(m *mounttest.Mount){
+		"a write has logged in": func(m *mounttest.Mount) { m.Write(map[string]any{"directory": "domain"}) },
+		"a check has logged in": func(m *mounttest.Mount) {
+			m.Write(map[string]any{"directory": "domain", "verify_connection": false})
+			m.Check()
+		},
+		"the directory was added later": func(m *mounttest.Mount) {
+			m.Write()
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+		},
+		"the integration was deleted, and the directory rewritten": func(m *mounttest.Mount) {
+			m.Write(map[string]any{"directory": "domain"})
+			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+			m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "local*"}))
+			m.Restart()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
+			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "30d"})
+			arrange(m)
+			second, fields := secondServer(t)
+			address := strings.TrimPrefix(second.URL(), "https://")
+			written := m.Write(fields)
+			status := m.Check()
+			for _, warnings := range []string{fmt.Sprint(written.Warnings), fmt.Sprint(status["warnings"])} {
+				if !strings.Contains(warnings, "if "+address+" is one of them") {
+					t.Errorf("no warning names the address: %s", warnings)
+				}
+			}
+			if status["directory_view"] == nil || status["next_rotation_time"] != nil {
+				t.Errorf("want look-ups and no scheduled rotation, got %v", status)
+			}
+			for _, dryRun := range []bool{true, false} {
+				m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": dryRun}, address)
+			}
+			if changes := m.Sim.Pod().PasswordChanges(mounttest.User); len(changes) > 0 {
+				t.Fatalf("the real password was changed: %v", changes)
+			}
+
+			m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": address})
+			m.Ok(logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": true})
+		})
+	}
+}
+
+// An invalidation logs in with the new password too, and is allowed for a user who has left the integration.
+func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	second, fields := secondServer(t)
+	for _, server := range []*oraclesim.Server{m.Sim, second} {
+		mounttest.Must(t, server.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: madeUpPassword}))
+	}
+	m.Write(fields, map[string]any{"standby_username": mounttest.StandbyUser, "standby_password": madeUpPassword})
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
+	answer := m.Ok(logical.UpdateOperation, "retire/gl/invalidate", nil)
+	if changes := m.Sim.Pod().PasswordChanges(mounttest.StandbyUser); len(changes) > 0 || answer.Data["complete"] != false {
+		t.Errorf("the real password has the changes %v, and the answer is %v", changes, answer.Data)
+	}
+}
+
+func TestTargetOfMoveBecomesOwnPod(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	patched := m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
+	if !strings.Contains(fmt.Sprint(patched.Warnings), "allowed_server_hosts has a pattern") {
+		t.Errorf("a pattern got the warnings %q", patched.Warnings)
+	}
+	to := strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1)
+	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": m.Sim.URL(), "new_server_url": to})
+	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
+	m.Rotate()
+}
