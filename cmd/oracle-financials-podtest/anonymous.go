@@ -1,10 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
-	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -67,7 +68,7 @@ func askChallenge(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
-	return judge(isUsualRefusal(answer), refusalForm(s, answer), answer)
+	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
 }
 
 func askUnknownAnonymous(ctx context.Context, s *session) finding {
@@ -80,32 +81,17 @@ func askUnknownAnonymous(ctx context.Context, s *session) finding {
 
 // isUsualRefusal reports whether a 401 has the form that has been reported for real pods.
 func isUsualRefusal(answer *exchange) bool {
-	return answer.status == http.StatusUnauthorized && strings.Contains(challengeOf(answer), "Basic") && len(answer.body) == 0
+	return answer.status == http.StatusUnauthorized && slices.Contains(schemesOf(answer), "Basic") && len(answer.body) == 0
 }
 
-// challengeOf returns all challenges of an answer, which may come in several header lines.
-func challengeOf(answer *exchange) string {
-	return strings.Join(answer.header.Values("WWW-Authenticate"), ", ")
+func refusalForm(answer *exchange) string {
+	return form(answer) + ", " + cmp.Or(listed(schemesOf(answer), knownScheme), "no challenge")
 }
-
-func refusalForm(s *session, answer *exchange) string {
-	challenge := challengeOf(answer)
-	if challenge == "" {
-		challenge = "no challenge"
-	}
-	return fmt.Sprintf("%s, %s", form(answer), s.redactor.foreign(challenge))
-}
-
-var plainMedia = regexp.MustCompile(`^[a-z0-9.+-]+/[a-z0-9.+-]+$`)
 
 // form describes a response by its status, media type and length, without quoting its body.
 func form(answer *exchange) string {
-	switch media := strings.TrimPrefix(answer.media(), "application/vnd.oracle."); {
-	case len(answer.body) == 0:
+	if len(answer.body) == 0 {
 		return fmt.Sprintf("%d, empty body", answer.status)
-	case !plainMedia.MatchString(answer.media()):
-		return fmt.Sprintf("%d, %d bytes of no media type", answer.status, len(answer.body))
-	default:
-		return fmt.Sprintf("%d, %d bytes of %s", answer.status, len(answer.body), media)
 	}
+	return fmt.Sprintf("%d, %d bytes of %s", answer.status, len(answer.body), strings.TrimPrefix(shownMedia(answer), "application/vnd.oracle."))
 }

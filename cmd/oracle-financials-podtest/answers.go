@@ -180,7 +180,7 @@ func askEnvelope(ctx context.Context, s *session) finding {
 	for _, name := range []string{"items", "count", "hasMore", "limit", "offset", "links"} {
 		asAssumed = asAssumed && slices.Contains(members, name)
 	}
-	return judge(asAssumed, s.redactor.foreign(strings.Join(members, ", ")), answer)
+	return judge(asAssumed, listed(members, knownMember), answer)
 }
 
 func askTotalResults(ctx context.Context, s *session) finding {

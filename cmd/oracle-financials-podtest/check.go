@@ -156,7 +156,7 @@ func (s *session) row(c check, f finding) row {
 	r := row{check: c, verdict: f.verdict, said: s.redactor.scrubbed(f.said)}
 	if f.answer != nil {
 		r.status = fmt.Sprint(f.answer.status)
-		for _, header := range s.redactor.headersOf(f.answer) {
+		for _, header := range headersOf(f.answer) {
 			r.headers = append(r.headers, s.redactor.scrubbed(header))
 		}
 	}

@@ -71,7 +71,7 @@ func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *ex
 }
 
 // stateWords matches names of attributes that would show more state than active does. The attribute password is write-only.
-var stateWords = regexp.MustCompile(`(?i)lock|expir|login|attempt|passw.+`)
+var stateWords = regexp.MustCompile(`(?i)lock|expir|login|attempt|passw`)
 
 // stateNames returns the names that suggest a lock, logins or the password's age.
 func stateNames(names []string) []string {
@@ -80,13 +80,23 @@ func stateNames(names []string) []string {
 	})
 }
 
+// stateHints says which of the stateWords occur in the names, or returns "" if none does. A whole name could contain a host.
+func stateHints(names []string) string {
+	words := stateWords.FindAllString(strings.ToLower(strings.Join(stateNames(names), " ")), -1)
+	if len(words) == 0 {
+		return ""
+	}
+	slices.Sort(words)
+	return "; names contain " + strings.Join(slices.Compact(words), ", ")
+}
+
 func askScimUser(ctx context.Context, s *session) finding {
 	user, answer, none := s.scimUser(ctx)
 	if none != nil {
 		return *none
 	}
 	names := slices.Sorted(maps.Keys(user))
-	return judge(slices.Contains(names, "active") && len(stateNames(names)) == 0, s.redactor.foreign(strings.Join(names, ", ")), answer)
+	return judge(slices.Contains(names, "active") && len(stateNames(names)) == 0, listed(names, knownAttribute)+stateHints(names), answer)
 }
 
 var (
@@ -124,12 +134,7 @@ func askScimSchemas(ctx context.Context, s *session) finding {
 	if answer.status != http.StatusOK || len(names) == 0 {
 		return inconclusive("no attributes: "+form(answer), answer)
 	}
-	suspicious := stateNames(names)
-	said := fmt.Sprintf("%d attributes", len(names))
-	if len(suspicious) > 0 {
-		said += ", among them " + s.redactor.foreign(strings.Join(suspicious, ", "))
-	}
-	return judge(len(suspicious) == 0, said, answer)
+	return judge(len(stateNames(names)) == 0, fmt.Sprintf("%d attributes%s", len(names), stateHints(names)), answer)
 }
 
 // attributeNames returns the names in all attributes and subAttributes at any depth, because the layout of a real response is unknown.

@@ -83,7 +83,7 @@ func askCatalogue(ctx context.Context, s *session) finding {
 	}
 	said := form(answer)
 	if len(versions) > 0 {
-		said += ": " + s.redactor.foreign(strings.Join(versions, ", "))
+		said += ": " + listed(versions, knownVersion)
 	}
 	return judge(slices.Contains(versions, strings.TrimSuffix(apiVersion, "/")), said, answer)
 }

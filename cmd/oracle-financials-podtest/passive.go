@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"fmt"
 	"net/http"
-	"strings"
 	"time"
 )
 
@@ -71,10 +70,8 @@ func findRedirects(s *session) finding {
 
 func findRateHeaders(s *session) finding {
 	for i, answer := range s.journal {
-		for _, header := range s.redactor.headersOf(answer) {
-			if name, _, _ := strings.Cut(header, ":"); rateHeader.MatchString(name) {
-				return judge(false, fmt.Sprintf("%s, with a %d after %d answers", header, answer.status, i), answer)
-			}
+		if headers := rateHeadersOf(answer); len(headers) > 0 {
+			return judge(false, fmt.Sprintf("%s, with a %d after %d answers", headers[0], answer.status, i), answer)
 		}
 		if answer.status == http.StatusTooManyRequests {
 			return judge(false, fmt.Sprintf("429 after %d answers, without a header", i), answer)

@@ -54,7 +54,7 @@ func askRefusedLogin(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 	s.spent = "the one refused login is spent"
-	return judge(isUsualRefusal(answer), refusalForm(s, answer), answer)
+	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
 }
 
 // askCounts compares the domain's count of failed logins with the count after the last accepted login.

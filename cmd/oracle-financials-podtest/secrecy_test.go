@@ -59,11 +59,7 @@ func TestEchoedSecretsAreRedacted(t *testing.T) {
 	p := start(t, oraclesim.Switches{})
 	p.env["CA_CERT"] = write(t, trustOf(server))
 	p.env["SERVER_URL"], p.env["DIRECTORY_DOMAIN_URL"] = server.URL, server.URL
-	got := p.run(t)
-	wantNoSecrets(t, got, user, admin, clientID, "127.0.0.1")
-	if !strings.Contains(got.written, leftOut) {
-		t.Errorf("nothing had to be left out:\n%s", got.written)
-	}
+	wantNoSecrets(t, p.run(t), user, admin, clientID, "127.0.0.1")
 }
 
 // wantNoSecrets searches all output for each form of the passwords, and the written table also for the names.
@@ -165,21 +161,47 @@ func TestNetworkErrorStaysOutOfReport(t *testing.T) {
 	}
 }
 
-func TestForeign(t *testing.T) {
+// The terminal shows the network's errors, on one line and without secrets.
+func TestPrintable(t *testing.T) {
 	t.Parallel()
-	h := newRedactor("https://abcd.fa.us2.oraclecloud.com:8443", "", credential{username: "INT_GL", secret: secret.New(password)})
-	for text, want := range map[string]string{
-		"dial abcd.fa.us2.oraclecloud.com:8443: no": "dial …: no",
-		"lookup ABCD.fa.us2.oraclecloud.com":        "lookup …",
-		"x509: " + password:                         leftOut,
-		`realm="idcs-1.identity.oraclecloud.com"`:   `realm="…"`,
-		`uri="https://sso.example.com/a" x`:         `uri="…" x`,
-		"user int_gl":                               "user …",
-		"a\nb\x1b[31mc":                             "a b [31mc",
-		strings.Repeat("x", 200):                    strings.Repeat("x", maxForeign) + "…",
-	} {
-		if got := h.foreign(text); got != want {
-			t.Errorf("foreign(%q) = %q, want %q", text, got, want)
+	h := newRedactor(credential{username: user, secret: secret.New(password)})
+	for text, want := range map[string]string{"x509: " + password: leftOut, "a\nb\x1b[31mc": "a b [31mc"} {
+		if got := h.printable(text); got != want {
+			t.Errorf("printable(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+// A gateway puts its name, which no setting has, into every header and field that a check reads.
+func TestReportNamesNoGateway(t *testing.T) {
+	t.Parallel()
+	for _, host := range []string{"gw.acme.example", "acmegw", "10.20.30.40"} {
+		server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			for _, name := range []string{"Server", "Via", "Allow", "Cache-Control", "Retry-After", "RateLimit-Policy", "X-" + host + "-Quota"} {
+				w.Header().Set(name, host)
+			}
+			w.Header().Set("WWW-Authenticate", `Basic realm="a, Digest `+host+`", charset=`+host+`, `+host+` id=1, Bearer`)
+			w.Header().Set("Location", "https://"+host)
+			w.Header().Set("Content-Type", "application/vnd."+host+"+json; by="+host)
+			if r.Header.Get("Authorization") == "" {
+				w.WriteHeader(http.StatusUnauthorized)
+			}
+			_, _ = io.WriteString(w, strings.ReplaceAll(`{"items":[{"version":"HOST"}],"count":1,"HOST":1,"access_token":"`+echoedToken+
+				`","Resources":[{"active":true,"urn:HOST:locked":1}],"attributes":[{"name":"HOST:passwordAge"}]}`, "HOST", host))
+		}))
+		t.Cleanup(server.Close)
+		p := start(t, oraclesim.Switches{})
+		p.env["SERVER_URL"], p.env["DIRECTORY_DOMAIN_URL"], p.env["CA_CERT"] = server.URL, server.URL, write(t, trustOf(server))
+		got := p.run(t)
+		if strings.Contains(strings.ToLower(got.written), host) {
+			t.Errorf("the report names %s:\n%s", host, got.written)
+		}
+		for _, want := range []string{
+			"WWW-Authenticate: Basic, Bearer, 1 not shown;", "active, 1 not shown; names contain lock", "names contain passw", "another rate header",
+		} {
+			if !strings.Contains(got.written, want) {
+				t.Errorf("the report lacks %q:\n%s", want, got.written)
+			}
 		}
 	}
 }

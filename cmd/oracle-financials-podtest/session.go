@@ -45,7 +45,7 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 	}
 	return &session{
 		settings: set, transport: transport, engine: oracle.NewClient(), now: now,
-		redactor: newRedactor(set.pod, set.domain, set.user, set.admin, set.client, set.signed, set.ended),
+		redactor: newRedactor(set.user, set.admin, set.client, set.signed, set.ended),
 	}, nil
 }
 

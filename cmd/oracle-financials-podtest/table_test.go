@@ -67,7 +67,7 @@ func TestTableOfFullRun(t *testing.T) {
 	if rows != countChecks()+2 {
 		t.Errorf("%d rows, want one for each of %d checks and two of the heading:\n%s", rows, countChecks(), got.written)
 	}
-	if want := `WWW-Authenticate: Basic realm="owsm"`; !strings.Contains(got.written, want) {
+	if want := "WWW-Authenticate: Basic, Bearer, oit |"; !strings.Contains(got.written, want) {
 		t.Errorf("no %s in\n%s", want, got.written)
 	}
 }

@@ -97,7 +97,7 @@ func askRefusedToken(ctx context.Context, s *session) finding {
 	if s.user.alone { // a run without a password allows one refusal in total
 		s.spent = "a token was refused, which may count as a refused login"
 	}
-	return judge(isUsualRefusal(answer), refusalForm(s, answer), answer)
+	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
 }
 
 func askTokenCounts(ctx context.Context, s *session) finding {
