@@ -17,6 +17,8 @@ const (
 	// unknown is a resource that no pod has.
 	unknown = apiVersion + "podTestNoSuchResource"
 	ledgers = apiVersion + "ledgersLOV"
+	// integrations belongs to no module. It is the only resource that the users of some connectors may read.
+	integrations = apiVersion + "erpintegrations"
 )
 
 // anonymousChecks returns the checks without a login. They run first, to show whether it is safe to send a password or token.

@@ -24,7 +24,7 @@ func answerChecks() []check {
 		},
 		{
 			name: "describe", question: "Does describe give metadata and no rows?",
-			assumes: "200 without items", ask: askDescribe,
+			assumes: "200 without items", ask: ofSample(askDescribe),
 		},
 		{
 			name: "describe-forbidden", question: "Does describe need the privilege of its resource?",
@@ -36,24 +36,35 @@ func answerChecks() []check {
 		},
 		{
 			name: "error-asked", question: "What is the body of an error, if the client accepts ADF's form?",
-			assumes: "o:errorDetails, and status: string", ask: askErrorAsked,
+			assumes: "o:errorDetails, and status: string", ask: ofSample(askErrorAsked),
 		},
 		{
 			name: "error-unasked", question: "What is the body of an error, if the client accepts only plain JSON?",
-			assumes: "another form", ask: askErrorUnasked,
+			assumes: "another form", ask: ofSample(askErrorUnasked),
 		},
 		{
 			name: "envelope", question: "Which members does a collection have?",
-			assumes: "items, count, hasMore, limit, offset, links; no totalResults", ask: askEnvelope,
+			assumes: "items, count, hasMore, limit, offset, links; no totalResults", ask: ofSample(askEnvelope),
 		},
 		{
 			name: "total-results", question: "Does totalResults come when it is asked for?",
-			assumes: "number", ask: askTotalResults,
+			assumes: "number", ask: ofSample(askTotalResults),
 		},
 		{
 			name: "page-limit", question: "What is the largest page?",
 			assumes: "500 rows", ask: askPageLimit,
 		},
+	}
+}
+
+// ofSample returns a check function whose finding names the sample, unless that is the usual one.
+func ofSample(ask func(context.Context, *session) finding) func(context.Context, *session) finding {
+	return func(ctx context.Context, s *session) finding {
+		f := ask(ctx, s)
+		if f.answer != nil && s.sample != ledgers {
+			f.said = nameOf(s.sample) + ": " + f.said
+		}
+		return f
 	}
 }
 
@@ -87,7 +98,7 @@ func askUnknownResource(ctx context.Context, s *session) finding {
 }
 
 func askDescribe(ctx context.Context, s *session) finding {
-	answer, err := s.get(ctx, ledgers+"/describe", acceptADF)
+	answer, err := s.get(ctx, s.sample+"/describe", acceptADF)
 	if err != nil {
 		return notAsked(err)
 	}
@@ -121,11 +132,11 @@ func askForbiddenBody(_ context.Context, s *session) finding {
 	return judge(true, form(s.forbidden), s.forbidden)
 }
 
-// wrongField is a request that every pod must refuse.
-const wrongField = ledgers + "?onlyData=true&limit=1&fields=PodTestNoSuchField"
+// wrongField is a query that every pod must refuse.
+const wrongField = "?onlyData=true&limit=1&fields=PodTestNoSuchField"
 
 func askErrorAsked(ctx context.Context, s *session) finding {
-	answer, err := s.get(ctx, wrongField, acceptADF)
+	answer, err := s.get(ctx, s.sample+wrongField, acceptADF)
 	if err != nil {
 		return notAsked(err)
 	}
@@ -137,7 +148,7 @@ func askErrorAsked(ctx context.Context, s *session) finding {
 }
 
 func askErrorUnasked(ctx context.Context, s *session) finding {
-	answer, err := s.get(ctx, wrongField, acceptJSON)
+	answer, err := s.get(ctx, s.sample+wrongField, acceptJSON)
 	if err != nil {
 		return notAsked(err)
 	}
@@ -167,7 +178,7 @@ func kindOf(value any) string {
 }
 
 func askEnvelope(ctx context.Context, s *session) finding {
-	answer, err := s.get(ctx, ledgers+"?limit=1", acceptADF)
+	answer, err := s.get(ctx, s.sample+"?limit=1", acceptADF)
 	if err != nil {
 		return notAsked(err)
 	}
@@ -184,7 +195,7 @@ func askEnvelope(ctx context.Context, s *session) finding {
 }
 
 func askTotalResults(ctx context.Context, s *session) finding {
-	answer, err := s.get(ctx, ledgers+"?onlyData=true&limit=1&totalResults=true", acceptADF)
+	answer, err := s.get(ctx, s.sample+"?onlyData=true&limit=1&totalResults=true", acceptADF)
 	if err != nil {
 		return notAsked(err)
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -34,6 +35,9 @@ func moduleChecks() []check {
 		})
 	}
 	return append(checks, check{
+		name: "erpintegrations", question: "Can erpintegrations be the probe of a user without a module?",
+		assumes: "yes: 200 with a collection", ask: askIntegrations,
+	}, check{
 		name: "survey", question: "What does the engine's own check say?",
 		assumes: "login accepted, no module in error", ask: askSurvey,
 	})
@@ -126,6 +130,31 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 		}
 	}
 	return judge(asAssumed, strings.Join(said, ", "), first)
+}
+
+// askIntegrations also makes erpintegrations the sample of later checks, if the user may read it and may not read ledgersLOV.
+func askIntegrations(ctx context.Context, s *session) finding {
+	answer, err := s.get(ctx, integrations+"?limit=1", acceptADF)
+	switch {
+	case err != nil:
+		return notAsked(err)
+	case answer.status == http.StatusUnauthorized:
+		return loginRefused(answer)
+	case answer.status == http.StatusForbidden:
+		return inconclusive("needs a user who may read erpintegrations", answer)
+	}
+	var collection struct {
+		Items []json.RawMessage `json:"items"`
+		Count *int              `json:"count"`
+	}
+	err = json.Unmarshal(answer.body, &collection)
+	if err != nil || answer.status != http.StatusOK || !answer.isJSON() || collection.Items == nil || collection.Count == nil {
+		return judge(false, "no collection: "+form(answer), answer)
+	}
+	if s.forbidden != nil && strings.HasPrefix(s.forbidden.question.path, resourcesPath+ledgers) {
+		s.sample = integrations
+	}
+	return judge(true, fmt.Sprintf("yes: a collection, rows: %d", len(collection.Items)), answer)
 }
 
 // remember saves the responses that later checks reuse.

@@ -36,3 +36,32 @@ func TestUserWithoutAccessCausesNoDifference(t *testing.T) {
 		}
 	}
 }
+
+func TestUserWithOnlyIntegrationsTestsFormOfAnswers(t *testing.T) {
+	t.Parallel()
+	p := start(t, oraclesim.Switches{})
+	must(t, p.sim.Pod().AddUser(oraclesim.User{Name: "OTHER", Password: password, Access: map[oraclesim.Module]oraclesim.Access{}}))
+	p.env = map[string]string{"SERVER_URL": p.env["SERVER_URL"], "CA_CERT": p.env["CA_CERT"], "USERNAME": "OTHER", "PASSWORD": password}
+	got := p.run(t)
+	for _, name := range []string{"erpintegrations", "survey", "describe", "error-asked", "error-unasked", "envelope", "total-results"} {
+		if v := got.verdicts()[name]; v != "agrees" {
+			t.Errorf("%s is %q", name, v)
+		}
+	}
+	if got.code != exitAgrees || !strings.Contains(got.written, "rows: 0") || strings.Count(got.written, "| erpintegrations: ") != 5 {
+		t.Errorf("exit code %d:\n%s", got.code, got.shown)
+	}
+}
+
+func TestIntegrationsWithoutCollection(t *testing.T) {
+	t.Parallel()
+	for status, want := range map[int]string{200: "**DIFFERS**", 403: "untested", 404: "**DIFFERS**"} {
+		p := start(t, oraclesim.Switches{})
+		must(t, p.sim.Pod().Inject(oraclesim.Fault{
+			Kind: oraclesim.FaultStatus, Status: status, Body: oraclesim.BodyADF, Path: resourcesPath + integrations,
+		}))
+		if got := p.run(t).verdicts()["erpintegrations"]; got != want {
+			t.Errorf("after %d it is %q, want %q", status, got, want)
+		}
+	}
+}

@@ -29,6 +29,7 @@ type session struct {
 	opening     *exchange // the first response
 	bare        *exchange // the response of ledgerBalances without a finder
 	forbidden   *exchange // the first 403 of a resource
+	sample      string    // the resource that shows the form of answers: ledgers or integrations
 	token       credential
 	observation observation
 	rules       *exchange // the password policy
@@ -44,7 +45,7 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 		return nil, err
 	}
 	return &session{
-		settings: set, transport: transport, engine: oracle.NewClient(), now: now,
+		settings: set, transport: transport, engine: oracle.NewClient(), now: now, sample: ledgers,
 		redactor: newRedactor(set.user, set.admin, set.client, set.signed, set.ended),
 	}, nil
 }

@@ -91,6 +91,8 @@ func TestResources(t *testing.T) {
 		"suppliers, granted":           {path: root + "/suppliers", change: access("PO", "granted"), status: 200, contentType: adfCollection},
 		"business units need no right": {path: root + "/businessUnitsLOV", status: 200, contentType: adfCollection},
 
+		"integrations have no rows": {path: root + "/erpintegrations?limit=1", status: 200, contentType: adfCollection, body: `"items":[],"count":0`},
+
 		"balances need a finder": {path: root + "/ledgerBalances", accept: bothErrors, status: 400, contentType: adfError, body: `"status":"400"`},
 		"balances with a finder": {
 			path: root + "/ledgerBalances?finder=AccountBalanceFinder;ledgerName=LedgerName+2", status: 200,

@@ -71,6 +71,7 @@ type resourceBody struct {
 	Module      users.Module `json:"module"`
 	Attributes  []string     `json:"attributes"`
 	NeedsFinder bool         `json:"needs_finder"`
+	Empty       bool         `json:"-"`
 }
 
 func (c *control) listResources(*http.Request) (any, error) {

@@ -21,6 +21,8 @@ type Resource struct {
 	Attributes []string
 	// NeedsFinder makes the resource return 400 unless the request has a "finder" or "q" query parameter.
 	NeedsFinder bool
+	// Empty makes the resource a collection without rows.
+	Empty bool
 }
 
 // rowsPerResource exceeds the default page size of 25, so that tests can exercise paging.
@@ -62,6 +64,8 @@ func standardResources() []Resource {
 		{Name: "suppliers", Module: users.Procurement, Attributes: []string{"SupplierId", "Supplier"}},
 		{Name: "suppliersLOV", Module: users.Procurement, Attributes: []string{"VendorId", "Supplier"}},
 		{Name: "businessUnitsLOV", Module: users.Common, Attributes: []string{"BusinessUnitId", "Name"}},
+		// One real pod answered a plain GET with an empty collection. The privilege that a real pod demands is not simulated.
+		{Name: "erpintegrations", Module: users.Common, Empty: true, Attributes: []string{"ReqstId", "OperationName"}},
 	}
 }
 

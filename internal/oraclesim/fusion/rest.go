@@ -110,7 +110,7 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 		return
 	}
 	rows := selectRows(t.resource, queryOf(r))
-	if access == users.AccessNoData {
+	if access == users.AccessNoData || t.resource.Empty {
 		rows = nil
 	}
 	if t.resource.NeedsFinder && !pg.finder {
