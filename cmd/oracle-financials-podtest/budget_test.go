@@ -80,7 +80,7 @@ func TestNoRefusedLoginWithoutPermission(t *testing.T) {
 	if refused := p.refusedLogins(); refused != 0 || got.code != exitAgrees {
 		t.Errorf("%d logins were refused, exit code %d", refused, got.code)
 	}
-	if left := strings.Join(got.marked("untested"), " "); left != "own-scim refused-login domain-counts" {
+	if left := strings.Join(got.marked("untested"), " "); left != "own-scim refused-login domain-counts "+changing {
 		t.Errorf("untested are %q", left)
 	}
 }
@@ -99,7 +99,7 @@ func TestRunWithoutDirectories(t *testing.T) {
 		t.Errorf("exit code %d: %s", got.code, got.complaints)
 	}
 	for _, name := range got.marked("untested") {
-		if !strings.HasPrefix(name, "scim-") && !strings.HasPrefix(name, "domain-") && name != "token-counts" {
+		if !strings.HasPrefix(name, "scim-") && !strings.HasPrefix(name, "domain-") && !strings.Contains("token-counts "+changing, name) {
 			t.Errorf("%s is untested", name)
 		}
 	}

@@ -29,6 +29,7 @@ const (
 	// Giving an expired token permits one refusal of it.
 	needsEndedToken     need = "an expired token of another user (--ended-token-file)"
 	needsEndedAndDomain need = "an identity domain, and an expired token of another user"
+	needsPasswords      need = "permission to set passwords (--set-passwords)"
 )
 
 func (s *session) has(n need) bool {
@@ -47,6 +48,8 @@ func (s *session) has(n need) bool {
 		return !s.ended.token.IsZero()
 	case needsEndedAndDomain:
 		return !s.ended.token.IsZero() && s.domain != ""
+	case needsPasswords:
+		return s.newPasswords != ""
 	case needsNothing:
 	}
 	return true
@@ -93,7 +96,8 @@ type topic struct {
 	checks []check
 }
 
-// topics returns all checks. The login with a wrong password is the last, because no password is sent after it.
+// topics returns all checks. Those that send a wrong password or change the user come last, because the user's password is not sent
+// after them.
 func topics() []topic {
 	return []topic{
 		{"Without a login", anonymousChecks()},
@@ -103,6 +107,7 @@ func topics() []topic {
 		{"With a signer's token", tokenChecks()},
 		{"With one refused token", refusedTokenChecks()},
 		{"With one refused login", refusalChecks()},
+		{"With new passwords", specialChecks()},
 		{"Seen along the way", passiveChecks()},
 	}
 }

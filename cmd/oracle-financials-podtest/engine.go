@@ -84,13 +84,15 @@ func askScimEngine(ctx context.Context, s *session) finding {
 	return judge(view.Found == oracle.Yes && view.ID != "" && view.Active != oracle.NotKnown && view.RolesKnown, said, nil)
 }
 
+func (s *session) directory(kind oracle.DirectoryKind, address string, by credential) oracle.Directory {
+	return oracle.Directory{Kind: kind, Endpoint: s.endpoint(address), Login: oracle.Login{Username: by.username, Password: by.secret}}
+}
+
 // lookUp looks the user up in a directory with the engine's client.
 func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address string, by credential) (oracle.LookUp, error) {
 	var look oracle.LookUp
 	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
-		look = s.engine.LookUp(ctx, oracle.Directory{
-			Kind: kind, Endpoint: s.endpoint(address), Login: oracle.Login{Username: by.username, Password: by.secret},
-		}, s.user.username)
+		look = s.engine.LookUp(ctx, s.directory(kind, address, by), s.user.username)
 		return look.Login, look.Answer
 	})
 	return look, err

@@ -11,8 +11,8 @@ Usage:
   oracle-financials-podtest --server-url https://abcd-test.fa.us2.oraclecloud.com \
       --username API_USER -o pod.md
 
-Use a test pod. The test only reads, one request at a time, and needs no Vault. If the pod refuses
-the password, the test stops after that one failed login: find the cause before you run it again.
+Use a test pod. The test needs no Vault, and only reads unless you permit a change below. If the pod
+refuses the password, it stops after that one failed login: find the cause before you run it again.
 
   -o FILE                              write the report, which has no secret, host or user name
   --list                               list the checks, and send nothing
@@ -60,6 +60,10 @@ func groups() []group {
 		{"To test refusals, which can count towards a lock", []option{
 			{"SPEND_ONE_REFUSED_LOGIN", "NAME", "the user's name again: permits one wrong password"},
 			{"ENDED_TOKEN_FILE", "FILE", "an expired token of a user that nobody needs; sent once"},
+		}},
+		{"WARNING: these break the user's logins, so use them only with a throwaway user", []option{
+			{"SET_PASSWORDS", "NAME", "the user's name again: replaces its password for good"},
+			{"NEW_PASSWORD_FILE", "FILE", "a file to create, which receives the new passwords"},
 		}},
 	}
 }

@@ -1,8 +1,10 @@
 // Command oracle-financials-podtest tests the assumptions of docs/oracle.md on a real Oracle Fusion pod, and reports the differences.
 //
-// It only reads. It sends one request at a time, sends passwords only over TLS to the given addresses, and never retries. After a
-// refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose
+// By default it only reads. It sends one request at a time, sends passwords only over TLS to the given addresses, and never retries.
+// After a refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose
 // only if --spend-one-refused-login names the user. If no password is given, a signer's token replaces it under the same rules.
+//
+// It changes the user's password only if --set-passwords names the user.
 package main
 
 import (
@@ -112,6 +114,12 @@ func testPod(ctx context.Context, from source, path string, out io.Writer) (err 
 		return err
 	}
 	defer s.close()
+	if set.newPasswords != "" {
+		if s.saved, err = createPasswordFile(set.newPasswords); err != nil {
+			return err
+		}
+		defer func() { fmt.Fprint(out, s.saved.close()) }()
+	}
 	began := time.Now()
 	rows := s.run(ctx, newTable(out))
 	fmt.Fprintf(out, "\n%s\n", summary(rows, s))

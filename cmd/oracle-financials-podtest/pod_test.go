@@ -92,6 +92,16 @@ func (r result) verdicts() map[string]string {
 	return found
 }
 
+// said returns what the pod answered to a check, as the written table has it.
+func (r result) said(name string) string {
+	for line := range strings.Lines(r.written) {
+		if cells := strings.Split(line, " | "); len(cells) == 7 && cells[1] == "`"+name+"`" {
+			return cells[4]
+		}
+	}
+	return ""
+}
+
 // marked returns the checks that have the given verdict, in the order in which they run.
 func (r result) marked(verdict string) []string {
 	var names []string

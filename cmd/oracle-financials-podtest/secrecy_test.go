@@ -205,3 +205,23 @@ func TestReportNamesNoGateway(t *testing.T) {
 		}
 	}
 }
+
+func TestNewPasswordIsScrubbed(t *testing.T) {
+	t.Parallel()
+	p := startSetting(t, oraclesim.Switches{}, true)
+	s := p.session(t)
+	var err error
+	s.saved, err = createPasswordFile(s.newPasswords)
+	must(t, err)
+	askSurvey(t.Context(), s)
+	askSpecial(t.Context(), s, "_")
+	known := p.knownPasswords(t, result{shown: s.saved.close()})
+	if len(known) != 5 {
+		t.Errorf("%d passwords were set, want 4", len(known)-1)
+	}
+	for _, text := range known {
+		if r := s.row(check{}, finding{said: "it says " + text}); r.said != leftOut {
+			t.Errorf("a password is shown as %q", r.said)
+		}
+	}
+}

@@ -37,6 +37,9 @@ type session struct {
 
 	before       observation // the state of the expired token's user before its refusal
 	tokenRefused bool
+
+	saved  *passwordFile // nil unless passwords may be set
+	trials *trials       // nil until they were tried
 }
 
 func newSession(set settings, now func() time.Time) (*session, error) {
@@ -70,6 +73,17 @@ func (s *session) mayAsk(isLogin bool) error {
 		return notAskedError{s.spent}
 	case isLogin:
 		s.spent = underWay
+	}
+	return nil
+}
+
+// mayChange returns an error unless the pod has accepted the user's password. So a mistyped name changes nobody else's account.
+func (s *session) mayChange() error {
+	switch {
+	case s.over != "":
+		return errEnded
+	case s.surveyed.Login != oracle.LoginAccepted:
+		return notAskedError{"no answer has proved the user's password"}
 	}
 	return nil
 }

@@ -20,6 +20,7 @@ type settings struct {
 	client       credential // the identity domain's client
 	signed       credential // a signer's token for the user, if one was given
 	ended        credential // an expired token of another user, which may be refused
+	newPasswords string     // the file for the passwords that may be set; empty if none may
 }
 
 // readSettings reads and validates the settings. Its errors name settings and never repeat a value.
@@ -39,9 +40,9 @@ func readSettings(from source) (settings, error) {
 	}
 	set := settings{
 		pod: pod, roots: roots, admin: admin, domain: domain, client: client, signed: signed, ended: ended,
-		spendRefused: from.value("SPEND_ONE_REFUSED_LOGIN") != "",
+		spendRefused: from.value("SPEND_ONE_REFUSED_LOGIN") != "", newPasswords: from.value("NEW_PASSWORD_FILE"),
 	}
-	err := set.validate(from)
+	err := cmp.Or(set.validate(from), set.validateChanges(from))
 	if err != nil {
 		return settings{}, err
 	}
@@ -70,6 +71,32 @@ func (s settings) validate(from source) error {
 	}
 	if _, err := oracle.ParseCACert(s.roots); err != nil || from.value("CA_CERT") != "" && strings.TrimSpace(s.roots) == "" {
 		return fmt.Errorf("%s must name a file of PEM certificates, and of nothing else", from.label("CA_CERT"))
+	}
+	return nil
+}
+
+// validateChanges returns an error if a permission to change the user is incomplete, or does not fit the other settings.
+func (s settings) validateChanges(from source) error {
+	username, setLabel := from.value("USERNAME"), from.label("SET_PASSWORDS")
+	for _, name := range []string{"SET_PASSWORDS"} {
+		switch {
+		case from.value(name) == "":
+		case from.value(name) != username:
+			return fmt.Errorf("%s must repeat the name in %s, a user that nobody needs", from.label(name), from.label("USERNAME"))
+		case s.spendRefused:
+			return fmt.Errorf("set %s or %s, not both: a run changes nothing after a refused login",
+				from.label(name), from.label("SPEND_ONE_REFUSED_LOGIN"))
+		case strings.EqualFold(s.admin.username, username):
+			return fmt.Errorf("%s must not name the user in %s", from.label(name), from.label("DIRECTORY_USERNAME"))
+		}
+	}
+	switch setting := from.value("SET_PASSWORDS") != ""; {
+	case setting != (s.newPasswords != ""):
+		return fmt.Errorf("set %s and %s together, or neither", setLabel, from.label("NEW_PASSWORD_FILE"))
+	case s.newPasswords == standardInput:
+		return fmt.Errorf("%s must name a file", from.label("NEW_PASSWORD_FILE"))
+	case setting && s.domain == "" && s.admin.username == "":
+		return fmt.Errorf("%s needs a directory: add --directory-domain-url or --directory-username", setLabel)
 	}
 	return nil
 }

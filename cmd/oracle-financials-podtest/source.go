@@ -135,13 +135,18 @@ func (s source) file(name string) (string, error) {
 	default:
 		raw, err = io.ReadAll(s.in)
 	}
-	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
-		err = withPath.Err // the path may be a password that was given in place of its file
-	}
 	if err != nil {
-		return "", fmt.Errorf("read the file that %s names: %w", s.label(name), err)
+		return "", fmt.Errorf("read the file that %s names: %w", s.label(name), withoutPath(err))
 	}
 	return string(config.Text(raw)), nil
+}
+
+// withoutPath removes the path from an error, because it may be a password that was given in place of its file.
+func withoutPath(err error) error {
+	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
+		return withPath.Err
+	}
+	return err
 }
 
 // terminalPrompt returns a function that asks for a secret without showing it, or nil if in is not a terminal.

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// The simulator's defaults are the assumptions of docs/oracle.md, so every check agrees.
+// The simulator's defaults are the assumptions of docs/oracle.md, so every check agrees that needs no change of the user.
 func TestDefaultSimulatorAgrees(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
@@ -16,8 +16,8 @@ func TestDefaultSimulatorAgrees(t *testing.T) {
 	if got.code != exitAgrees || got.complaints != "" {
 		t.Errorf("exit code %d, complaints %q, want none:\n%s", got.code, got.complaints, got.shown)
 	}
-	if all := got.verdicts(); len(all) != countChecks() || len(got.marked("agrees")) != countChecks() {
-		t.Errorf("verdicts are %v, want agreement for %d checks", all, countChecks())
+	if all := got.verdicts(); len(all) != countChecks() || len(got.marked("agrees")) != countChecks()-len(strings.Fields(changing)) {
+		t.Errorf("verdicts are %v, want agreement for all but %s", all, changing)
 	}
 	if refused := p.refusedLogins(); refused != 1 {
 		t.Errorf("%d logins were refused, want the one that was permitted", refused)
@@ -28,6 +28,9 @@ func TestDefaultSimulatorAgrees(t *testing.T) {
 		}
 	}
 }
+
+// changing lists the checks that change the user, which the settings of start do not permit.
+const changing = "special-underscore special-hyphen special-full-stop"
 
 func countChecks() int {
 	n := 0

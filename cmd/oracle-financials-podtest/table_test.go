@@ -46,7 +46,9 @@ DIFFERS   page-limit          500 rows                        what is longer tha
 func TestTableOfFullRun(t *testing.T) {
 	t.Parallel()
 	got := start(t, oraclesim.Switches{}).run(t)
-	if want := fmt.Sprintf("differ: 0, that agree: %d, untested: 0; refused logins: 1.\nLog in once", countChecks()); !strings.Contains(got.shown, want) {
+	left := len(strings.Fields(changing))
+	want := fmt.Sprintf("differ: 0, that agree: %d, untested: %d; refused logins: 1.\nLog in once", countChecks()-left, left)
+	if !strings.Contains(got.shown, want) {
 		t.Errorf("no summary in\n%s", got.shown)
 	}
 	for line := range strings.Lines(got.shown) {

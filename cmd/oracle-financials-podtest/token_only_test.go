@@ -31,12 +31,12 @@ func TestTokenOnlyRunSendsNoPassword(t *testing.T) {
 			if got.code != exitAgrees || got.complaints != "" {
 				t.Errorf("exit code %d, complaints %q:\n%s", got.code, got.complaints, got.shown)
 			}
-			want := "scim-user scim-form scim-schemas scim-engine domain-store own-scim refused-login domain-counts"
+			want := "scim-user scim-form scim-schemas scim-engine domain-store own-scim refused-login domain-counts " + changing
 			if left := strings.Join(got.marked("untested"), " "); left != want {
 				t.Errorf("untested are %q, want %q\n%s", left, want, got.shown)
 			}
-			if n := strings.Count(got.written, "not asked: needs a password of the user (--password-file)"); n != 3 {
-				t.Errorf("%d rows name the missing password, want 3:\n%s", n, got.written)
+			if n := strings.Count(got.written, "not asked: needs a password of the user (--password-file)"); n != 3+len(strings.Fields(changing)) {
+				t.Errorf("%d rows name the missing password:\n%s", n, got.written)
 			}
 			p.wantNoPassword(t)
 			wantNoSecrets(t, got, user, nobody, clientID, "localhost")

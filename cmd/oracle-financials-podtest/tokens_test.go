@@ -72,7 +72,7 @@ func TestTokenChecksNeedTheirTokens(t *testing.T) {
 	p := start(t, oraclesim.Switches{BearerRefusalsCount: true})
 	delete(p.env, "ENDED_TOKEN_FILE")
 	got := p.run(t)
-	if left := strings.Join(got.marked("untested"), " "); left != "refused-token token-counts" || got.code != exitAgrees {
+	if left := strings.Join(got.marked("untested"), " "); left != "refused-token token-counts "+changing || got.code != exitAgrees {
 		t.Errorf("exit code %d, untested are %q", got.code, left)
 	}
 	for _, name := range []string{user, nobody} {
@@ -83,7 +83,7 @@ func TestTokenChecksNeedTheirTokens(t *testing.T) {
 		}
 	}
 	delete(p.env, "TOKEN")
-	if left := strings.Join(p.run(t).marked("untested"), " "); left != "token-modules refused-token token-counts" {
+	if left := strings.Join(p.run(t).marked("untested"), " "); left != "token-modules refused-token token-counts "+changing {
 		t.Errorf("without any token untested are %q", left)
 	}
 }
