@@ -30,6 +30,7 @@ const (
 	needsEndedToken     need = "an expired token of another user (--ended-token-file)"
 	needsEndedAndDomain need = "an identity domain, and an expired token of another user"
 	needsPasswords      need = "permission to set passwords (--set-passwords)"
+	needsLock           need = "permission to lock the user (--lock-and-unlock)"
 )
 
 func (s *session) has(n need) bool {
@@ -50,6 +51,8 @@ func (s *session) has(n need) bool {
 		return !s.ended.token.IsZero() && s.domain != ""
 	case needsPasswords:
 		return s.newPasswords != ""
+	case needsLock:
+		return s.mayLock
 	case needsNothing:
 	}
 	return true
@@ -108,6 +111,7 @@ func topics() []topic {
 		{"With one refused token", refusedTokenChecks()},
 		{"With one refused login", refusalChecks()},
 		{"With new passwords", specialChecks()},
+		{"With a lock", lockChecks()},
 		{"Seen along the way", passiveChecks()},
 	}
 }

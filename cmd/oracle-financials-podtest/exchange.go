@@ -58,11 +58,12 @@ func (c credential) header() string {
 	return ""
 }
 
-// question is one request: a GET, or the POST of a form.
+// question is one request: a GET, or the POST of a form or of JSON.
 type question struct {
 	base, path string
 	accept     string
 	form       url.Values
+	json       string
 	by         credential
 }
 
@@ -95,9 +96,12 @@ var errUnsent = errors.New("not sent")
 
 // send sends the request once. It follows no redirect, because the password would go to the new address.
 func (q question) send(ctx context.Context, transport http.RoundTripper, now func() time.Time) (*exchange, error) {
-	method, body := http.MethodGet, ""
-	if q.form != nil {
-		method, body = http.MethodPost, q.form.Encode()
+	method, media, body := http.MethodGet, "", ""
+	switch {
+	case q.form != nil:
+		method, media, body = http.MethodPost, "application/x-www-form-urlencoded", q.form.Encode()
+	case q.json != "":
+		method, media, body = http.MethodPost, "application/json", q.json
 	}
 	sent := false // once there is a TLS connection, the request may have arrived
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent = true }})
@@ -107,8 +111,8 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 	}
 	request.Header.Set("Accept", q.accept)
 	request.Header.Set("User-Agent", "vault-plugin-secrets-oracle-financials-podtest")
-	if q.form != nil {
-		request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	if media != "" {
+		request.Header.Set("Content-Type", media)
 	}
 	if header := q.by.header(); header != "" {
 		request.Header.Set("Authorization", header)

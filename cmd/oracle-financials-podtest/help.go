@@ -64,6 +64,7 @@ func groups() []group {
 		{"WARNING: these break the user's logins, so use them only with a throwaway user", []option{
 			{"SET_PASSWORDS", "NAME", "the user's name again: replaces its password for good"},
 			{"NEW_PASSWORD_FILE", "FILE", "a file to create, which receives the new passwords"},
+			{"LOCK_AND_UNLOCK", "NAME", "the user's name again: locks it by up to 10 wrong passwords"},
 		}},
 	}
 }

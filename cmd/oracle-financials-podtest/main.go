@@ -4,7 +4,7 @@
 // After a refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose
 // only if --spend-one-refused-login names the user. If no password is given, a signer's token replaces it under the same rules.
 //
-// It changes the user's password only if --set-passwords names the user.
+// It changes the user's password only if --set-passwords names the user. Only --lock-and-unlock permits more refused logins.
 package main
 
 import (
@@ -123,7 +123,12 @@ func testPod(ctx context.Context, from source, path string, out io.Writer) (err 
 	began := time.Now()
 	rows := s.run(ctx, newTable(out))
 	fmt.Fprintf(out, "\n%s\n", summary(rows, s))
-	if s.refused > 0 && s.over == "" {
+	switch {
+	case s.unlocked:
+		fmt.Fprintln(out, "The user was locked and unlocked. The pod may refuse its logins for another hour.")
+	case s.mayBeLocked:
+		fmt.Fprintln(out, "The user has failed logins and may still be locked: look at it in Oracle's console.")
+	case s.refused > 0 && s.over == "":
 		fmt.Fprintln(out, "Log in once with the right password: that clears the pod's count of refused logins.")
 	}
 	if file != nil {

@@ -47,14 +47,18 @@ func askOwnSCIM(ctx context.Context, s *session) finding {
 // askRefusedLogin sends the one login with a wrong password, to a resource that has just accepted the right one. No password is
 // sent after it.
 func askRefusedLogin(ctx context.Context, s *session) finding {
-	wrong := credential{username: s.user.username, secret: secret.New("podtest-" + rand.Text())}
-	s.redactor.add(wrong)
-	answer, err := s.send(ctx, question{base: s.pod, path: resourcesPath + ledgers + "?onlyData=true&limit=1", accept: acceptADF, by: wrong})
+	answer, err := s.wrongLogin(ctx)
 	if err != nil {
 		return notAsked(err)
 	}
 	s.spent = "the one refused login is spent"
 	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
+}
+
+func (s *session) wrongLogin(ctx context.Context) (*exchange, error) {
+	wrong := credential{username: s.user.username, secret: secret.New("podtest-" + rand.Text())}
+	s.redactor.add(wrong)
+	return s.send(ctx, question{base: s.pod, path: resourcesPath + ledgers + "?onlyData=true&limit=1", accept: acceptADF, by: wrong})
 }
 
 // askCounts compares the domain's count of failed logins with the count after the last accepted login.

@@ -40,6 +40,10 @@ type session struct {
 
 	saved  *passwordFile // nil unless passwords may be set
 	trials *trials       // nil until they were tried
+
+	lock        lockState // the last state that askLock read
+	mayBeLocked bool      // askLock has caused a failed login
+	unlocked    bool      // the domain showed a lock, and no longer does
 }
 
 func newSession(set settings, now func() time.Time) (*session, error) {

@@ -21,6 +21,7 @@ type settings struct {
 	signed       credential // a signer's token for the user, if one was given
 	ended        credential // an expired token of another user, which may be refused
 	newPasswords string     // the file for the passwords that may be set; empty if none may
+	mayLock      bool       // the user may be locked by failed logins, and unlocked
 }
 
 // readSettings reads and validates the settings. Its errors name settings and never repeat a value.
@@ -41,6 +42,7 @@ func readSettings(from source) (settings, error) {
 	set := settings{
 		pod: pod, roots: roots, admin: admin, domain: domain, client: client, signed: signed, ended: ended,
 		spendRefused: from.value("SPEND_ONE_REFUSED_LOGIN") != "", newPasswords: from.value("NEW_PASSWORD_FILE"),
+		mayLock: from.value("LOCK_AND_UNLOCK") != "",
 	}
 	err := cmp.Or(set.validate(from), set.validateChanges(from))
 	if err != nil {
@@ -78,7 +80,7 @@ func (s settings) validate(from source) error {
 // validateChanges returns an error if a permission to change the user is incomplete, or does not fit the other settings.
 func (s settings) validateChanges(from source) error {
 	username, setLabel := from.value("USERNAME"), from.label("SET_PASSWORDS")
-	for _, name := range []string{"SET_PASSWORDS"} {
+	for _, name := range []string{"SET_PASSWORDS", "LOCK_AND_UNLOCK"} {
 		switch {
 		case from.value(name) == "":
 		case from.value(name) != username:
@@ -97,6 +99,8 @@ func (s settings) validateChanges(from source) error {
 		return fmt.Errorf("%s must name a file", from.label("NEW_PASSWORD_FILE"))
 	case setting && s.domain == "" && s.admin.username == "":
 		return fmt.Errorf("%s needs a directory: add --directory-domain-url or --directory-username", setLabel)
+	case s.mayLock && s.domain == "":
+		return fmt.Errorf("%s needs an identity domain: add --directory-domain-url", from.label("LOCK_AND_UNLOCK"))
 	}
 	return nil
 }

@@ -51,6 +51,8 @@ func TestBadSettingsAreRejected(t *testing.T) {
 			given("SET_PASSWORDS", user, "NEW_PASSWORD_FILE", write(t, "x"), "DIRECTORY_USERNAME", admin, "DIRECTORY_PASSWORD", "x"), nil,
 			"must not exist yet",
 		},
+		"lock of another user":  {given("LOCK_AND_UNLOCK", admin), nil, "LOCK_AND_UNLOCK must repeat the name"},
+		"lock without domain":   {given("LOCK_AND_UNLOCK", user), nil, "needs an identity domain"},
 		"domain without client": {given("DIRECTORY_DOMAIN_URL", "https://d"), nil, "--directory-client-id together"},
 		"client without secret": {given("DIRECTORY_CLIENT_ID", "d"), nil, "set ORACLE_FINANCIALS_DIRECTORY_CLIENT_ID and"},
 		"no certificates":       {given("CA_CERT", write(t, "x")), nil, "CA_CERT must name a file of PEM certificates"},

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestLockAndUnlock(t *testing.T) {
+	t.Parallel()
+	type switches = oraclesim.Switches
+	const unlocked, locked = "was locked and unlocked", "may still be locked"
+	unlockFails := func(status, skip int) *oraclesim.Fault {
+		return &oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, Domain: true, Path: "/admin/v1/UserLocked", Skip: skip, Count: 1}
+	}
+	for name, test := range map[string]struct {
+		switches switches
+		fault    *oraclesim.Fault
+		verdicts string // of lock-shown and unlock-shown
+		refused  int
+		locked   bool
+		shown    string
+	}{
+		"as assumed":           {switches{}, nil, "agrees agrees", 5, false, unlocked},
+		"after three":          {switches{LockThreshold: 3}, nil, "**DIFFERS** agrees", 3, false, unlocked},
+		"never":                {switches{NeverLocks: true}, nil, "**DIFFERS** untested", maxLockLogins, false, locked},
+		"another store":        {switches{DomainNotLoginStore: true}, nil, "untested untested", 1, false, locked},
+		"may not unlock":       {switches{}, unlockFails(401, 0), "untested untested", 0, false, ""},
+		"nothing to unlock":    {switches{}, unlockFails(400, 0), "agrees agrees", 5, false, unlocked},
+		"unlock fails":         {switches{}, unlockFails(500, 1), "agrees untested", 5, true, locked},
+		"unlock has no effect": {switches{}, unlockFails(200, 1), "agrees **DIFFERS**", 5, true, locked},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := start(t, test.switches)
+			p.env["SPEND_ONE_REFUSED_LOGIN"], p.env["LOCK_AND_UNLOCK"] = "", user
+			if test.fault != nil {
+				must(t, p.sim.Pod().Inject(*test.fault))
+			}
+			got := p.run(t)
+			if verdicts := got.verdicts()["lock-shown"] + " " + got.verdicts()["unlock-shown"]; verdicts != test.verdicts {
+				t.Errorf("verdicts are %q, want %q: %s; %s", verdicts, test.verdicts, got.said("lock-shown"), got.said("unlock-shown"))
+			}
+			state, err := p.sim.Pod().State(user)
+			must(t, err)
+			if state.Locked != test.locked || p.refusedLogins() != test.refused {
+				t.Errorf("locked: %t after %d refused logins, want %t after %d", state.Locked, p.refusedLogins(), test.locked, test.refused)
+			}
+			if !strings.Contains(got.shown, test.shown) || strings.Contains(got.shown, "Log in once") {
+				t.Errorf("the advice is not %q:\n%s", test.shown, got.shown)
+			}
+			wantNoSecrets(t, got, user, "localhost")
+		})
+	}
+}
+
+// The lock comes last, because no password is set after a refused login.
+func TestPasswordsAndLockInOneRun(t *testing.T) {
+	t.Parallel()
+	p := startSetting(t, oraclesim.Switches{PasswordPolicy: oraclesim.PolicyVeryComplex}, true)
+	p.env["LOCK_AND_UNLOCK"] = user
+	got := p.run(t)
+	if left := strings.Join(got.marked("untested"), " "); got.code != exitAgrees || left != "own-scim refused-login domain-counts" {
+		t.Errorf("exit code %d, untested are %q", got.code, left)
+	}
+}
+
+func TestRefusedTokenPreventsLock(t *testing.T) {
+	t.Parallel()
+	p := start(t, oraclesim.Switches{})
+	s := p.session(t)
+	askSurvey(t.Context(), s)
+	askToken(t.Context(), s)
+	s.spent = "a token of the user was refused"
+	if f := askLock(t.Context(), s); f.verdict != untested || p.refusedLogins() > 0 || s.mayBeLocked {
+		t.Errorf("%d logins were refused: %+v", p.refusedLogins(), f)
+	}
+}
+
+// The simulator clears everything at an unlock, but a real domain may not.
+func TestTracesOfLockAreDescribed(t *testing.T) {
+	t.Parallel()
+	var before, after lockState
+	state := `"` + userState + `":{"locked":{"on":false,"lockDate":"a","reason":0},"loginAttempts":5}`
+	must(t, json.Unmarshal([]byte(`{"meta":{"lastModified":"a"},`+state+`}`), &before))
+	must(t, json.Unmarshal([]byte(`{"meta":{"lastModified":"b"},`+state+`}`), &after))
+	want := "locked.on false, lockDate kept, reason 0, loginAttempts 5, lastFailedLoginDate absent, lastModified new"
+	if got := after.since(before); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
