@@ -71,7 +71,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	if outcome, err := r.mayBegin(ctx, cred, account.ByPerson); err != nil || outcome.Error != account.NoFailure {
 		return outcome, err
 	}
-	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username); err != nil {
+	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username, false); err != nil {
 		return Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
 	return r.planFind(ctx, cred)

@@ -19,10 +19,12 @@ type passwordSource struct {
 	jitter func() float64
 }
 
-// Draw generates a password with the configured Vault password policy, or else with the built-in generator.
-func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error) {
+// Draw generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, that uses
+// all its special characters, because Oracle may not count the plain ones.
+func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
 	rules, policy := p.passwordRules(cred, username), cred.Policy.PasswordPolicy
 	if policy == "" {
+		rules.Wide = wide
 		return generator.Password(rules)
 	}
 	made := true
@@ -74,9 +76,9 @@ func randomJitter() float64 {
 
 // draw generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
 // an administrator may have corrected them.
-func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Value, error) {
+func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) (secret.Value, error) {
 	username := cred.Rotating().Username
-	password, err := r.source.Draw(ctx, cred, username)
+	password, err := r.source.Draw(ctx, cred, username, wide)
 	if err == nil || cred.Method != account.MethodDirectory {
 		return password, err
 	}
@@ -89,7 +91,7 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 		return password, err
 	}
 	cred.PasswordRules = account.PasswordRules(seen.Status)
-	return r.source.Draw(ctx, cred, username)
+	return r.source.Draw(ctx, cred, username, wide)
 }
 
 // regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
@@ -101,7 +103,7 @@ func (r *Rotator) regenerateIfRulesChanged(
 		return cred, nil
 	}
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Draw(ctx, cred, cred.Rotating().Username)
+	password, err := r.source.Draw(ctx, cred, cred.Rotating().Username, cred.Progress.Drawn > 1)
 	if err != nil {
 		return cred, err
 	}

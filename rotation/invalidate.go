@@ -202,7 +202,7 @@ func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
 // setUnknown sets a random password through the directory. The outcome is AnswerLost if the password may have been set.
 func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Draw(ctx, cred, cred.Current.Username)
+	password, err := r.source.Draw(ctx, cred, cred.Current.Username, true) // no application gets this password
 	if err != nil {
 		return password, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}

@@ -70,7 +70,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	if kept := cred.Rotating().Resendable(now); drawn == 0 && len(kept) > 0 {
 		password = kept[len(kept)-1].Password
 	} else {
-		fresh, err := r.draw(ctx, cred)
+		fresh, err := r.draw(ctx, cred, drawn > 0)
 		if err != nil {
 			return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 		}

@@ -22,7 +22,7 @@ var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name 
 // PasswordSource supplies a rotation with passwords and jitter.
 type PasswordSource interface {
 	// Draw generates a password according to cred.Policy.
-	Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error)
+	Draw(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error)
 	// Jitter returns a factor from 0.75 to 1.25 for the delay before a retry.
 	Jitter() float64
 }

@@ -27,6 +27,9 @@ func (k kind) characters() string {
 	}[k]
 }
 
+// plainSpecials are the special characters that need no escape in a shell's quotes, a URL or a configuration file.
+const plainSpecials = "-._"
+
 // kindOf returns the kind of a printable ASCII character.
 func kindOf(char byte) kind {
 	switch {
@@ -53,6 +56,9 @@ func (r Rules) alphabet() alphabet {
 	var a alphabet
 	for _, k := range everyKind() {
 		a[k] = without(k.characters(), forbidden, r.Allowed)
+	}
+	if !r.Wide {
+		a[special] = without(a[special], "", plainSpecials)
 	}
 	return a
 }

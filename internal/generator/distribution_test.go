@@ -132,7 +132,7 @@ func everyOrder(prefix, left string) []string {
 // At each position, a character is as frequent as the share of all valid passwords that have it there.
 func TestEachPositionIsUnbiased(t *testing.T) {
 	t.Parallel()
-	if place := biasedPosition(t, func() string { return mustGenerate(t, rules{Length: 16, MaxLength: 8}) }); place >= 0 {
+	if place := biasedPosition(t, func() string { return mustGenerate(t, rules{Length: 16, MaxLength: 8, Wide: true}) }); place >= 0 {
 		t.Errorf("place %d is uneven", place)
 	}
 }

@@ -2,8 +2,8 @@
 //
 // The caller obtains the rules from the directory, runs any Vault password policy and stores the result.
 //
-// Invariant: a generated password depends only on the operating system's randomness, is chosen uniformly among those that satisfy
-// the rules, and passes Check.
+// Invariant: a generated password depends only on the operating system's randomness, is chosen uniformly among those of its alphabet that
+// satisfy the rules, and passes Check.
 //
 //	password, err := generator.Password(generator.Rules{Length: 24, Username: "INT_GL", MinDigits: 4})
 package generator

@@ -12,11 +12,11 @@ import (
 )
 
 // maxTries limits the random candidates drawn for one password. The limit is high because strict rules reject most candidates. The built-in
-// rules accept 80%, but requiring four characters of each class in a length of 16 leaves 0.5%. Even at 0.01%, the chance that all tries
+// rules accept 65%, but requiring four characters of each class in a length of 16 leaves 0.5%. Even at 0.01%, the chance that all tries
 // fail is one in 2e11. All tries together take about a second for a 64-character password.
 const maxTries = 1 << 18
 
-// maxStrictTries is how many candidates are drawn under a strict interpretation of Oracle's ambiguous rules, before the rules are relaxed.
+// maxStrictTries is how many candidates are drawn under one of Rules.variants before the next is tried.
 const maxStrictTries = maxTries >> 4
 
 // Password generates a password. It fails if the rules contradict each other or the random source fails.
@@ -29,10 +29,10 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		return secret.Value{}, err
 	}
 	source := bufio.NewReaderSize(random, 4*maxChoice)
-	interpretations := rules.interpretations()
-	for i, read := range interpretations {
+	variants := rules.variants()
+	for i, read := range variants {
 		alphabet, tries := read.alphabet(), maxStrictTries
-		if i == len(interpretations)-1 {
+		if i == len(variants)-1 {
 			tries = maxTries
 		}
 		if err = read.contradiction(length, alphabet); err != nil {
@@ -45,6 +45,19 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		err = impossible("hardly any password of length %d satisfies all rules, and none was found in %d tries", length, tries)
 	}
 	return secret.Value{}, err
+}
+
+// variants returns the rules to try, in order: each interpretation, first with plainSpecials and then with all special characters.
+func (r Rules) variants() []Rules {
+	var all []Rules
+	for _, read := range r.interpretations() {
+		if !read.Wide {
+			all = append(all, read)
+		}
+		read.Wide = true
+		all = append(all, read)
+	}
+	return all
 }
 
 // find draws random passwords and returns the first that satisfies the rules, or the zero value if none does. It discards invalid

@@ -1,6 +1,7 @@
 package generator_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -21,6 +22,32 @@ func TestPasswordsDoNotRepeat(t *testing.T) {
 	}
 	if len(seen) != draws {
 		t.Errorf("%d different passwords in %d draws", len(seen), draws)
+	}
+}
+
+func TestPasswordsNeedNoEscapeUnlessRulesDo(t *testing.T) {
+	t.Parallel()
+	plain := regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]*$`)
+	for name, test := range map[string]struct {
+		r     rules
+		plain bool
+	}{
+		"no rules":                  {rules{}, true},
+		"three special characters":  {rules{MinSpecial: 3}, true},
+		"only one of them allowed":  {rules{Forbidden: "-."}, true},
+		"all of them forbidden":     {rules{Forbidden: "-._"}, false},
+		"another is required":       {rules{Required: "#"}, false},
+		"four different ones":       {rules{MinSpecial: 4, MaxRepeated: 1}, false},
+		"after a refusal by Oracle": {rules{Wide: true}, false},
+	} {
+		test.r.Length = 24
+		all := true
+		for range 20 {
+			all = plain.MatchString(mustGenerate(t, test.r)) && all
+		}
+		if all != test.plain {
+			t.Errorf("%s: all passwords are plain: %t", name, all)
+		}
 	}
 }
 

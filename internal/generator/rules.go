@@ -14,6 +14,7 @@ import (
 // a random password satisfies them.
 type Rules struct {
 	Length   int      // 16 to 64 characters; used only by the Password function
+	Wide     bool     // Password uses all special characters, even if plainSpecials would satisfy the rules
 	Username string   // neither the user name nor the password may contain the other, ignoring case
 	Names    []string // personal names and disallowedSubstrings, which must not occur, ignoring case
 
