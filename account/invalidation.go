@@ -140,6 +140,10 @@ func (t ResetTarget) result(result ResetResult, complete bool, message string) R
 }
 
 func (t ResetTarget) releaseAdvice() string {
+	if !shell.Literal(t.Username) {
+		return "let the integration forget the user by a request in JSON, because the vault command misreads this name " +
+			"(see `vault path-help MOUNT/integrations/" + t.Integration.Name + "`)"
+	}
 	return "run `" + shell.AnyMount.Patch("integrations/"+t.Integration.Name, "forget_former_users="+shell.Quote(t.Username)) + "`"
 }
 

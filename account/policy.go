@@ -96,7 +96,8 @@ func (p Policy) Validate() error {
 		return err
 	}
 	if p.PasswordMaxAge > 0 && p.ExpiryWarning >= p.PasswordMaxAge {
-		return errors.New("expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day")
+		return fmt.Errorf("expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day: "+
+			"they are %s and %s, and a number without a unit means seconds", clock.Span(p.ExpiryWarning), clock.Span(p.PasswordMaxAge))
 	}
 	if err := p.validateCounts(); err != nil {
 		return err

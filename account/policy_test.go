@@ -58,7 +58,8 @@ func TestValidate(t *testing.T) {
 		age      = "password_max_age must be from 0s to 36500d"
 		warning  = "expiry_warning must be from 0s to 36500d"
 		delay    = "unlock_delay must be from 0s to 36500d"
-		order    = "expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day"
+		order    = "expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day: "
+		unit     = ", and a number without a unit means seconds"
 		both     = "check_period and check_schedule exclude each other: send one of them"
 		cron     = "check_schedule: must be a cron expression of five fields in UTC (minute hour day month weekday), such as 0 6 * * 1-5, without TZ="
 		never    = "check_schedule: matches no date, so correct the cron expression"
@@ -101,8 +102,8 @@ func TestValidate(t *testing.T) {
 		"a negative age":                     {func(p *policy) { p.PasswordMaxAge = -1 }, age},
 		"no warning":                         {func(p *policy) { p.ExpiryWarning = 0 }, ""},
 		"a warning right below the age":      {func(p *policy) { p.ExpiryWarning = p.PasswordMaxAge - 1 }, ""},
-		"a warning as long as the age":       {func(p *policy) { p.ExpiryWarning = p.PasswordMaxAge }, order},
-		"a warning longer than the age":      {func(p *policy) { p.PasswordMaxAge = 7 * account.Day }, order},
+		"a warning as long as the age":       {func(p *policy) { p.ExpiryWarning = p.PasswordMaxAge }, order + "they are 90d and 90d" + unit},
+		"a warning longer than the age":      {func(p *policy) { p.PasswordMaxAge = 7 * account.Day }, order + "they are 14d and 7d" + unit},
 		"a warning that waits for no expiry": {func(p *policy) { p.PasswordMaxAge, p.ExpiryWarning = 0, 100*account.Day }, ""},
 		"a warning too long":                 {func(p *policy) { p.ExpiryWarning = account.MaxPeriod + 1 }, warning},
 		"a negative warning":                 {func(p *policy) { p.ExpiryWarning = -1 }, warning},

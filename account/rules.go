@@ -55,7 +55,8 @@ func (s Snapshot) PolicyWarning() string {
 		return ""
 	}
 	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
-	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s", s.Integration.Directory, policyRole)
+	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
+		s.Integration.Directory, policyRole)
 	switch {
 	case status.Rules == oracle.Rules{}:
 		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
@@ -66,8 +67,8 @@ func (s Snapshot) PolicyWarning() string {
 	return ""
 }
 
-// policyRole is an app role that may read an identity domain's password policies.
-const policyRole = "Security Administrator"
+// policyRole is a small app role that may read an identity domain's password policies (OCI IAM, AppRole Permissions).
+const policyRole = "Reset Password"
 
 // PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
 // stored password, also while the directory does not answer, and the integration's date otherwise.

@@ -30,7 +30,9 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 		{map[string]any{"unlock_delay": 1}, []string{"unlock_delay", "1 second,"}},
 		{map[string]any{"hold_period": 72}, []string{"hold_period", "72 seconds"}},
 		{map[string]any{"rotation_period": json.Number("90.0")}, []string{"90 seconds"}},
-		{map[string]any{"rotation_period": "90s", "expiry_warning": "14s"}, nil},
+		{map[string]any{"rotation_period": "3m", "expiry_warning": "14s"}, []string{"rotation_period is 3m", "expiry_warning is 14s"}},
+		{map[string]any{"password_max_age": "59m", "expiry_warning": 0}, []string{"password_max_age is 59m"}},
+		{map[string]any{"rotation_period": "7200s", "expiry_warning": "1h", "unlock_delay": "5m"}, nil},
 		{map[string]any{"rotation_period": 3600, "expiry_warning": 7200, "check_period": 60, "unlock_delay": 0}, nil},
 		{map[string]any{"rotation_period": 7776000, "expiry_warning": 1209600, "check_period": 900}, nil},
 	} {

@@ -45,28 +45,39 @@ func withDurations(schema map[string]*framework.FieldSchema, data map[string]any
 	return data
 }
 
-// unitWarnings returns a warning for each duration that was sent as a small number without a unit. Such a number means seconds, which the
-// sender may not intend. check_period is exempt: the mistake is harmless there, and a warning would turn the 204 response into a 200.
-func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {
+// unitWarnings returns a warning for each duration whose unit the sender may not intend: a small number without a unit, which means
+// seconds, or a time in a password's life that is below an hour. check_period is exempt: the mistake is harmless there, and a warning
+// would turn the 204 response into a 200.
+func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any, parsed fields) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
 		if schema[name] == nil || schema[name].Type != framework.TypeDurationSecond {
 			continue
 		}
-		raw := sent[name]
-		if text, isText := raw.(string); isText {
-			raw = normalizeText(text)
-		}
-		number, err := wholeNumber(raw)
-		n, _ := number.(int)
-		if err != nil || n <= 0 {
-			continue
-		}
-		if units := likelyUnits(name, n); units != "" {
+		n, span := bareNumber(sent[name]), get(parsed, name, time.Duration(0))
+		if units := likelyUnits(name, n); n > 0 && units != "" {
 			warnings = append(warnings, fmt.Sprintf("%s was sent without a unit, so it is %s, not %s", name, inSeconds(n), units))
+		} else if takesDays(name) && span > 0 && span < time.Hour {
+			warnings = append(warnings, fmt.Sprintf("%s is %s, which is less than an hour: m means minutes, so send 90d for three months",
+				name, clock.Span(span)))
 		}
 	}
 	return warnings
+}
+
+// bareNumber returns a duration that was sent without a unit, or 0.
+func bareNumber(raw any) int {
+	if text, isText := raw.(string); isText {
+		raw = normalizeText(text)
+	}
+	number, _ := wholeNumber(raw)
+	n, _ := number.(int)
+	return n
+}
+
+// takesDays reports whether a field is usually set to a number of days.
+func takesDays(name string) bool {
+	return slices.Contains([]string{"rotation_period", "rotate_before_expiry", "password_max_age", "expiry_warning"}, name)
 }
 
 // likelyUnits returns advice on the units that the operator may have meant for n, or "" if seconds are plausible.
@@ -78,15 +89,11 @@ func likelyUnits(name string, n int) string {
 		// A number below fewSeconds was probably not meant as seconds, unless it is a multiple of 60.
 		fewSeconds = 300
 	)
-	switch name {
-	case "rotation_period", "rotate_before_expiry", "password_max_age", "expiry_warning":
-		if n < mostDays && n%hour != 0 {
-			return fmt.Sprintf("days: send %dd for days, or %ds to confirm seconds", n, n)
-		}
-	case "hold_period", "unlock_delay", "operator_login_window":
-		if n < fewSeconds && n%60 != 0 {
-			return fmt.Sprintf("minutes or hours: send %dm or %dh for those, or %ds to confirm seconds", n, n, n)
-		}
+	switch {
+	case takesDays(name) && n < mostDays && n%hour != 0:
+		return fmt.Sprintf("days: send %dd for days, or %ds to confirm seconds", n, n)
+	case slices.Contains([]string{"hold_period", "unlock_delay", "operator_login_window"}, name) && n < fewSeconds && n%60 != 0:
+		return fmt.Sprintf("minutes or hours: send %dm or %dh for those, or %ds to confirm seconds", n, n, n)
 	}
 	return ""
 }

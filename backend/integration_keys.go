@@ -119,7 +119,8 @@ func checkStandby(m *rotation.IntegrationChange) error {
 		return usererror.BadRequest("standby_username must be the user's name as Fusion shows it: "+
 			"at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	case account.IDOf(standby.Username, m.Entry.ServerURL) == m.Entry.Account():
-		return usererror.BadRequest("standby_username must differ from username, because each rotation exchanges the two accounts")
+		return usererror.BadRequest("standby_username must differ from username, but both would be %s: "+
+			"each rotation exchanges the two accounts, so omit both user names and their passwords to keep the pair as it is", standby.Username)
 	case m.Entry.Directory == "":
 		return usererror.BadRequest("a pair needs a directory that sets the standby's password: send directory too")
 	}

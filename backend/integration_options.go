@@ -46,7 +46,7 @@ func checkRefused(s account.Snapshot, f fields) error {
 // mergeRequest applies a write to old, with the rules of dry_run and if_refused.
 func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bool, now time.Time) (rotation.IntegrationChange, error) {
 	options, f := writeOf(req), req.fields
-	if options.DryRun && found && (f["password"] != nil || f["standby_password"] != nil) {
+	if options.DryRun && (f["password"] != nil || f["standby_password"] != nil) {
 		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
 		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
 	}

@@ -112,7 +112,7 @@ func integrationFields() map[string]*framework.FieldSchema {
 	all["forget_former_users"] = &framework.FieldSchema{
 		Type: framework.TypeCommaStringSlice,
 		Description: "Former users, or the user of an integration without a password, that replace, recover and retire shall leave alone. " +
-			"Send it once their old passwords have ended in another way. Not stored.",
+			"Send it once their old passwords have ended in another way. Send a name with a comma or a leading @ in a JSON list. Not stored.",
 	}
 	all["dry_run"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "Check all that needs no request to Oracle, including the lockout guard, " +

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,10 +62,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	if strings.Contains(req.Path, "..") {
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
-	if writes(req.Operation) {
-		if err := b.checkFieldNames(path, req.Data); err != nil {
-			return nil, err
-		}
+	if err := b.checkNames(path, req); err != nil {
+		return nil, err
 	}
 	data := req.Data
 	if req.Operation == logical.PatchOperation {
@@ -101,10 +100,16 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return nil, err
 	}
 	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
-	if err != nil || !writes(req.Operation) {
+	switch {
+	case !writes(req.Operation):
 		return answer, err
+	case err == nil:
+		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
+	case slices.ContainsFunc([]string{"password", "standby_password", "client_secret"}, func(name string) bool { return sent[name] != nil }):
+		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
+		b.Logger().Info("a write with a password was refused", "path", req.Path, "actor", parsed.actor)
 	}
-	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
+	return answer, err
 }
 
 // needsCache reports whether a request must wait until all of the mount's entries are loaded into the cache. Password reads work without

@@ -306,7 +306,7 @@ func TestFailedJobRemovalIsWarning(t *testing.T) {
 	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
 	v.answer = failsWith(errors.New("sealed"))
 	for _, operation := range []logical.Operation{logical.UpdateOperation, logical.DeleteOperation} {
-		answer := m.Ok(operation, "policies/p", map[string]any{"rotation_period": 0})
+		answer := m.Ok(operation, "policies/p", map[logical.Operation]map[string]any{logical.UpdateOperation: {"rotation_period": 0}}[operation])
 		if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "did not delete its job for this policy (sealed)") {
 			t.Errorf("%s warned with %q", operation, answer.Warnings)
 		}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -80,8 +81,27 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		}
 		explained = append(explained, text)
 	}
-	return usererror.New(usererror.UnknownField, "unknown field; %s This path accepts %s",
-		strings.Join(explained, " Also, "), cmp.Or(strings.Join(fieldNames(path), ", "), "no fields"))
+	text := "unknown field; " + strings.Join(explained, " Also, ")
+	// The agent concludes that the engine lacks dry_run or retry_refused if this error does not have that name.
+	if hidden || slices.Contains(known, "dry_run") || slices.Contains(known, "retry_refused") {
+		text += " This path accepts " + cmp.Or(strings.Join(fieldNames(path), ", "), "no fields")
+	}
+	return usererror.New(usererror.UnknownField, "%s", text)
+}
+
+// checkNames returns an error if a write or a deletion has a field that it would ignore.
+func (b *backend) checkNames(path *framework.Path, req *logical.Request) error {
+	if writes(req.Operation) {
+		return b.checkFieldNames(path, req.Data)
+	}
+	for name, value := range req.Data {
+		harmless := name == "force" || name == "dry_run" && fmt.Sprint(value) == "false"
+		if req.Operation == logical.DeleteOperation && !harmless {
+			return usererror.New(usererror.UnknownField, "unknown field; nothing was deleted, because a deletion has no dry run and "+
+				"takes no field but force: omit the others")
+		}
+	}
+	return nil
 }
 
 // explainField returns a sentence that names and explains an unknown field, or "" if the name is not safe to repeat.

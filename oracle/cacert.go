@@ -51,7 +51,8 @@ func rootsWith(text string) (*x509.CertPool, error) {
 		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), " +
 			"but this is a binary file: convert it with openssl x509 -inform der")
 	default:
-		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----)")
+		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----): " +
+			"to send a file, write ca_cert=@FILE")
 	}
 	roots, err := x509.SystemCertPool()
 	if err != nil {

@@ -68,8 +68,8 @@ type UserStatus struct {
 	Rules         Rules      `json:"rules,omitzero"`
 }
 
-// MaxRoles limits the roles kept for a user. An integration user has only a few.
-const MaxRoles = 100
+// MaxRoles limits the roles kept for a user. An integration user has only a few, but a user of a demonstration pod had 131.
+const MaxRoles = 1000
 
 // Rules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy was not read.
 type Rules struct {

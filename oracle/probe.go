@@ -100,8 +100,8 @@ func Privilege(resource string) string {
 }
 
 // errProbe states the rule for probes without quoting the invalid value.
-var errProbe = errors.New("a probe must be a path and query under " + resourcesPath +
-	", such as 11.13.18.05/ledgersLOV?limit=1, without a scheme, //, @, .. or \\ in any encoding")
+var errProbe = errors.New("a probe must be a path and query without " + resourcesPath +
+	" before it, such as 11.13.18.05/ledgersLOV?limit=1, and without a scheme, //, @, .. or \\ in any encoding")
 
 // ParseProbe validates a probe, the path and query that an operator configures for a module's check. It returns the text to send.
 //

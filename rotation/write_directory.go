@@ -143,7 +143,8 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 		return nil
 	case look.Login == oracle.LoginRefused && entry.Kind == oracle.IdentityDomain:
 		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
-			"compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
+			"compare both with the application in the domain, and check that it is active and that url is the domain's, not the pod's",
+			userField, secretField, look.Answer.HTTPStatus)
 	case look.Login == oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
 			"look at the user in Oracle before you try again, because about five failed logins lock it",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -114,18 +113,12 @@ func signerStep(r row) (string, command) {
 		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", command{}
 	}
 	text := "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
-	if !literal(r.Username) || !literal(hostName(r.ServerURL)) {
+	if !shell.Literal(r.Username) || !shell.Literal(hostName(r.ServerURL)) {
 		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", command{}
 	}
 	create := r.vault().Write("signers/NAME", "url=https://DOMAIN.identity.oraclecloud.com",
 		"allowed_usernames="+shell.Quote(r.Username), "allowed_server_hosts="+shell.Quote(hostName(r.ServerURL)))
 	return text + ". Replace NAME and DOMAIN in this command:", command{Line: create, Plain: true}
-}
-
-// literal reports whether value can be passed to the vault command as one exact allowlist entry. The command treats "@" as a file
-// prefix, a backslash as an escape and "-" as standard input. An allowlist treats "," as a separator and "*" as a wildcard.
-func literal(value string) bool {
-	return value != "-" && !strings.HasPrefix(value, "@") && !strings.ContainsAny(value, `,*\`) && value == strings.TrimSpace(value)
 }
 
 // hostName returns the host of serverURL without its port, or a placeholder if the URL is invalid.

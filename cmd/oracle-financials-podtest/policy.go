@@ -45,7 +45,7 @@ func askPolicy(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 	if answer.status != http.StatusOK || answer.object() == nil {
-		return judge(false, "not for this client: "+form(answer)+"; the app role Security Administrator reads it", answer)
+		return judge(false, "not for this client: "+form(answer)+"; the app role Reset Password should read it", answer)
 	}
 	s.rules = answer
 	if answer.object()["passwordExpiresAfter"] == nil {

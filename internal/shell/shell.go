@@ -9,6 +9,12 @@ import (
 // safe matches words that need no quoting.
 var safe = regexp.MustCompile(`^[\w@%+:,./-]+$`)
 
+// Literal reports whether the vault command and the engine read value as one exact element of a list. The command treats "@" as a file
+// prefix, a backslash as an escape and "-" as standard input. A list treats "," as a separator, and an allowlist "*" as a wildcard.
+func Literal(value string) bool {
+	return value != "-" && !strings.HasPrefix(value, "@") && !strings.ContainsAny(value, `,*\`) && value == strings.TrimSpace(value)
+}
+
 // Quote returns text as a single shell word. It adds quotes only if they are needed.
 func Quote(text string) string {
 	if safe.MatchString(text) {
