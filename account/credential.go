@@ -163,6 +163,17 @@ func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credentia
 
 // Promoted returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
 func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
+	served := c.Progress.Served
+	c = c.Renewed(password, verified, now)
+	if !served {
+		c.LastRotation = now
+		c.swap()
+	}
+	return c
+}
+
+// Renewed is like Promoted, but a pair's standby stays the standby.
+func (c Credential) Renewed(password secret.Value, verified, now time.Time) Credential {
 	c = c.Cloned()
 	passwords := c.Rotating()
 	if c.Progress.Served {
@@ -172,8 +183,6 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 		if c.Progress.Lost {
 			*passwords = passwords.stillSent(c.Progress.Deadline)
 		}
-		c.LastRotation = now
-		c.swap()
 	}
 	c.Progress = Progress{}
 	c.Retry = Retry{}

@@ -1,11 +1,9 @@
 package account
 
 import (
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
@@ -57,28 +55,14 @@ func (s Snapshot) keptAt(now time.Time) time.Time {
 }
 
 // beginsAt returns when the sweep starts a scheduled rotation. It returns zero while the account has failed logins on record or
-// the directory shows that logging in is unsafe. A pair also waits while its standby lacks a privilege. The rotation then waits until
-// a check finds the account healthy.
+// the directory shows that logging in is unsafe. A pair also waits while its standby lacks a module or its rows. The rotation then
+// waits until a check finds the account healthy.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
 	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed || len(s.StandbyLacks()) > 0 {
 		return time.Time{}
 	}
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
-}
-
-// StandbyLacks returns the standby's findings for the modules that only the current account may read. Applications would lose those
-// modules with the next rotation.
-func (s Snapshot) StandbyLacks() (lacking []oracle.Finding) {
-	if s.Standby == nil {
-		return nil
-	}
-	for _, f := range s.Standby.Current().Modules {
-		if f.Result == oracle.NoPrivilege && slices.Contains(accessibleModules(s.Current().Modules), f.Module) {
-			lacking = append(lacking, f)
-		}
-	}
-	return lacking
 }
 
 // rotating returns the account that a rotation changes, which in a pair is the standby.
@@ -109,6 +93,11 @@ func (s Snapshot) keptDue(now time.Time) bool {
 
 func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
+}
+
+// RotatesInPlace reports whether a schedule ends the very password that applications use, which it does unless the integration is a pair.
+func (s Snapshot) RotatesInPlace() bool {
+	return s.rotates() && s.Standby == nil && !s.Integration.NoPassword
 }
 
 // NextRotation returns the time of the next scheduled rotation, allowing for pauses and backoff, or zero if there is none. A rotation is

@@ -92,7 +92,7 @@ func errorText(why Failure, i Integration) string {
 		}
 		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
 	case NoSuchUser:
-		return "the directory does not know the user: correct username, spelled as in Fusion"
+		return "the directory does not know the user: " + usernameAdvice
 	case PolicyRefused:
 		if minimumAge.MatchString(i.Rotation.Detail) {
 			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"

@@ -114,8 +114,7 @@ func (t messageInput) neverChecked() diagnosis {
 	return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
 }
 
-// refused returns the diagnosis for a 401 that nothing explains. A release with a wrong password costs two of the account's attempts, so
-// the action is one that works whether or not the password has changed.
+// refused returns the diagnosis for a 401 that nothing explains.
 func (t messageInput) refused() diagnosis {
 	user, when := t.Integration.Username, refusedOn(t.Snapshot, t.record)
 	if r := t.Integration.Rotation; r.Phase == PhaseSent && !r.Pair && t.now.Before(r.Deadline) {
@@ -125,24 +124,20 @@ func (t messageInput) refused() diagnosis {
 	}
 	d := because("The password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required.")
 	if t.pointsToSignOnPolicy() {
-		d = because(fmt.Sprintf("The directory %s counted no failed login, which points to a sign-on policy that asks for a second factor (MFA).",
+		d = because(fmt.Sprintf("The directory %s counted no failed login, which points to location-based access, "+
+			"an outage, or a sign-on policy that asks for a second factor (MFA).",
 			t.Integration.Directory))
 	}
 	d = d.after(fmt.Sprintf("Oracle refused the login of %s on %s and gave no reason.", user, when))
-	const look = "Look at the account in Fusion's Security Console, unlock it if necessary, then "
-	d = d.note(orRun("If the stored password is right and you only had to repair the account", t.target().release()))
-	d = t.replaced(d, look+"enter the valid password.", t.target().adopt())
-	if d.step == directoryStep {
-		d.step = look + "let the directory set a new password."
-	}
-	return d.note(t.keptNote(false))
+	const first = "Stop programs whose logins fail, unlock or activate the account in Fusion's Security Console if necessary, then "
+	return t.unexplained(d, first).note(t.keptNote(false))
 }
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
 	d := because(fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s.",
 		refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry)))
-	return t.renewed(d).note(t.keptNote(true))
+	return t.renewedNow(d).note(t.keptNote(true))
 }
 
 // storageCause describes a mount whose results cannot be stored.

@@ -9,12 +9,15 @@ import (
 
 const statusForbidden = 403 // this package may not import net/http
 
-// LocationAdvice names the cause of a 403 that no privilege repairs.
-const LocationAdvice = "If location-based access is on, add Vault's outgoing address in Fusion"
+// The other repairs for a user whom every module answers with 403.
+const (
+	LocationAdvice     = "If location-based access is on, add Vault's outgoing address in Fusion."
+	FileTransferAdvice = "If the user only imports and exports files, send modules=GL probes='GL=11.13.18.05/erpintegrations?limit=1'."
+)
 
-func modulesIn(r Record, result oracle.ModuleResult) string {
+func modulesIn(findings []oracle.Finding, result oracle.ModuleResult) string {
 	var names []string
-	for _, f := range r.Modules {
+	for _, f := range findings {
 		if f.Result == result {
 			names = append(names, moduleName(f.Module))
 		}
@@ -46,6 +49,21 @@ func MissingPrivileges(findings []oracle.Finding) string {
 	return ""
 }
 
+// LackText describes what an account lacks, as in "gets no rows from GL (General Ledger)".
+func LackText(findings []oracle.Finding) string {
+	var parts []string
+	add := func(lack, modules string) {
+		if modules != "" {
+			parts = append(parts, lack+modules)
+		}
+	}
+	add("has no privilege for ", forbiddenModules(findings))
+	add("gets no rows from ", modulesIn(findings, oracle.Empty))
+	add("finds no resource for ", modulesIn(findings, oracle.Missing))
+	add("gets no usable answer from ", modulesIn(findings, oracle.ModuleInError))
+	return strings.Join(parts, ", and ")
+}
+
 func (t messageInput) moduleForbidden() diagnosis {
 	return because(fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, forbiddenModules(t.record.Modules))).
 		do(sentence(privilegeAdvice), t.checkCommand())
@@ -54,11 +72,11 @@ func (t messageInput) moduleForbidden() diagnosis {
 func (t messageInput) allModulesForbidden() diagnosis {
 	return because(fmt.Sprintf("The login works, but every selected module answers 403: %s has no privilege for %s.",
 		t.Integration.Username, forbiddenModules(t.record.Modules))).
-		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice + ".")
+		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 
 func (t messageInput) moduleMissing() diagnosis {
-	return because(fmt.Sprintf("The login works, but this pod has no REST resource for %s.", modulesIn(t.record, oracle.Missing))).
+	return because(fmt.Sprintf("The login works, but this pod has no REST resource for %s.", modulesIn(t.record.Modules, oracle.Missing))).
 		do("Deselect the module, or set probes to a resource that the pod has.", "")
 }
 

@@ -52,32 +52,38 @@ func (t messageInput) reopened(d diagnosis, step string) diagnosis {
 }
 
 func (t messageInput) mustChange() diagnosis {
-	return t.reported(t.Integration.Username+" must change the password before the next login").
-		do("Sign in as that user and set a new password, then store it.", t.target().store())
+	d := t.reported(t.Integration.Username + " must change the password before the next login")
+	// Some domains demand a change of each password that a directory has set, which shows as a rotation that no login verifies.
+	if r := t.Integration.Rotation; t.prefersRotation() && r.Phase != PhaseUnverified && r.Error != NotProved {
+		return t.renewedNow(d)
+	}
+	return t.orRotated(d.do("Sign in as that user and set a new password, enter it "+inCopies+", then store it.", t.target().store()))
 }
 
 func (t messageInput) reportedExpired() diagnosis {
-	return t.renewed(t.reported("the password of " + t.Integration.Username + " has expired"))
+	return t.renewedNow(t.reported("the password of " + t.Integration.Username + " has expired"))
 }
+
+// usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
+const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password; if nobody knows that, set one in Fusion first"
 
 func (t messageInput) noSuchUser() diagnosis {
 	return because(fmt.Sprintf("The directory %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
-		do("Correct username, spelled as in Fusion.", "")
+		do(sentence(usernameAdvice), "")
 }
 
 func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
 	d := because(fmt.Sprintf("%s set another password on %s.", setBy(t.Snapshot), clock.Stamp(status.PasswordSet))).
 		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	return t.replaced(d, "Store the new password.", t.target().store()).note(t.keptNote(true))
+	return t.changedElsewhere(d).note(t.keptNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
 	d := because("The directory shows no other problem, so the password is probably wrong.").
 		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	right := orRun("If the stored password is right, because a sign-on policy asked for a second factor (MFA) "+
-		"or the pod refused all logins for a while", t.target().release())
-	return t.replaced(d, "Store the right password.", t.target().store()).note(right, t.keptNote(false))
+	return t.unexplained(d, "Stop programs whose logins fail, then ").note(t.keptNote(false),
+		"A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same.")
 }
 
 func (t messageInput) foreignLogins() diagnosis {

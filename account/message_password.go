@@ -8,39 +8,121 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// directoryStep is the repair for a bad password if the integration's directory can replace it.
-const directoryStep = "Let the directory set a new password."
+// This file decides how advice replaces a password. A rotation ends every copy that a program keeps, so it is the action only for a
+// managed integration, and for a single account only if the password cannot go on working:
+//
+//	the password                          managed                                    not managed
+//	expires, has expired, must change     rotate                                     set one in Fusion, and store it
+//	was set by somebody else              store it                                   store it
+//	is refused for no known reason        release the hold                           ask for the valid password
+//
+// A managed pair is rotated in each case, because that changes only the standby.
 
-// directoryCanReplace reports whether the integration's directory may replace a password that Oracle refuses.
-func (s Snapshot) directoryCanReplace() bool {
-	return s.Integration.Rotation.Method == MethodDirectory && s.Integration.rotatable()
+const (
+	directoryStep = "let the directory set a new password."
+	inCopies      = "in programs that keep a copy"
+)
+
+// managed reports whether applications are known to follow rotations, because those are scheduled or have happened before.
+func (s Snapshot) managed() bool {
+	return !s.Integration.NoAutoRotate && (s.rotates() || !s.Integration.Rotation.Last.IsZero())
 }
 
-// replaced returns d with the cheapest way to replace a bad password. That is a rotation if a directory can carry it out, and otherwise
-// the given step and action of a person.
-func (s Snapshot) replaced(d diagnosis, step, action string) diagnosis {
-	i := s.Integration
-	if !s.directoryCanReplace() {
-		return d.do(step, action)
+// canRotate reports whether a requested rotation can replace the password. A user that sets its own needs the old one to work.
+func (s Snapshot) canRotate() bool {
+	return s.Integration.rotatable() && (s.Integration.Rotation.Method == MethodDirectory || s.Current().Login == LoginAccepted)
+}
+
+// prefersRotation reports whether a rotation is the repair for a password that has to be replaced.
+func (s Snapshot) prefersRotation() bool {
+	r := s.Integration.Rotation
+	if r.Phase == PhaseUnverified { // no password can be stored before that rotation is finished
+		return s.canRotate()
 	}
-	byHand := orRun("To store a password that was set by hand", s.target().storeFile())
-	switch {
+	return s.canRotate() && s.managed() && r.Error != PolicyRefused
+}
+
+// rotated returns d with a rotation as its action, or with the repair that must precede one.
+func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
+	i, record := s.Integration, s.Current()
+	switch lacking := s.StandbyLacks(); {
 	case i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden:
 		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory),
-			s.Mount.Read("directories/"+i.Directory)).note(byHand)
+			s.Mount.Read("directories/"+i.Directory))
 	case s.Standby != nil && i.Rotation.Phase == PhaseUnverified:
-		return s.standbyRepaired(d.do("Finish the rotation that has begun, because no password can be stored before it ends.", s.rotateCommand()))
+		step = "Finish the rotation that has begun, because no password can be stored before it ends."
+	case len(lacking) > 0:
+		return s.standbyLacking(d, lacking)
+	case record.Login == LoginAccepted && record.Failures > 0:
+		return d.do("Check it again when the pod answers, because no login could verify a rotation now.", s.checkCommand())
 	}
-	return s.standbyRepaired(d.do(directoryStep, s.rotateCommand()).note(byHand))
+	return s.standbyRepaired(d.do(step, s.rotateCommand()))
 }
 
-// renewed is like replaced, for a password that has expired.
-func (s Snapshot) renewed(d diagnosis) diagnosis {
-	return s.replaced(d, s.setByHandStep(), s.target().store())
+// orRotated returns d with a rotation as another repair, if one is possible.
+func (s Snapshot) orRotated(d diagnosis) diagnosis {
+	if !s.canRotate() {
+		return d
+	}
+	return d.note(orRun("To let the engine set a new password, after which programs with a copy of the old one fail", s.rotateCommand()))
 }
 
-func (s Snapshot) setByHandStep() string {
-	return fmt.Sprintf("Set a new password for %s in Fusion, then store it.", s.Integration.Username)
+func (s Snapshot) byHandNote() string {
+	return orRun("To store a password that was set by hand", s.target().storeFile())
+}
+
+// renewed returns d with the way to replace a password that expires or has expired. The step describes a rotation.
+func (s Snapshot) renewed(d diagnosis, step string) diagnosis {
+	if s.prefersRotation() {
+		return s.rotated(d, step).note(s.byHandNote())
+	}
+	byHand := fmt.Sprintf("Set a new password for %s in Fusion, enter it %s, then store it.", s.Integration.Username, inCopies)
+	return s.orRotated(d.do(byHand, s.target().store()))
+}
+
+// renewedNow is like renewed, for a password that has expired.
+func (s Snapshot) renewedNow(d diagnosis) diagnosis {
+	return s.renewed(d, "Let the engine set a new password.")
+}
+
+// changedElsewhere returns d with the repair for a password that somebody else has replaced.
+func (s Snapshot) changedElsewhere(d diagnosis) diagnosis {
+	if s.Integration.Rotation.Pair && s.prefersRotation() {
+		return s.renewedNow(d)
+	}
+	step := "Store the new password, also " + inCopies + "; if nobody knows it, as after a refresh, " + s.lastResort() + "."
+	return s.orRotated(d.do(step, s.target().store()))
+}
+
+// unexplained returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused. The step begins with first.
+// A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
+func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
+	release := t.target().release()
+	right := orRun("If the stored password is right", release)
+	switch {
+	case t.Integration.Rotation.Pair && t.prefersRotation():
+		return t.rotated(d, first+directoryStep).note(right, t.byHandNote())
+	case !t.managed() || !t.Integration.Rotation.KnownUser:
+		return t.orRotated(d.do(first+"enter the valid password, also "+inCopies+".", t.target().adopt()).note(right))
+	}
+	step := first + "release the hold."
+	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
+		step = first + "release the hold after " + clock.Stamp(until) + "."
+	}
+	if t.Ledger.refusedAfterRelease(t.Policy) { // the other repair takes the place of the guessed causes in the message
+		d = because(d.causes[0]).
+			note("If the account is open and applications fail too, store the valid password; if nobody knows it, " + t.lastResort() + ".").
+			note(d.causes[1:]...)
+	}
+	return t.orRotated(d.do(step, release).note(t.byHandNote()))
+}
+
+// lastResort returns the step for a password that nobody knows.
+func (s Snapshot) lastResort() string {
+	if s.canRotate() {
+		return "request a rotation"
+	}
+	return "set one in Fusion first"
 }
 
 // standbyRepaired returns d, or the repair that must precede a rotation if no login could verify the standby's new password.
@@ -94,7 +176,7 @@ func (t messageInput) expiring() diagnosis {
 func (t messageInput) pastExpiry() diagnosis {
 	d := because(fmt.Sprintf("The login still works, but by its age the password expired on %s, and Oracle may refuse it any day.",
 		clock.Stamp(t.verdict.Expiry)))
-	return t.renewed(d).note("If the date is wrong, correct password_set_time or the policy's password_max_age.")
+	return t.renewedNow(d).note("If the date is wrong, correct password_set_time or the policy's password_max_age.")
 }
 
 // pastMaxAge returns the diagnosis for a password that is older than the policy allows, although Oracle does not expire it.
@@ -108,20 +190,16 @@ func (t messageInput) pastMaxAge() diagnosis {
 func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 	r := t.Integration.Rotation
 	switch next := t.beginsAt(t.now); {
-	case r.Method == MethodNone:
-		return d.do(t.setByHandStep(), t.target().store())
-	case r.Error != NoFailure && r.Retry.Failures > 0:
+	case r.Error != NoFailure && r.Retry.Failures > 0 && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.retried(d)
-	case t.Integration.NoAutoRotate:
-		return d.do("Rotate it when all applications read it from Vault.", t.rotateCommand())
 	case !next.IsZero() && next.Before(t.Expiry()):
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), "")
 	}
-	return d.do("Rotate it, or set rotate_before_expiry in the policy.", t.rotateCommand())
+	return t.renewed(d, "Rotate it, or set rotate_before_expiry in the policy.")
 }
 
 // retried returns d with the reason why the last rotation failed, and the way to repeat it.
 func (s Snapshot) retried(d diagnosis) diagnosis {
 	d.causes = append(d.causes, fmt.Sprintf("The last rotation failed, because %s.", RotationErrorText(s.Integration)))
-	return d.do("Solve that, then rotate the password.", s.rotateCommand())
+	return s.rotated(d, "Solve that, then rotate the password.")
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func (t messageInput) unresolved() diagnosis {
@@ -64,13 +65,19 @@ func (t messageInput) unconfirmed() diagnosis {
 func (t messageInput) standbyTrouble() diagnosis {
 	standby := *t.Standby
 	if lacking := t.StandbyLacks(); len(lacking) > 0 {
-		return because(fmt.Sprintf("The login works, but scheduled rotations wait, because the standby account %s has no privilege for %s.",
-			standby.Integration.Username, forbiddenModules(lacking))).do(sentence(privilegeAdvice), t.checkCommand())
+		return t.standbyLacking(because("The login works, but scheduled rotations wait."), lacking)
 	}
 	other := inputFor(standby, judge(standby, t.now), t.now)
 	d := other.unblocked(other.ofReason())
 	d.notes = nil // the standby's own status has them
 	return d.after(fmt.Sprintf("The login works, but a problem of the standby account %s stops the next rotation.", standby.Integration.Username))
+}
+
+// standbyLacking returns d with the repair for a standby account that would give applications less than they have.
+func (s Snapshot) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosis {
+	d.causes = append(d.causes, fmt.Sprintf("The standby account %s %s.", s.Standby.Integration.Username, LackText(lacking)))
+	return d.do("Before a rotation makes it current, give it the roles and the data access of "+s.Integration.Username+" in Fusion.",
+		s.checkCommand())
 }
 
 // settleText returns a sentence that says why the engine cannot find the valid password by itself.

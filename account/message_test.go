@@ -92,7 +92,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"no such user": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)},
-			[]string{"does not know the user API_GL", "Correct username"},
+			[]string{"does not know the user API_GL", "replace_user=true"},
 			"",
 		},
 		"set elsewhere": {
@@ -103,21 +103,21 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"refused": {
 			[]accounttest.Change{withRefusals(1)},
 			[]string{"gave no reason", "a second factor (MFA)", "erp/reconcile/gl action=adopt password=-)>", "action=release`"},
-			"points to a sign-on policy",
+			"points to",
 		},
 		"refused, and not counted": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
-			[]string{"The directory idm counted no failed login, which points to a sign-on policy"},
+			[]string{"The directory idm counted no failed login, which points to location-based access"},
 			"",
 		},
 		"wrong password": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))},
-			[]string{"so the password is probably wrong", "erp/integrations/gl password=-)>", "a second factor (MFA)", "action=release`"},
+			[]string{"so the password is probably wrong", "action=adopt password=-)>", "a second factor (MFA)", "action=release`"},
 			"",
 		},
 		"wrong password, spent": {
 			[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Counted(2))},
-			[]string{"erp/integrations/gl password=-)>", "action=release`"},
+			[]string{"action=adopt password=-)>", "action=release`"},
 			"",
 		},
 		"refused past its age": {
@@ -206,7 +206,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"never verified, no such user": {
 			[]accounttest.Change{withRefusals(1), never, accounttest.WithView(accounttest.NoUserView), refusalsOfOtherPassword},
-			[]string{"does not know the user API_GL", "Correct username"},
+			[]string{"does not know the user API_GL", "replace_user=true"},
 			"scheduled",
 		},
 	})
@@ -427,7 +427,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 	}{
 		"a person":                        {nil, "erp/integrations/gl password=-)>"},
 		"the engine, in time":             {[]accounttest.Change{monthly}, "so there is nothing to do. <>"},
-		"the engine, but not by schedule": {[]accounttest.Change{way}, "set rotate_before_expiry in the policy. <vault write -f erp/rotate/gl>"},
+		"the engine, but not by schedule": {[]accounttest.Change{way, rotatedBefore}, "set rotate_before_expiry in the policy. <vault write -f erp/rotate/gl>"},
 		"the engine, but only after it": {
 			[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }},
 			"<vault write -f erp/rotate/gl>",
@@ -457,7 +457,7 @@ var expectedAdvice = map[account.Failure]string{
 	account.NoWay: "self_managed", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
 	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
-	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "correct username", account.PolicyRefused: "password_length",
+	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "replace_user=true", account.PolicyRefused: "password_length",
 	account.OutcomeUnknown: "MOUNT/status/gl", account.SharedAccount: "its own user",
 }
 

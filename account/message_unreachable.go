@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -13,6 +14,11 @@ import (
 func (t messageInput) noAnswer() diagnosis {
 	cause, next := unanswered(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail)
 	d := because(cause+".").do(sentence(next), t.checkCommand())
+	if name := t.Integration.Name; t.verdict.Reason == ReasonTLSFailure && !t.Integration.NoPassword { // a write of ca_cert needs the password
+		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Quote(t.Integration.ServerURL), "new_ca_cert=@FILE")
+		d = d.do("Check server_url; if the pod has a new certificate authority, make a move with new_ca_cert.", d.action).
+			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
+	}
 	if denial := Allow(t.Ledger, t.Policy, ByEngine, t.now).Denial; denial == DenyWaits || denial == DenyUnanswered {
 		return d.do(d.step, t.target().release()).note("The engine does not log in again by itself, so release the hold when the pod is up.")
 	}
@@ -21,7 +27,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 // unanswered returns two clauses: why a pod gave no usable answer, and what to do about it.
 func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
-	cause, next = whyNotAsked(reason)
+	cause, next = whyNotAsked(reason, detail)
 	if detail != "" {
 		cause += " (" + detail + ")"
 	}
@@ -46,7 +52,7 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 	if r.Failures == 0 || r.Cause == "" || v.Reason == ReasonTokenTrouble {
 		return ""
 	}
-	cause, _ := whyNotAsked(r.Cause)
+	cause, _ := whyNotAsked(r.Cause, r.CauseDetail)
 	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
 	if r.AtDomain {
 		cause = "the identity domain could not be queried for a token"
@@ -96,7 +102,7 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 
 const firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
 
-func whyNotAsked(reason Reason) (cause, next string) {
+func whyNotAsked(reason Reason, detail string) (cause, next string) {
 	switch reason {
 	case ReasonNoOracleAPI:
 		cause = "answers 404 to every request"
@@ -124,6 +130,9 @@ func whyNotAsked(reason Reason) (cause, next string) {
 		next = "grant the user the privilege, or set probes to a resource that it may read; " +
 			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 	case ReasonUnexpected:
+		if strings.HasPrefix(detail, "HTTP 400") {
+			return "rejected the request", "correct probes, because some resources need a finder or a query; without probes, check server_url"
+		}
 		cause = "gave an answer that is not from Oracle's REST API"
 		next = "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
 	default: // the pod answered
@@ -138,7 +147,7 @@ func CouldNotAsk(f oracle.Findings, serverURL string) string {
 
 // DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
 func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
-	cause, _ := whyNotAsked(reasonOf(answer.Outcome))
+	cause, _ := whyNotAsked(reasonOf(answer.Outcome), AnswerText(answer))
 	if text := AnswerText(answer); text != "" {
 		cause += " (" + text + ")"
 	}

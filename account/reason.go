@@ -66,7 +66,7 @@ type Reason string
 
 // The reasons.
 const (
-	ReasonLoggedIn            Reason = "logged_in"              // every selected module returned a row
+	ReasonLoggedIn            Reason = "logged_in"              // every selected module answers, and at least one returns a row
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
 	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since the directory showed a change
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
@@ -113,7 +113,7 @@ const (
 	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change got no answer, and no login could tell yet which password is valid
 	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but the engine stopped rotating after many failures
-	ReasonStandby         Reason = "standby_trouble"      // the login works, but not that of the standby account
+	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby account does not, or lacks a module or its rows
 
 	// the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's
 	// own password expires

@@ -61,15 +61,11 @@ func (t messageInput) unusedPassword() diagnosis {
 func (t messageInput) passwordsEnded() diagnosis {
 	cause := fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works, so ",
 		t.Integration.Username, refusedOn(t.Snapshot, t.record))
-	d := t.replaced(because(cause+"probably somebody set another password.").note(t.moveNote()), "Store the right password.", t.target().store())
+	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
 	if !t.PasswordsEnd.IsZero() && !t.now.Before(t.PasswordsEnd) || t.newPasswordRefused() {
-		repair := t.target().storeFile()
-		if t.directoryCanReplace() {
-			repair = t.rotateCommand()
-		}
-		d = because(cause+"Oracle has probably ended password logins here.").
+		d = t.orRotated(because(cause+"Oracle has probably ended password logins here.").
 			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
-			note(orRun("If other users still log in by password, which shows that only this one has changed", repair))
+			note(orRun("If other users still log in by password, which shows that only this one has changed", t.target().storeFile())))
 	}
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))

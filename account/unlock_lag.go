@@ -58,15 +58,23 @@ func (l Ledger) triedAfterLock(p Policy) bool {
 // still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod.
 func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) Ledger {
 	before = before.at(p, now)
-	switch {
-	case released && p.UnlockDelay > 0: // UnlockDelay restarts each time an operator releases the hold
-		l.Lifted = now
-	case before.waitsAfterUnlock(p, now):
+	if before.waitsAfterUnlock(p, now) {
 		l.Lifted = before.Lifted
-	default:
+	} else {
 		l.LagsOn = l.LagsOn || !before.Lifted.IsZero()
 	}
+	if released && p.UnlockDelay > 0 { // UnlockDelay restarts each time an operator releases the hold
+		l.Lifted = now
+	}
 	return l
+}
+
+// refusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
+func (l Ledger) refusedAfterRelease(p Policy) bool {
+	last := l.storedRefusal()
+	return l.LagsOn || slices.ContainsFunc(l.Charges, func(c Charge) bool {
+		return c.By == ByPerson && c.State == ChargeRefused && !c.Other && !last.Before(c.Time.Add(p.UnlockDelay))
+	})
 }
 
 // LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.

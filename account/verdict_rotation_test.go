@@ -139,8 +139,9 @@ var rotationVerdicts = map[string]verdictRow{
 		account.Day, "ok",
 		"warning", "standby_trouble", "confirmed",
 	},
-	"the standby has only a warning": {
-		[]accounttest.Change{accounttest.BesideStandby(withModules(oracle.Accessible, oracle.Missing))}, account.Day, "ok", "ok", "logged_in", "confirmed",
+	"the standby gets no rows": {
+		[]accounttest.Change{accounttest.BesideStandby(withModules(oracle.Accessible, oracle.Empty))},
+		account.Day, "ok", "warning", "standby_trouble", "confirmed",
 	},
 	"the standby was never verified": {
 		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginNever))}, account.Day, "ok", "ok", "logged_in", "confirmed",

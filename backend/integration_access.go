@@ -1,7 +1,6 @@
 package backend
 
 import (
-	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -37,8 +36,8 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 	if err := mergeProxy(m, old, f); err != nil {
 		return err
 	}
-	m.TokenVerification = m.Entry.Signer != "" && (!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
-		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes))
+	m.TokenVerification = m.Entry.Signer != "" &&
+		(!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert || m.NewProbes)
 	return nil
 }
 

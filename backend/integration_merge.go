@@ -2,7 +2,7 @@ package backend
 
 import (
 	"cmp"
-	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -75,8 +75,8 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	if err := mergeSelfManaged(&m, old, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert ||
-		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes)
+	m.NewProbes = !sameModules(m.Entry.Modules, old.Modules) || !maps.Equal(m.Entry.Probes, old.Probes)
+	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert || m.NewProbes
 	if err := mergeAccess(name, &m, old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}

@@ -90,6 +90,9 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if !m.NextRotation.IsZero() && !m.NextRotation.After(time.Now()) {
 		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
 	}
+	if m.StartsInPlace {
+		m.Warnings = append(m.Warnings, inPlaceWarning(req.name))
+	}
 	if m.RemovesPassword {
 		m.Warnings = append(m.Warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
 		m.Warnings = append(m.Warnings, stillLogsIn(req.name, m.Entry))
@@ -135,6 +138,13 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 func ownCopyAdvice(name string) string {
 	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
 		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
+}
+
+// inPlaceWarning returns the warning for a write that gives the named single accounts a rotation schedule.
+func inPlaceWarning(names ...string) string {
+	return "each scheduled rotation of " + usererror.SomeOf(names) + " ends the password that applications are using, and several workers " +
+		"can lock the account before they read the new one: to prevent that, use a pair of accounts (standby_username), " +
+		"tokens (signer), or the agent's proxy"
 }
 
 // readerWarnings returns a warning that names the recent readers of a password, if there are any.

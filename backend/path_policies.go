@@ -268,6 +268,9 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			}
 			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
 		}
+		if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
+			warnings = append(warnings, inPlaceWarning(single...))
+		}
 		return p, err
 	})
 	return warnings, err
@@ -284,6 +287,17 @@ func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []
 		s.Policy = next
 		at := s.NextRotation(now)
 		return at.IsZero() || at.After(now)
+	})
+}
+
+// startsInPlace returns the single accounts that would get a rotation schedule if next replaced the named policy.
+func startsInPlace(cache *store.Cache, policy string, next account.Policy) []string {
+	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
+	return slices.DeleteFunc(names, func(name string) bool {
+		before, _ := cache.Snapshot(name)
+		after := before
+		after.Policy = next
+		return before.RotatesInPlace() || !after.RotatesInPlace()
 	})
 }
 

@@ -73,7 +73,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		if err := cmp.Or(err, notRotated(owner, snapshot.Integration, outcome)); err != nil {
 			return nil, err
 		}
-		return b.statusOf(req)
+		answer, err := b.statusOf(req)
+		return withWarnings(answer, copyWarnings(snapshot)), err
 	}
 	before := snapshot.Integration.CredentialVersion
 	ended := before // the version whose password this rotation replaces
@@ -102,7 +103,10 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if statusErr == nil {
 		b.reportRotation(answer, req.name, before, outcome, err)
 		if lacking := snapshot.StandbyLacks(); err == nil && len(lacking) > 0 {
-			answer.AddWarning("at its last check, the account that becomes current had no privilege for " + account.MissingPrivileges(lacking))
+			answer.AddWarning("the last check of the account that becomes current showed that it " + account.LackText(lacking))
+		}
+		if err == nil {
+			answer.Warnings = append(answer.Warnings, copyWarnings(snapshot)...)
 		}
 		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
 			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
@@ -111,6 +115,15 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		}
 	}
 	return answer, statusErr
+}
+
+// copyWarnings returns a warning if a rotation of the integration may end a password that programs have copied.
+func copyWarnings(s account.Snapshot) []string {
+	if !s.Integration.NoAutoRotate {
+		return nil
+	}
+	return []string{"auto_rotate is false, so programs may keep a copy of the password, and lock the account with it after a rotation: " +
+		"give them the new one from `vault read MOUNT/creds/" + s.Integration.Name + "`"}
 }
 
 // notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
@@ -163,6 +176,9 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 		if outcome.Denial != account.Allowed {
 			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
+	case phase == account.PhaseIdle && version == before && len(snapshot.StandbyLacks()) > 0:
+		answer.AddWarning("the rotation is finished, but did not swap the accounts, because the standby account " +
+			account.LackText(snapshot.StandbyLacks()))
 	case phase != account.PhaseIdle || version == before:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")
 	}

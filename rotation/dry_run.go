@@ -46,13 +46,13 @@ func (w *Writer) planToken(ctx context.Context, req Write, m *IntegrationChange)
 		w.denied(req.Name, m.Entry.ToAccount(req.Name), decision))
 }
 
-// planCommit is the dry run of commit. It sets m.Planned and m.NextRotation as if Oracle had accepted the logins.
+// planCommit is the dry run of commit. It sets m.Planned and the schedule of m as if Oracle had accepted the logins.
 func (w *Writer) planCommit(name string, m *IntegrationChange, verifications verifications) {
 	now := time.Now().UTC()
 	m.assignRevisions(verifications)
 	before, _ := w.cache.Snapshot(name)
 	m.Planned = w.after(name, before, m, verifications, now)
-	m.NextRotation = m.Planned.NextRotation(now)
+	m.noteSchedule(before, m.Planned, now)
 }
 
 // PlanRotation is the dry run of an operator's RotateNow. The outcome has an error if the rotation would be refused before a request

@@ -64,7 +64,9 @@ func (r *Rotator) saveReconciled(
 	next := cred
 	step.At = clock.Now()
 	if inRotation && newOne {
-		next, step.Side = cred.Promoted(password, result.Began, step.At), account.SideCurrent
+		changed := step.Done
+		next, step = r.completed(cred, password, step)
+		step.Done = step.Done && changed
 	} else {
 		next = cred.Stated(o.Side, password, password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password),
 			cred.DateOf(o, password, step.At), result.Began, step.At)

@@ -351,9 +351,23 @@ func (r *Rotator) step(cred account.Credential, result *account.Verification, fa
 // promote completes a rotation by making the new password current, in a single storage write.
 func (r *Rotator) promote(ctx context.Context, cred account.Credential, password secret.Value, result *account.Verification) (Outcome, error) {
 	step := r.step(cred, result, false)
-	step.Side, step.Done, step.At = account.SideCurrent, true, clock.Now()
-	_, err := r.save(ctx, cred, cred.Promoted(password, result.Began, step.At), step)
-	return Outcome{Rotated: err == nil}, err
+	step.At = clock.Now()
+	next, step := r.completed(cred, password, step)
+	_, err := r.save(ctx, cred, next, step)
+	return Outcome{Rotated: err == nil && step.Done}, err
+}
+
+// completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the
+// standby of a pair lacks something, the rotation keeps the password but does not swap the accounts, unless a person is waiting for it.
+func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
+	if cred.Standby != nil && (cred.Progress.By != account.ByPerson || cred.Progress.InPhase() == account.PhaseUnverified) {
+		if s, _ := r.store.Cache().Snapshot(cred.Owner.Name); len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
+			step.Side, step.Done = account.SideStandby, false
+			return cred.Renewed(password, step.Verification.Began, step.At), step
+		}
+	}
+	step.Side, step.Done = account.SideCurrent, true
+	return cred.Promoted(password, step.Verification.Began, step.At), step
 }
 
 // fail stores a rotation's failure and the time of its retry.

@@ -39,6 +39,7 @@ type IntegrationChange struct {
 	Entry        store.IntegrationEntry
 	NewPassword  bool // the password differs from the stored one
 	NewStandby   bool // the standby password differs from the stored one
+	NewProbes    bool // the modules or their probes differ from the stored ones
 	Verification bool // a check is needed, because a field that affects the login has changed
 	// StandbyVerification is like Verification, for the standby account.
 	StandbyVerification bool
@@ -49,6 +50,7 @@ type IntegrationChange struct {
 	Moves               bool // the write carries out a move that an administrator has permitted
 	Warnings            []string
 	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
+	StartsInPlace       bool      // the write gives a single account with a password a schedule
 
 	Planned account.Snapshot // for a dry run: the integration as it would be after the write
 }
@@ -99,10 +101,17 @@ func (w *Writer) WriteIntegration(
 		w.planCommit(req.Name, &m, verifications)
 		return m, nil
 	}
+	if req.Verify && m.Entry.Directory != "" && m.Entry.Directory != old.Directory {
+		w.askDirectory(ctx, req.Name, m.Entry, verifications)
+	}
 	if err := w.commit(ctx, req, old, &m, verifications); err != nil {
 		return IntegrationChange{}, err
 	}
 	return m, nil
+}
+
+func (m *IntegrationChange) noteSchedule(before, after account.Snapshot, now time.Time) {
+	m.NextRotation, m.StartsInPlace = after.NextRotation(now), after.RotatesInPlace() && !before.RotatesInPlace()
 }
 
 // pinPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
@@ -138,11 +147,13 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 		}
 	}
 	if m.StandbyVerification {
-		if made.standby, err = w.verifyStandby(ctx, req, m); err != nil {
+		if made.standby, err = w.verifyStandby(ctx, req, m, account.Subject{}); err != nil {
 			return verifications{}, err
 		}
+	} else if m.NewProbes && m.Entry.Standby != nil {
+		made.standby, err = w.probeStandby(ctx, req, m)
 	}
-	return made, nil
+	return made, err
 }
 
 // commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
@@ -169,7 +180,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		if seen.ID != "" && !store.Unchanged(seen, m.Entry) {
 			after.Record.Reported = after.Record.Reported.Counted(before, now)
 		}
-		m.NextRotation = after.NextRotation(now)
+		m.noteSchedule(before, after, now)
 		if err := tx.PutIntegration(ctx, m.Entry, after); err != nil {
 			return err
 		}
@@ -269,7 +280,7 @@ func (m *IntegrationChange) assignRevisions(verifications verifications) {
 	if verifications.current != nil {
 		m.Entry.LoggedIn, m.Entry.KnownUser = true, true
 	}
-	if verifications.standby != nil {
+	if verifications.standby != nil && verifications.standby.Accepted() {
 		m.Entry.Standby.LoggedIn, m.Entry.Standby.KnownUser = true, true
 	}
 }

@@ -32,11 +32,52 @@ func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.Integra
 	return verification, err
 }
 
-func (w *Writer) verifyStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
-	standby := w.cache.SnapshotWith(req.Name, m.Entry).Standby
-	verification, err := w.verifyAccount(ctx, req, m, standby.Integration, account.Subject{}, *m.Entry.Standby)
+func (w *Writer) verifyStandby(ctx context.Context, req Write, m *IntegrationChange, subject account.Subject) (*account.Verification, error) {
+	standby, earlier := w.cache.SnapshotWith(req.Name, m.Entry).Standby, len(m.Warnings)
+	verification, err := w.verifyAccount(ctx, req, m, standby.Integration, subject, *m.Entry.Standby)
+	for i := earlier; i < len(m.Warnings); i++ {
+		m.Warnings[i] = standbyPrefix + m.Warnings[i]
+	}
 	return verification, standbyError(err)
 }
+
+// probeStandby verifies an unchanged standby account for new modules or probes. What it finds is a warning, because applications do not
+// use that account, and no schedule makes it current while it lacks something. The result is nil if no login was sent.
+func (w *Writer) probeStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
+	var verification *account.Verification
+	if s, _ := w.cache.Snapshot(req.Name); s.Standby != nil && !s.Standby.PasswordUnusable(time.Now()) {
+		var err error
+		if verification, err = w.verifyStandby(ctx, req, m, s.Standby.Integration.Subject()); !usererror.Is(err) {
+			return verification, err
+		}
+	}
+	problem := "it could not log in, so it is not verified for these modules"
+	if verification != nil && verification.Accepted() {
+		problem = "it has no privilege for " + account.MissingPrivileges(verification.Findings.Modules)
+	}
+	m.Warnings = append(m.Warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+req.Name+"`")
+	return verification, nil
+}
+
+// askDirectory looks up the accounts that a write has not logged in with in their new directory, which may know an earlier expiry or a
+// lock. If that fails, the next check asks again.
+func (w *Writer) askDirectory(ctx context.Context, name string, entry store.IntegrationEntry, made verifications) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	observe := func(s *account.Snapshot, verification *account.Verification) {
+		if s == nil || verification != nil {
+			return
+		}
+		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.attempt(*s)); err != nil {
+			w.vault.Logger().Warn("the new directory of an integration could not be asked", "integration", name, "error", err)
+		}
+	}
+	s := w.cache.SnapshotWith(name, entry)
+	observe(&s, made.current)
+	observe(s.Standby, made.standby)
+}
+
+const standbyPrefix = "standby account: "
 
 // standbyError prefixes a user error with "standby account".
 func standbyError(err error) error {
@@ -45,7 +86,7 @@ func standbyError(err error) error {
 		return err
 	}
 	marked := *user
-	marked.Text = "standby account: " + user.Text
+	marked.Text = standbyPrefix + user.Text
 	return &marked
 }
 
@@ -192,7 +233,7 @@ func (m *IntegrationChange) checkPrivileges(proof string, f oracle.Findings) err
 	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",
 		proof, account.MissingPrivileges(f.Modules), selection)
 	if len(forbidden) == len(f.Modules) {
-		text += ". " + account.LocationAdvice
+		text += ". " + account.LocationAdvice + " " + account.FileTransferAdvice
 	}
 	return usererror.New(usererror.NoPrivilege, "%s", text)
 }

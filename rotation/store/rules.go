@@ -18,7 +18,9 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	for before, after := range keptLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
 		if moved && after.SecretField != "" && !sent(after.SecretField) {
-			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes", after.SecretField, to.Field, after.UserField)
+			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: "+
+				"if nobody knows it, set a new one in Oracle, or give a pod its new address or authority by a move (`vault path-help MOUNT/moves/NAME`)",
+				after.SecretField, to.Field, after.UserField)
 		}
 	}
 	return nil

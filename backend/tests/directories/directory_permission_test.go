@@ -170,7 +170,7 @@ func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "locked"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "fusion"})
-	mounttest.AssertFields(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil})
+	mounttest.AssertFields(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "attempts_left": nil})
 	status := m.Check()
 	mounttest.AssertFields(t, "over fusion", status, map[string]any{"state": "rejected", "reason": "login_refused", "attempts_left": nil})
 	if view := status["directory_view"].(map[string]any); view["locked"] != nil || view["active"] != true {
@@ -217,4 +217,16 @@ func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	if n := len(m.ReadSince(revision)["integrations"].([]any)); n != 12 {
 		t.Errorf("report names %d integrations as changed", n)
 	}
+}
+
+func TestNewDirectoryIsAskedByTheWrite(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Write()
+	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+	m.Sim.Pod().ResetLogs()
+	answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+	mounttest.AssertFields(t, "the write", answer.Data, map[string]any{"state": "locked"})
+	m.AssertLogins(0)
 }

@@ -21,7 +21,7 @@ func TestImportedPasswordIsNotRotatedUntilEnabled(t *testing.T) {
 		m.Write(fields{"directory": "d", "policy": "p", "auto_rotate": false, "password_set_time": time.Now().Add(-72 * account.Day).Format(time.DateOnly)})
 		m.Advance(3 * time.Hour)
 		mounttest.AssertFields(t, "imported", m.Read("status/gl"), fields{"credential_version": 1, "auto_rotate": false, "next_rotation_time": nil})
-		if answer := m.Ok(patch, "integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 1 {
+		if answer := m.Ok(patch, "integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 2 {
 			t.Errorf("the rotation is not announced: %v", answer)
 		}
 		m.Advance(time.Minute)

@@ -27,6 +27,8 @@ const ledgers = "/fscmRestApi/resources/latest/ledgersLOV?limit=1"
 type application struct {
 	name, path string // path is creds or token
 	call       func() error
+	copy       credential // what an application sends if it does not read Vault
+	stopped    bool       // a person has stopped it until its integration is repaired
 }
 
 func (w *world) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
@@ -42,8 +44,11 @@ func (w *world) ReadWithDataWithContext(ctx context.Context, path string, argume
 }
 
 func (w *world) addApplication(name, path string) {
-	app := &application{name, path, func() error { return w.callDirectly(path + "/" + name) }}
+	app := &application{name: name, path: path}
+	app.call = func() error { return w.callDirectly(app) }
 	switch {
+	case w.application == "copy":
+		app.copy = credential{Username: usersOf(name)[0], Password: firstPassword}
 	case w.application == "client":
 		c, err := client.New(client.Options{Vault: w, Path: path + "/" + name, Base: w.http.Transport})
 		w.must(err)
@@ -61,23 +66,35 @@ func (w *world) addApplication(name, path string) {
 	w.apps = append(w.apps, app)
 }
 
-// callDirectly reads Vault before each request. It skips a login that the pod would count as failed, so that only the product can
-// cause a lock.
-func (w *world) callDirectly(path string) error {
-	secret, err := w.ReadWithContext(w.t.Context(), path)
-	if err != nil {
-		return err
+// callDirectly plays an ordinary application. It sends its own copy of the password, or whatever Vault gives it, and does not learn
+// from a refusal.
+func (w *world) callDirectly(app *application) error {
+	if app.stopped = app.stopped && w.readStatus("status/"+app.name).Severity == "critical"; app.stopped {
+		return errors.New("the application is stopped")
 	}
-	if token, ok := secret.Data["token"].(string); ok {
-		return getLedgers(w.http, w.podURL, "Bearer "+token)
+	c := app.copy
+	if w.application != "copy" {
+		secret, err := w.ReadWithContext(w.t.Context(), app.path+"/"+app.name)
+		if err != nil {
+			return err
+		}
+		if token, ok := secret.Data["token"].(string); ok {
+			return getLedgers(w.http, w.podURL, "Bearer "+token)
+		}
+		w.decode(secret, &c)
 	}
-	user, password := secret.Data["username"].(string), secret.Data["password"].(string)
-	s, _ := w.pod.State(user)
-	if !w.pod.HasPassword(user, password) || s.Expired || s.Disabled || s.Locked || s.MustChange || !s.APILockedUntil.IsZero() ||
-		!s.PasswordTakenFrom.IsZero() || w.pod.Switches().PasswordLoginsEnded {
-		return errors.New("the pod refuses the password")
-	}
-	return getLedgers(w.http, w.podURL, basic(user, password))
+	return w.logIn(c)
+}
+
+// logIn reads ledgers as a program without any lockout guard. The product is not blamed for a lock to which such a program has added a
+// failed login. Whether the product gave it a reason to fail is asserted separately, in harm_test.go.
+func (w *world) logIn(c credential) error {
+	w.wantNoLocks()
+	err := getLedgers(w.http, w.podURL, basic(c.Username, c.Password))
+	state, _ := w.pod.State(c.Username)
+	w.unguardedFailure[c.Username] = err != nil && state.FailedInARow > 0
+	w.wantNoLocks()
+	return err
 }
 
 func basic(user, password string) string {

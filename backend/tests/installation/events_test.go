@@ -19,14 +19,20 @@ const failureThreshold = 3
 // events returns what can happen to this installation, or only the methods that onlyEvents names. Each event ends with access restored.
 func (w *world) events() []func() {
 	all := []func(){
-		w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable,
-		w.movePod, w.firewall, w.refuseWrites,
+		w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.movePod,
+		w.firewall, w.refuseWrites,
+	}
+	if w.application != "copy" {
+		all = append(all, w.disable)
 	}
 	if w.access != "token" {
-		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry)
+		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry, w.maintenance, w.scriptLocks, w.shutOutVault, w.colleagueResets)
 	}
-	if w.access != "token" && w.directory != "none" {
+	if w.access != "token" && w.directory != "none" && w.application != "copy" {
 		all = append(all, w.restoreAfterRotations, w.failRotation, w.crashInRotation, w.obeyTTL, w.drill)
+	}
+	if w.accounts == "pair" {
+		all = append(all, w.standbyLosesRows)
 	}
 	if w.accounts == "pair" && w.directory == "domain" {
 		all = append(all, w.blockStandby)
@@ -46,7 +52,12 @@ func (w *world) events() []func() {
 	if w.directory == "domain" || w.renewal == "automatic" {
 		all = append(all, w.replaceSecret)
 	}
-	return slices.DeleteFunc(all, func(event func()) bool {
+	return w.selected(all...)
+}
+
+// selected returns the events that onlyEvents names.
+func (w *world) selected(events ...func()) []func() {
+	return slices.DeleteFunc(events, func(event func()) bool {
 		method := runtime.FuncForPC(reflect.ValueOf(event).Pointer()).Name()
 		return !slices.ContainsFunc(strings.Split(w.onlyEvents, ","), func(name string) bool {
 			return strings.HasSuffix(method, name+"-fm")
@@ -146,33 +157,33 @@ func (w *world) userTrouble() {
 	case "disabled":
 		w.must(w.pod.Disable(user))
 	case "locked":
-		w.adminLocks[user]++
+		w.otherLocks[user]++
 		w.must(w.pod.Lock(user))
 	case "reset":
-		w.setByHand(user)
+		w.setByStranger(user)
 	case "expired":
 		w.must(w.pod.Expire(user))
 	}
 	w.wantTrueStatus(1)
 	w.wantAccess(4, name)
 	w.advance(pick(w, time.Hour, 30*time.Hour))
-	byHand := w.byHand
+	byHand, managed := w.byHand, w.managed(name)
 	w.wantRepair()
-	if w.hasDirectory() && w.byHand > byHand {
+	if w.hasDirectory() && managed && w.byHand > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
 	}
 }
 
 // blockStandby resets the current password of a pair while no login can verify a new one for the standby. A person rotates anyway.
 func (w *world) blockStandby() {
-	if len(w.expiries()) == 0 {
+	if len(w.expiries()) == 0 || !w.managed("gl") {
 		return
 	}
 	w.checkEvery(2 * time.Hour)
 	for _, kind := range []string{"disabled", "one failed login from a lock"} {
 		gl := w.readStatus("integrations/gl")
 		w.note("%s is reset, and %s is %s", gl.Username, gl.StandbyUsername, kind)
-		w.setByHand(gl.Username)
+		w.setByStranger(gl.Username)
 		if kind == "disabled" {
 			w.must(w.pod.Disable(gl.StandbyUsername))
 		} else {
@@ -217,7 +228,7 @@ func (w *world) removeCertificates() {
 func (w *world) refresh() {
 	w.note("production is copied over the environment")
 	for _, s := range w.pod.States() {
-		w.setByHand(s.Name)
+		w.setByStranger(s.Name)
 	}
 	w.removeCertificates()
 	w.pod.Domain.RevokeUserTokens()
@@ -252,7 +263,7 @@ func (w *world) restart() {
 func (w *world) slowPassword() {
 	w.note("new passwords take three minutes to work")
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 3 * time.Minute })
-	if w.readsPasswords() {
+	if w.readsPasswords() && w.application != "copy" {
 		w.run(write, "rotate/gl", nil)
 	}
 	w.advance(5 * time.Minute)

@@ -24,7 +24,8 @@ func (w *world) wantExpiryAnnounced() {
 	for _, name := range names {
 		s := w.readStatus("status/" + name)
 		expiry, ok := expiries[w.readStatus("integrations/"+name).Username]
-		if ok && time.Until(expiry) < expiryWarning-time.Hour && s.State == "ok" && !s.assumesExpiry() {
+		// A password that was set by hand is dated when it is stored, which can be some hours later.
+		if ok && time.Until(expiry) < expiryWarning-day && s.State == "ok" && !s.assumesExpiry() {
 			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok: %s", name, time.Until(expiry)/day, s.Message)
 		}
 	}
@@ -70,7 +71,7 @@ func (w *world) firewall() {
 		began := time.Now()
 		w.wantTrueStatus(failureThreshold)
 		s := w.readStatus("status/gl")
-		if w.readsPasswords() && w.directory == "domain" && form == oraclesim.FirewallText {
+		if w.readsPasswords() && w.application != "copy" && w.directory == "domain" && form == oraclesim.FirewallText {
 			w.run(write, "rotate/gl", nil)
 			w.advance(10 * time.Minute)
 		}
@@ -117,7 +118,7 @@ func (w *world) lockTokenUser() {
 	w.wantAccess(1, "")
 	user := w.readStatus("integrations/gl").Username
 	w.note("%s is locked", user)
-	w.adminLocks[user]++
+	w.otherLocks[user]++
 	w.must(w.pod.Lock(user))
 	w.run(write, "check/gl", nil)
 	if s := w.readStatus("status/gl"); s.Severity != "critical" {

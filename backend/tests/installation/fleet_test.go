@@ -10,14 +10,14 @@ import (
 	"time"
 )
 
-// endImport asserts that no schedule rotates an imported password, and then allows it.
+// endImport asserts that no schedule rotates an imported password, and then allows it, unless a copy would end by that.
 func (w *world) endImport() {
 	w.advance(8 * day) // past the monthly slot
 	for _, name := range names {
 		if w.readStatus("status/"+name).Version != 1 {
 			w.fail("the imported password of %s was rotated", name)
 		}
-		w.configure(patch, "integrations/"+name, fields{"auto_rotate": true})
+		w.configure(patch, "integrations/"+name, fields{"auto_rotate": w.application != "copy" || w.schedule == "manual"})
 	}
 	w.advance(time.Hour)
 }

@@ -27,7 +27,9 @@ func TestInstallation(t *testing.T) {
 		pair-password-fusion-expiry-hand-proxy-never pair-both-domain-expiry-automatic-direct-late
 		single-password-domain-quarter-hand-client-never pair-password-domain-period-hand-direct-never
 		single-password-self-monthly-hand-direct-never single-both-none-manual-hand-client-never
-		single-token-domain-manual-hand-proxy-early`)) {
+		single-token-domain-manual-hand-proxy-early single-password-domain-expiry-hand-direct-never
+		single-password-fusion-period-hand-direct-never single-password-domain-expiry-hand-copy-never
+		single-password-fusion-manual-hand-copy-never`)) {
 		setups = append(setups, parseSetup(name))
 	}
 	if testing.Short() {
@@ -68,6 +70,10 @@ func (w *world) play(atLeast time.Duration) {
 	w.endImport()
 	// If the schedule got no warning, the integrations must work without an operator.
 	w.unattended = w.schedule != "manual" && len(w.readStatus("status/gl").Warnings) == 0
+	// These do most harm before the first rotation, when no login has shown yet that the directory's passwords work.
+	for _, event := range w.selected(w.shutOutVault, w.scriptLocks, w.maintenance) {
+		event()
+	}
 	quiet := pick(w, 10*day, 170*day, 170*day)
 	if w.unattended {
 		quiet = 170 * day // twice the lifetime of a password
@@ -149,13 +155,19 @@ func (w *world) directories() (paths []string) {
 	return paths
 }
 
-// findProblem returns an error if an application fails or a status is critical. It ignores the integration named except.
-func (w *world) findProblem(except string) error {
+// wantNoLocks asserts that the engine, package client and the proxy have locked no account (guarantee 7).
+func (w *world) wantNoLocks() {
 	for _, s := range w.pod.States() {
-		if s.Locks > w.adminLocks[s.Name] {
+		if s.Locks > w.otherLocks[s.Name] && !w.unguardedFailure[s.Name] {
 			w.fail("guarantee 7: %s was locked by failed logins", s.Name)
 		}
+		w.otherLocks[s.Name] = max(w.otherLocks[s.Name], s.Locks)
 	}
+}
+
+// findProblem returns an error if an application fails or a status is critical. It ignores the integration named except.
+func (w *world) findProblem(except string) error {
+	w.wantNoLocks()
 	for _, name := range names {
 		if name == except {
 			continue

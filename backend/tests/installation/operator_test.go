@@ -19,6 +19,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // rights has a pattern for "capability path" for each rule of the shipped policies of operators and administrators.
@@ -51,6 +52,7 @@ type status struct {
 	State, Severity, Reason, Message, Action, Alias, Certificate, Username string
 	StandbyUsername                                                        string    `json:"standby_username"`
 	NextRotation                                                           time.Time `json:"next_rotation_time"`
+	LastRotation                                                           time.Time `json:"last_rotation_time"`
 	LastSuccess                                                            time.Time `json:"last_success_time"`
 	Version                                                                int       `json:"credential_version"`
 	Warnings                                                               []string
@@ -98,6 +100,9 @@ func (w *world) follow(name string, s status) bool {
 	commands = append(commands, mounttest.CommandsIn(strings.Join(s.Warnings, " "))...)
 	// Only Oracle can tell an operator that it has ended password logins.
 	commands = slices.DeleteFunc(commands, func(c mounttest.Command) bool { return removesPassword(c) && !w.pod.Switches().PasswordLoginsEnded })
+	if name != "" {
+		commands = w.sensible(name, s, commands)
+	}
 	if len(commands) == 0 {
 		return stepped
 	}
@@ -108,20 +113,48 @@ func (w *world) follow(name string, s status) bool {
 	if s.Action == "" && w.tried[name] == 0 {
 		return stepped
 	}
-	w.tried[c.Line]++
+	if !stepped { // a repair in Oracle can take an hour to reach its API, so the command that follows it gets another try
+		w.tried[c.Line]++
+	}
 	w.tried[name]++
 	w.commandsRun++
 	if c.Line == s.Action {
 		w.actionsRun++
 	}
-	w.paste(name, c)
+	w.wantHarmless(c, func() { w.paste(name, s.Message, c) })
 	return true
+}
+
+// sensible returns the commands that a person would choose from. The person replaces a password only by the action, or if it fails for
+// applications too, and turns on no schedule. A rotation from the warnings is for a password that nobody knows, if the message says so.
+func (w *world) sensible(name string, s status, commands []mounttest.Command) []mounttest.Command {
+	rotates := func(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "rotate/") }
+	stores := func(c mounttest.Command) bool { return c.Secret != "" }
+	user := w.readStatus("integrations/" + name).Username
+	if strings.Contains(s.Message, "nobody knows it") && (s.Reason == "password_trouble" || w.failure(name) != nil) {
+		choice := stores
+		if strings.Contains(s.Message, "request a rotation") && !w.knows(user) && w.application != "copy" {
+			choice = rotates
+		}
+		if i := slices.IndexFunc(commands, choice); i >= 0 && w.tried[commands[i].Line] < 2 {
+			return commands[i : i+1]
+		}
+	}
+	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
+		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil || stores(c) && w.failure(name) == nil)
+	})
+}
+
+// knows reports whether a person has noted a password with which the user can sign in to Fusion, once the account is open.
+func (w *world) knows(user string) bool {
+	state, _ := w.pod.State(user)
+	return !state.Expired && w.pod.HasPassword(user, w.known[user])
 }
 
 func removesPassword(c mounttest.Command) bool { return c.Fields["password"] == "null" }
 
-// paste runs a command of the advice. The person follows up on what it prints, and sets a new secret in Oracle if it asks for one.
-func (w *world) paste(name string, c mounttest.Command) {
+// paste runs a command of the advice. The person follows up on what it prints, and supplies the secret that it asks for.
+func (w *world) paste(name, message string, c mounttest.Command) {
 	switch {
 	case c.Path == "signers/fin/certificate":
 		w.importCertificate()
@@ -132,7 +165,7 @@ func (w *world) paste(name string, c mounttest.Command) {
 	case removesPassword(c):
 		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
 	case c.Secret != "":
-		c.Fields[c.Secret] = w.newSecret(name, c)
+		c.Fields[c.Secret] = w.secretFor(name, message, c)
 	}
 	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
 	if err != nil && strings.Contains(err.Error(), "try again after") {
@@ -141,8 +174,8 @@ func (w *world) paste(name string, c mounttest.Command) {
 	w.repairDirectory(err)
 }
 
-// newSecret sets the secret that a command asks for in Oracle, and returns it.
-func (w *world) newSecret(name string, c mounttest.Command) string {
+// secretFor returns the secret that a command asks for. The person sets a new one in Oracle if the message says so, or nobody knows it.
+func (w *world) secretFor(name, message string, c mounttest.Command) string {
 	switch {
 	case c.Secret == "client_secret":
 		secret := fmt.Sprint("Secret-", w.rand.Uint32())
@@ -150,11 +183,25 @@ func (w *world) newSecret(name string, c mounttest.Command) string {
 		return secret
 	case strings.HasPrefix(c.Path, "directories/"):
 		return w.setByHand(adminUser)
-	case c.Secret == "standby_password" || c.Fields["account"] == "standby":
-		return w.setByHand(w.readStatus("integrations/" + name).StandbyUsername)
 	}
-	return w.setByHand(w.readStatus("integrations/" + name).Username)
+	entry := w.readStatus("integrations/" + name)
+	user := entry.Username
+	if c.Secret == "standby_password" || c.Fields["account"] == "standby" {
+		user = entry.StandbyUsername
+	}
+	if asksForNewPassword.MatchString(message) || !w.knows(user) {
+		w.setByHand(user)
+	}
+	for _, app := range w.apps {
+		if app.copy.Username == user && strings.Contains(message, "keep a copy") {
+			w.note("the copy of %s is updated", name)
+			app.copy.Password = w.known[user]
+		}
+	}
+	return w.known[user]
 }
+
+var asksForNewPassword = regexp.MustCompile(`[Ss]et a new password`)
 
 // run sends a request that may fail.
 func (w *world) run(operation logical.Operation, path string, data fields) {
@@ -182,8 +229,15 @@ func (w *world) followError(err error) bool {
 	return w.follow("", s)
 }
 
+// setByHand sets a password in Oracle as a person who notes it, and returns it.
 func (w *world) setByHand(user string) string {
 	w.byHand++
+	w.known[user] = w.setByStranger(user)
+	return w.known[user]
+}
+
+// setByStranger sets a password in Oracle that no operator learns, and returns it.
+func (w *world) setByStranger(user string) string {
 	password := fmt.Sprint("By-Hand-", w.rand.Uint32())
 	w.must(w.pod.SetPassword(user, password))
 	w.advance(w.pod.Switches().PasswordDelay)
@@ -214,8 +268,31 @@ func (w *world) clearFailedLogins(name string) (needed bool) {
 	for _, user := range usersOf(name) {
 		if s, _ := w.pod.State(user); s.FailedInARow >= 4 {
 			w.note("%s is locked and unlocked", user)
-			w.adminLocks[user]++
+			w.otherLocks[user]++
 			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
+// stopApplications stops an integration's applications that have no lockout guard, if their logins fail, and reports whether it did.
+func (w *world) stopApplications(name string) (needed bool) {
+	for _, app := range w.apps {
+		if app.name == name && app.path == "creds" && w.ordinary() && !app.stopped && app.call() != nil {
+			w.note("the application of %s is stopped", name)
+			app.stopped, needed = true, true
+		}
+	}
+	return needed
+}
+
+// grantDataAccess lets an integration's users see rows, and reports whether one could not.
+func (w *world) grantDataAccess(name string) (needed bool) {
+	for _, user := range usersOf(name) {
+		if w.pod.AccessTo(oraclesim.GeneralLedger, user) == oraclesim.AccessNoData {
+			w.note("%s gets data access", user)
+			w.must(w.pod.SetPrivilege(user, oraclesim.GeneralLedger, oraclesim.AccessGranted))
 			needed = true
 		}
 	}
@@ -229,7 +306,9 @@ type step struct {
 }
 
 var steps = []step{
-	{regexp.MustCompile(`unlock the user|Look at the account|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`Stop (the client|programs)`), (*world).stopApplications},
+	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
+	{regexp.MustCompile(`unlock the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
 	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
 	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
 		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil

@@ -41,9 +41,14 @@ func parseSetup(name string) setup {
 
 func (s setup) hasDirectory() bool { return s.directory == "fusion" || s.directory == "domain" }
 
+// ordinary reports whether the applications have no lockout guard.
+func (s setup) ordinary() bool { return s.application == "direct" || s.application == "copy" }
+
 func (s setup) possible() bool {
 	switch {
 	case s.accounts == "pair" && !s.hasDirectory():
+		return false
+	case s.application == "copy" && (s.accounts == "pair" || s.access != "password"):
 		return false
 	case s.access == "token":
 		return s.accounts == "single" && s.directory != "self"
@@ -60,7 +65,7 @@ func allPairs() (chosen []setup) {
 		{"none", "self", "fusion", "domain"},
 		slices.Sorted(maps.Keys(schedules)),
 		{"hand", "automatic"},
-		{"direct", "client", "proxy"},
+		{"direct", "copy", "client", "proxy"},
 		{"never", "early", "late"},
 	} {
 		var longer []string
@@ -121,7 +126,7 @@ func (w *world) install() {
 		age := time.Now().Add(-time.Duration(w.rand.IntN(40)) * day)
 		for _, user := range usersOf(name) {
 			w.must(w.pod.AddUser(oraclesim.User{Name: user, Password: firstPassword, PasswordSet: age, IdentityAdmin: w.directory == "self"}))
-			age = time.Now()
+			age, w.known[user] = time.Now(), firstPassword
 		}
 	}
 	if w.access != "password" {

@@ -36,7 +36,7 @@ const (
 	day = 24 * time.Hour
 
 	podURL, domainURL, otherURL = "https://localhost:8443", "https://localhost:8445", "https://localhost:8447"
-	movedURL                    = "https://localhost:8449"
+	movedURL, refusingURL       = "https://localhost:8449", "https://localhost:8451"
 	adminUser, firstPassword    = "ADMIN", "First-Horse-1"
 
 	read  logical.Operation = logical.ReadOperation
@@ -67,19 +67,22 @@ type world struct {
 	apps       []*application
 	steps      []string
 
-	period                  time.Duration  // the check period
-	tried                   map[string]int // advice that was followed since everything last worked
-	commandsRun, actionsRun int            // how many commands of the advice operators have run, and how many of them were an action
-	byHand                  int            // how many passwords operators have set in Oracle
-	adminLocks              map[string]int
-	lastOutage              time.Time // when the last outage or move of the pod ended
-	unattended              bool      // the schedule got no warning, so no operator is needed
-	retired                 string    // an integration whose users stay disabled
+	period                  time.Duration     // the check period
+	tried                   map[string]int    // advice that was followed since everything last worked
+	commandsRun, actionsRun int               // how many commands of the advice operators have run, and how many of them were an action
+	byHand                  int               // how many passwords operators have set in Oracle
+	known                   map[string]string // the last password that a person has set and noted, by user
+	otherLocks              map[string]int    // the locks that the product has not caused, by user
+	unguardedFailure        map[string]bool   // the users whose last login by an ordinary program was refused
+	lastOutage              time.Time         // when the last outage or move of the pod ended
+	unattended              bool              // the schedule got no warning, so no operator is needed
+	retired                 string            // an integration whose users stay disabled
 
 	mu       sync.Mutex
 	backend  logical.Backend
 	storage  *mounttest.Storage
 	down     string   // the address that refuses connections
+	shutOut  bool     // the pod answers 401 to Vault, and serves everybody else
 	received []string // what the server at otherURL has received
 }
 
@@ -87,7 +90,8 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{
 		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
-		podURL: podURL, period: day, tried: map[string]int{}, adminLocks: map[string]int{},
+		podURL: podURL, period: day, tried: map[string]int{}, otherLocks: map[string]int{},
+		known: map[string]string{}, unguardedFailure: map[string]bool{},
 	}
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{
@@ -98,6 +102,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 	w.servers = map[string]*memnet.Server{
 		podURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())), domainURL: memnet.Serve(w.pod.Handler(true, t.Context().Done())),
 		otherURL: memnet.Serve(http.HandlerFunc(w.record)), movedURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())),
+		refusingURL: memnet.Serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) })),
 	}
 	w.http = &http.Client{
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,
@@ -130,6 +135,15 @@ func (w *world) dial(ctx context.Context, network, address string) (net.Conn, er
 	return w.servers[address].Dial(ctx, network, address)
 }
 
+func (w *world) dialAsVault(ctx context.Context, network, address string) (net.Conn, error) {
+	w.locked(func() {
+		if w.shutOut && "https://"+address != domainURL {
+			address = strings.TrimPrefix(refusingURL, "https://")
+		}
+	})
+	return w.dial(ctx, network, address)
+}
+
 func (w *world) record(response http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	w.locked(func() { w.received = append(w.received, r.Header.Get("Authorization"), string(body)) })
@@ -140,7 +154,7 @@ func (w *world) record(response http.ResponseWriter, r *http.Request) {
 func (w *world) newBackend(s *mounttest.Storage) logical.Backend {
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = s, hclog.NewNullLogger()
-	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dial), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
+	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dialAsVault), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
 	w.must(err)
 	return b
 }

@@ -41,17 +41,16 @@ func TestHistoryRecordsEachChange(t *testing.T) {
 			"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) },
 			map[string]any{"kind": "pause", "from_state": "rejected", "to_state": "rejected"},
 		},
-		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, map[string]any{"kind": "write"}},
 		{
-			"locked", func() { m.Check() },
-			map[string]any{"kind": "check", "from_state": "rejected", "to_state": "locked", "reason": "account_locked", "actor": "unknown"},
+			"a directory shows the lock", func() { patch(map[string]any{"directory": "domain"}) },
+			map[string]any{"kind": "write", "from_state": "rejected", "to_state": "locked", "reason": "account_locked"},
 		},
 		{
 			"unlocked", func() {
 				mounttest.Must(t, pod.Unlock(mounttest.User))
 				m.Check()
 			},
-			map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting"},
+			map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting", "actor": "unknown"},
 		},
 		{"released", func() {
 			pod.AdvanceClock(2 * time.Hour)

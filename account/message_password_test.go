@@ -1,0 +1,103 @@
+package account_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+type changes = []accounttest.Change
+
+func rotatedBefore(s *account.Snapshot) { s.Integration.Rotation.Last = accounttest.Start }
+
+func withSetter(s *account.Snapshot) {
+	accounttest.WithDirectory(s)
+	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser = account.MethodDirectory, true
+}
+
+func imported(s *account.Snapshot) {
+	s.Integration.NoAutoRotate, s.Policy.DisableAutomatedRotation = true, true
+}
+
+func snapshotWith(all ...changes) account.Snapshot {
+	s := accounttest.Snapshot()
+	for _, some := range all {
+		for _, alter := range some {
+			alter(&s)
+		}
+	}
+	return s.At("erp")
+}
+
+// The action ends a password only if applications follow rotations, and the password cannot go on working.
+func TestActionForBadPassword(t *testing.T) {
+	t.Parallel()
+	const rotate, store, release, adopt = "erp/rotate/gl", "erp/integrations/gl password=-", "action=release", "action=adopt"
+	const single, pair, unmanaged = 0, 1, 2
+	setups := map[string]struct {
+		changes changes
+		column  int
+	}{
+		"scheduled":           {changes{rotatesMonthly}, single},
+		"rotated before":      {changes{rotatedBefore}, single},
+		"scheduled pair":      {changes{rotatesMonthly, accounttest.BesideStandby()}, pair},
+		"never rotated":       {nil, unmanaged},
+		"never rotated pair":  {changes{accounttest.BesideStandby()}, unmanaged},
+		"auto_rotate is off":  {changes{rotatesMonthly, rotatedBefore, imported}, unmanaged},
+		"imported, as a pair": {changes{rotatesMonthly, imported, accounttest.BesideStandby()}, unmanaged},
+	}
+	for problem, tt := range map[string]struct {
+		changes changes
+		actions [3]string
+	}{
+		"expired":        {changes{accounttest.WithView(accounttest.ExpiredView)}, [3]string{rotate, rotate, store}},
+		"must change":    {changes{accounttest.WithView(accounttest.MustChangeView)}, [3]string{rotate, rotate, store}},
+		"past its age":   {changes{withRefusals(1), aged}, [3]string{rotate, rotate, store}},
+		"set elsewhere":  {changes{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, [3]string{store, rotate, store}},
+		"refused":        {changes{withRefusals(1)}, [3]string{release, rotate, adopt}},
+		"probably wrong": {changes{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, [3]string{release, rotate, adopt}},
+	} {
+		for name, setup := range setups {
+			v := account.Judge(snapshotWith(changes{withSetter}, setup.changes, tt.changes), accounttest.Start.Add(accounttest.Shortly))
+			want := tt.actions[setup.column]
+			if !strings.Contains(v.Action, want) {
+				t.Errorf("%s, %s: want the action %s, got %s", problem, name, want, adviceText(t, v))
+			}
+			offer := "programs with a copy of the old one fail, run `vault write -f " + rotate
+			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), offer) {
+				t.Errorf("%s, %s: no warning offers the rotation: %s", problem, name, adviceText(t, v))
+			}
+		}
+	}
+}
+
+func TestPolicyRefusalMakesStoringTheAction(t *testing.T) {
+	t.Parallel()
+	refused := withRotation(func(r *account.RotationStatus) { r.Error = account.PolicyRefused })
+	s := snapshotWith(changes{withSetter, rotatedBefore, refused, accounttest.WithView(accounttest.MustChangeView)})
+	if v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly)); !strings.Contains(v.Action, "password=-") {
+		t.Errorf("got %s", adviceText(t, v))
+	}
+}
+
+func TestStandbyLacks(t *testing.T) {
+	t.Parallel()
+	results := []oracle.ModuleResult{oracle.Accessible, oracle.Empty, oracle.ModuleInError, oracle.NoPrivilege, oracle.Missing}
+	for current, lacks := range map[oracle.ModuleResult]string{ // one mark for each of the standby's results
+		oracle.Accessible: "-xxxx", oracle.Empty: "--xxx", oracle.ModuleInError: "-x-xx", oracle.NoPrivilege: "-----", oracle.Missing: "-----",
+	} {
+		for i, standby := range results {
+			pair := changes{withModules(oracle.Accessible, current), accounttest.BesideStandby(withModules(oracle.Accessible, standby))}
+			if got := len(snapshotWith(pair).StandbyLacks()) > 0; got != (lacks[i] == 'x') {
+				t.Errorf("current %s, standby %s: lacks is %t", current, standby, got)
+			}
+			if got := snapshotWith(pair, changes{withRefusals(1)}).StandbyLacks(); len(got) > 0 {
+				t.Errorf("the current account is refused, but would lose %v", got)
+			}
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package account
+
+import (
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// StandbyLacks returns the standby's findings for the modules that applications would lose, or whose rows they would lose, with the next
+// rotation.
+func (s Snapshot) StandbyLacks() []oracle.Finding {
+	if s.Standby == nil {
+		return nil
+	}
+	return s.LostBySwap(s.Standby.Current().Modules)
+}
+
+// LostBySwap returns those of the standby's findings that are worse than the current account's. An account that cannot log in has
+// nothing to lose.
+func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
+	record := s.Current()
+	if status, fresh := s.Ledger.Evidence(); record.Login == LoginRefused || fresh && hasProblem(status) {
+		return nil
+	}
+	current := map[oracle.Module]oracle.ModuleResult{}
+	for _, f := range record.Modules {
+		current[f.Module] = f.Result
+	}
+	return slices.DeleteFunc(slices.Clone(standby), func(f oracle.Finding) bool { return !worse(f.Result, current[f.Module]) })
+}
+
+// worse reports whether the standby's result for a module is worse than the current account's. A module for which the current account
+// has no result, or an error, is assumed to have rows.
+func worse(standby, current oracle.ModuleResult) bool {
+	if current == oracle.NoPrivilege || current == oracle.Missing {
+		return false
+	}
+	return standby != oracle.Accessible && standby != current
+}

@@ -1,0 +1,84 @@
+package backend_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+func TestDeletionWithUnknownFieldDeletesNothing(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "policies/p", nil)
+	m.Write()
+	for _, path := range []string{"integrations/gl", "signers/fin", "directories/idm", "policies/p", "moves/none", "config"} {
+		before := m.Stored()
+		for _, name := range []string{"dry_run", "dry-run", "cas"} {
+			m.RefusedAs(usererror.UnknownField, logical.DeleteOperation, path, map[string]any{name: "true", "force": "true"})
+		}
+		if !maps.Equal(before, m.Stored()) {
+			t.Errorf("a refused deletion of %s changed the storage", path)
+		}
+		m.Ok(logical.DeleteOperation, path, map[string]any{"dry_run": "false", "force": "true"})
+	}
+}
+
+func TestEachGuessOfPasswordIsLogged(t *testing.T) {
+	t.Parallel()
+	const guess = "Guessed-Horse-7"
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	log := &logBuffer{}
+	m.Log = log
+	m.Restart()
+	guesses := 0
+	for _, field := range []string{"password", "standby_password"} {
+		for range 4 { // the later ones do not reach Oracle
+			m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{field: guess})
+			guesses++
+		}
+	}
+	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
+	m.Ok(logical.CreateOperation, "integrations/new", m.Fields(map[string]any{"username": "API_OTHER", "password": guess, "dry_run": true}))
+	text := log.String()
+	if strings.Count(text, "a write with a password was refused") != guesses || strings.Count(text, "a dry run tests") != 1 || strings.Contains(text, guess) {
+		t.Errorf("want %d refusals and one dry run, without the password, in:\n%s", guesses, text)
+	}
+}
+
+func TestErrorsNameTheMistake(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "FILES", Password: mounttest.Password, Access: map[oraclesim.Module]oraclesim.Access{}}))
+	m.Rotate()
+	for _, tt := range []struct {
+		path   string
+		fields map[string]any
+		says   string
+	}{
+		{"integrations/gl", m.Fields(), "omit both user names"},
+		{"integrations/gl", map[string]any{"ca_cert": "ca.pem"}, "ca_cert=@FILE"},
+		{"integrations/gl", map[string]any{"probes": "GL=/fscmRestApi/resources/latest/ledgersLOV"}, "without /fscmRestApi/resources/"},
+		{"integrations/files", m.Fields(map[string]any{"username": "FILES"}), "probes='GL=11.13.18.05/erpintegrations?limit=1'"},
+		{"directories/pod", m.DomainFields(map[string]any{"url": m.Sim.URL()}), "url"},
+	} {
+		if text := m.Refused(400, logical.CreateOperation, tt.path, tt.fields); !strings.Contains(text, tt.says) {
+			t.Errorf("%q does not say %q", text, tt.says)
+		}
+	}
+	m.Ok(logical.CreateOperation, "integrations/files", m.Fields(map[string]any{"username": "FILES", "probes": "GL=11.13.18.05/erpintegrations?limit=1"}))
+	if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"user": "A"}); strings.Contains(text, "server_url") {
+		t.Errorf("the error names the wrong field, and still lists all others: %s", text)
+	}
+	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: "status", Status: 400, Body: oraclesim.BodyADF, Path: "/fscmRestApi", AfterLogin: true}))
+	text := m.Refused(400, logical.PatchOperation, "integrations/files", map[string]any{"probes": "GL=latest/ledgerBalances?limit=1"})
+	if !strings.Contains(text, "correct probes") {
+		t.Errorf("after a 400: %s", text)
+	}
+}

@@ -1,0 +1,140 @@
+package rotations_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// The tests in this file cover what protects the applications from a rotation (guarantee 3).
+
+func (f *fixture) setAccess(module oraclesim.Module, access oraclesim.Access) {
+	mounttest.Must(f.T, f.pod.SetPrivilege(f.user, module, access))
+}
+
+func (f *fixture) expectServed(user, reason string) {
+	f.T.Helper()
+	mounttest.AssertFields(f.T, "creds", f.Read("creds/gl"), fields{"username": user})
+	mounttest.AssertFields(f.T, "status", f.Read("status/gl"), fields{"reason": reason})
+}
+
+func warns(answer *logical.Response, phrase string) bool {
+	return answer != nil && strings.Contains(strings.Join(answer.Warnings, " "), phrase)
+}
+
+func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
+	t.Parallel()
+	for name, access := range map[string]oraclesim.Access{"no rows": oraclesim.AccessNoData, "no privilege": oraclesim.AccessDenied} {
+		runTest(t, name+", on schedule", pair, func(f *fixture) {
+			f.setAccess(oraclesim.GeneralLedger, access)
+			f.rotateOnSchedule()
+			f.expectServed(mounttest.User, "standby_trouble")
+			f.setAccess(oraclesim.GeneralLedger, oraclesim.AccessGranted)
+			f.Check()
+			f.rotateOnSchedule()
+			f.expectServed(mounttest.StandbyUser, "logged_in")
+		})
+		runTest(t, name+", requested, and verified later", pair, func(f *fixture) {
+			f.failLogin(1, mounttest.Unavailable)
+			f.rotate()
+			f.setAccess(oraclesim.GeneralLedger, access)
+			f.run(3 * time.Hour)
+			f.expectServed(mounttest.User, "standby_trouble")
+			f.expect("+", "idle | old | new1 previous=old2")
+		})
+		runTest(t, name+", requested", pair, func(f *fixture) {
+			f.setAccess(oraclesim.GeneralLedger, access)
+			f.Check()
+			if answer := f.Ok(write, "rotate/gl", nil); answer.Data["rotated"] != true || !warns(answer, "GL (General Ledger)") {
+				f.T.Errorf("want a rotation with a warning, got %v", answer)
+			}
+		})
+	}
+}
+
+func TestNewModuleIsVerifiedForStandby(t *testing.T) {
+	t.Parallel()
+	runTest(t, "no privilege", pair, func(f *fixture) {
+		f.setAccess(oraclesim.Payables, oraclesim.AccessDenied)
+		if answer := f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "standby account: it has no privilege") {
+			f.T.Errorf("got the warnings %q", answer.Warnings)
+		}
+		f.expectServed(mounttest.User, "standby_trouble")
+	})
+	runTest(t, "refused before", pair, func(f *fixture) {
+		f.setInOracle("other")
+		f.Check()
+		f.pod.ResetLogs()
+		if answer := f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"}); !warns(answer, "not verified for these modules") {
+			f.T.Errorf("got the warnings %q", answer.Warnings)
+		}
+		f.expect("", "idle | old | old2")
+	})
+}
+
+func TestScheduleForSingleAccountWarnsOnce(t *testing.T) {
+	t.Parallel()
+	const phrase = "a pair of accounts"
+	for _, mode := range mounttest.RotationModes() {
+		runTest(t, "", mode, func(f *fixture) {
+			for _, tt := range []struct {
+				path   string
+				fields fields
+				starts bool
+			}{
+				{"policies/default", fields{"rotation_period": "30d"}, true},
+				{"policies/default", fields{"rotation_period": "40d"}, false},
+				{"integrations/gl", fields{"owner": "treasury"}, false},
+				{"integrations/gl", fields{"auto_rotate": false}, false},
+				{"policies/default", fields{"rotation_period": 0}, false},
+				{"policies/default", fields{"rotate_before_expiry": "21d"}, false},
+				{"integrations/gl", fields{"auto_rotate": true, "dry_run": true}, true},
+				{"integrations/gl", fields{"auto_rotate": true}, true},
+			} {
+				if got := warns(f.Ok(logical.PatchOperation, tt.path, tt.fields), phrase); got != (tt.starts && mode != pair) {
+					f.T.Errorf("%s %v: warns is %t", tt.path, tt.fields, got)
+				}
+			}
+		})
+	}
+}
+
+func TestRotationOfImportedPasswordWarnsOfCopies(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", domain, func(f *fixture) {
+		f.Ok(logical.PatchOperation, "integrations/gl", fields{"auto_rotate": false})
+		for _, dryRun := range []bool{true, false} {
+			if answer := f.Ok(write, "rotate/gl", fields{"dry_run": dryRun}); !warns(answer, "keep a copy") {
+				f.T.Errorf("dry run %t: got the warnings %q", dryRun, answer.Warnings)
+			}
+		}
+	})
+}
+
+func TestWiderAlphabetOnlyAfterRefusal(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", fusion, func(f *fixture) {
+		rotatesToPlain := func() bool {
+			before := f.stored().Password
+			for i := 0; i < 30 && f.stored().Password == before; i++ { // a wide password may have a forbidden character too
+				f.rotate()
+			}
+			if f.stored().Password == before {
+				f.T.Fatalf("no rotation succeeded: %s", f.state())
+			}
+			return regexp.MustCompile(`^[\w.-]+$`).MatchString(f.stored().Password)
+		}
+		for _, forbidden := range []string{"", "-_.", ""} {
+			f.setSwitches(oraclesim.Switches{ForbiddenCharacters: forbidden})
+			if plain := rotatesToPlain(); plain != (forbidden == "") {
+				f.T.Errorf("Oracle forbids %q, and the password is plain: %t", forbidden, plain)
+			}
+		}
+	})
+}
