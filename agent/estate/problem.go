@@ -65,7 +65,7 @@ func (p Problem) Hint() string {
 		return ""
 	}
 	return "If the environment was refreshed, `" + Command("recover", p[0].Mount, "--pod", p[0].Pod(), "--before", "now") +
-		"` replaces all passwords of the pod."
+		"` replaces all passwords of the pod, and ends the copies that programs keep. After an outage, do not run it."
 }
 
 // Pod returns the host and port of ServerURL, which the engine has normalized.

@@ -88,6 +88,11 @@ func (s Status) RotationOpen() bool {
 	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
 }
 
+// Managed reports whether applications are known to follow rotations, because those are scheduled or have happened before.
+func (s Status) Managed() bool {
+	return !s.RotationOff() && (s.NextRotation != nil || s.LastRotation != nil)
+}
+
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken

@@ -103,7 +103,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		}
 	}
 	if wanted > 1 && result.Outcome == Done {
-		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.Version)
+		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.Version).withWarnings(result.Warnings...)
 	}
 	return result
 }
@@ -132,8 +132,10 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !before.RotationOpen() && once.OutcomeOf(before, s, waited) != once.Rotated: // after a resumed rotation, the history decides
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
+	case waited: // the warnings describe the open rotation
+		warnings = nil
 	}
-	return s, Resultf(Done, "rotated; the version is %d", s.Version)
+	return s, Resultf(Done, "rotated; the version is %d", s.Version).withWarnings(warnings...)
 }
 
 // blocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or

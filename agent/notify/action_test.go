@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 func repairedBy(command string) func(*estate.Status) {
@@ -41,6 +42,20 @@ func TestGroupHasActionOnlyIfAllMembersShareIt(t *testing.T) {
 	}
 }
 
+// A requested rotation would swap a pair to a standby that lacks something.
+func TestExpiryReminderOffersRepairBeforeRotation(t *testing.T) {
+	t.Parallel()
+	pair := many(1, ok, 1, expires(start.Add(15*day)), func(s *estate.Status) {
+		s.Directory, s.LastRotation = "idm", new(start)
+		s.Severity, s.Reason, s.Action = "warning", "standby_trouble", "the repair"
+	})
+	plan := newRestartingPlanner(t, defaultReceiver())
+	plan(1, 0, pair...)
+	if m := plan(2, 36*time.Hour, pair...)[1]; m.Kind != receiver.Expiry || m.Action != "the repair" {
+		t.Errorf("got %+v", m)
+	}
+}
+
 func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 	t.Parallel()
 	const store, rotate = "| vault patch m/integrations/i000 password=-)", "vault write -f m/rotate/i000"
@@ -49,8 +64,9 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 		want   string // the end of the command
 	}{
 		"no directory":         {func(*estate.Status) {}, store},
-		"a directory":          {func(s *estate.Status) { s.Directory = "idm" }, rotate},
-		"copies are in use":    {func(s *estate.Status) { s.Directory, s.AutoRotate = "idm", new(false) }, store},
+		"never rotated":        {func(s *estate.Status) { s.Directory = "idm" }, store},
+		"rotated before":       {func(s *estate.Status) { s.Directory, s.LastRotation = "idm", new(start) }, rotate},
+		"copies are in use":    {func(s *estate.Status) { s.Directory, s.LastRotation, s.AutoRotate = "idm", new(start), new(false) }, store},
 		"a rotation in time":   {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(day)) }, ""},
 		"a rotation too late":  {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
 		"the engine has a say": {func(s *estate.Status) { s.State, s.Action = expiring, "the engine's" }, "the engine's"},

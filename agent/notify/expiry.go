@@ -21,10 +21,12 @@ func expiryAdvice(s estate.Status) (text, action string) {
 		return s.Message, s.Action
 	case s.NextRotation != nil && s.NextRotation.Before(*s.Expiry) && s.RotationError == "":
 		return text + "Vault is due to rotate it on " + stamp(*s.NextRotation) + ".", ""
-	case !s.RotationOff() && (s.Directory != "" || s.Standby != nil || s.NextRotation != nil):
+	case s.Managed() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
+		return text + s.Message, s.Action
+	case s.Managed() && (s.Directory != "" || s.NextRotation != nil):
 		return text + "Rotate it before that date.", mount.Write("rotate/" + s.Name)
 	}
-	return text + "Before that date, set a new one in Fusion, and then store it in Vault.",
+	return text + "Before that date, set a new one in Fusion, enter it in programs that keep a copy, and then store it in Vault.",
 		shell.WithSecret("New password", mount.Patch("integrations/"+s.Name, "password=-"))
 }
 
@@ -116,7 +118,7 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 		Key:  keyOf("expiry", first.Mount, hostOf(first.URL), first.day()),
 		Kind: receiver.Expiry, Severity: account.SeverityWarning, State: StateExpiry,
 		Title: fmt.Sprintf("%s: %d passwords expire %s", hostOf(first.URL), len(all), inDays(first.Threshold)),
-		Text:  "The passwords expire on " + first.day() + ". Before that date, rotate them, or set new ones in Fusion and store them in Vault.",
+		Text:  "The passwords expire on " + first.day() + ". Before that date, replace them, also in programs that keep a copy.",
 		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, MemberCount: len(all),
 	}
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())

@@ -47,11 +47,14 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	return fmt.Errorf("nothing was %s, because %w", verb, errDeclined)
 }
 
+// copiesFail precedes each question that confirms a rotation.
+const copiesFail = "Programs that keep a copy of an old password will fail, and can lock the account. "
+
 // confirmRotations asks for confirmation, and returns a Rotator that replaces the passwords set before the time in --before.
 func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (fleet.Rotator, error) {
 	cutoff, err := fleet.ParseCutoff(before, t.vaultTime())
 	if err == nil {
-		err = c.confirm(ctx, question+" "+t.String()+"?", "rotated")
+		err = c.confirm(ctx, copiesFail+question+" "+t.String()+"?", "rotated")
 	}
 	if err == nil && !c.dryRun {
 		if before == "now" { // the user needs the cutoff to resume this run, so print it now in case the process is killed

@@ -74,7 +74,7 @@ func rotateCommand(s *settings) *cobra.Command {
 			if len(args) != 1 || !selection.OnlyNames() || s.dryRun || s.flags.Changed("before") {
 				return rotateSelection(cmd, args)
 			}
-			switch err := s.confirm(cmd.Context(), "Rotate the password of "+args[0]+" now?", "rotated"); {
+			switch err := s.confirm(cmd.Context(), copiesFail+"Rotate the password of "+args[0]+" now?", "rotated"); {
 			case errors.Is(err, errDeclined):
 				s.warn("Nothing was rotated.")
 				return exitError(output.ExitWarning)

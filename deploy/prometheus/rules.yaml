@@ -113,7 +113,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password has expired"
           description: >-
             The password of {{ $labels.name }} has expired{{ if gt $value 0.0 }}, according to its age {{ $value | humanizeDuration }} ago{{ end }}.
-            Rotate it, or set a new one in Fusion and write it to the engine.
+            Replace it as its status says, also in programs that keep a copy.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
 
@@ -134,7 +134,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
           description: >-
             The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. After that, its applications cannot log
-            in. Rotate it, or set a new one in Fusion and write it to the engine.
+            in. Replace it as its status says, also in programs that keep a copy.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
 
@@ -169,8 +169,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
           description: >-
-            The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. Rotate it, or set a new one in Fusion
-            and write it to the engine. If the engine should have rotated it on schedule, find out why it did not.
+            The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. Replace it as its status says, also in
+            programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
 

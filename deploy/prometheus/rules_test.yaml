@@ -400,7 +400,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 1h 45m 0s"
-              description: "The password of gl-prod expires in 3d 1h 45m 0s. Rotate it, or set a new one in Fusion and write it to the engine. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod expires in 3d 1h 45m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
       - eval_time: 120m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -412,7 +412,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 0h 0m 0s"
-              description: "The password of gl-prod expires in 3d 0h 0m 0s. Rotate it, or set a new one in Fusion and write it to the engine. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod expires in 3d 0h 0m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
       - eval_time: 121m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -430,7 +430,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 2d 23h 59m 0s"
-              description: "The password of gl-prod expires in 2d 23h 59m 0s. After that, its applications cannot log in. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod expires in 2d 23h 59m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[4h30m:1m])'
@@ -468,7 +468,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 0s"
-              description: "The password of gl-prod expires in 0s. After that, its applications cannot log in. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod expires in 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
       - eval_time: 60m
         alertname: OracleFinancialsPasswordExpired
@@ -486,7 +486,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired, according to its age 1m 0s ago. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod has expired, according to its age 1m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
       - eval_time: 91m
         alertname: OracleFinancialsPasswordExpired
@@ -498,7 +498,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired, according to its age 31m 0s ago. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod has expired, according to its age 31m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[110m:1m])'
@@ -539,7 +539,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The password of gl-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
           - exp_labels:
               job: agent
@@ -548,7 +548,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: the password has expired"
-              description: "The password of ap-prod has expired. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/ap-prod"
+              description: "The password of ap-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
       - eval_time: 5m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -633,7 +633,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/limited-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of limited-10d expires in 9d 23h 40m 0s. Rotate it, or set a new one in Fusion and write it to the engine. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/limited-10d"
+              description: "The password of limited-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/limited-10d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
           - exp_labels:
               job: agent
@@ -642,7 +642,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unreachable-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of unreachable-10d expires in 9d 23h 40m 0s. Rotate it, or set a new one in Fusion and write it to the engine. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unreachable-10d"
+              description: "The password of unreachable-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unreachable-10d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
           - exp_labels:
               job: agent
@@ -651,7 +651,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unverified-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of unverified-10d expires in 9d 23h 40m 0s. Rotate it, or set a new one in Fusion and write it to the engine. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unverified-10d"
+              description: "The password of unverified-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unverified-10d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -663,7 +663,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-1d: the password expires in 23h 40m 0s"
-              description: "The password of limited-1d expires in 23h 40m 0s. After that, its applications cannot log in. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/limited-1d"
+              description: "The password of limited-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-1d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
           - exp_labels:
               job: agent
@@ -672,7 +672,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-1d: the password expires in 23h 40m 0s"
-              description: "The password of unreachable-1d expires in 23h 40m 0s. After that, its applications cannot log in. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/unreachable-1d"
+              description: "The password of unreachable-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-1d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
           - exp_labels:
               job: agent
@@ -681,7 +681,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-1d: the password expires in 23h 40m 0s"
-              description: "The password of unverified-1d expires in 23h 40m 0s. After that, its applications cannot log in. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/unverified-1d"
+              description: "The password of unverified-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-1d"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpired
@@ -693,7 +693,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-past: the password has expired"
-              description: "The password of limited-past has expired, according to its age 20m 0s ago. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/limited-past"
+              description: "The password of limited-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-past"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
           - exp_labels:
               job: agent
@@ -702,7 +702,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-past: the password has expired"
-              description: "The password of unreachable-past has expired, according to its age 20m 0s ago. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/unreachable-past"
+              description: "The password of unreachable-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-past"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
           - exp_labels:
               job: agent
@@ -711,7 +711,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-past: the password has expired"
-              description: "The password of unverified-past has expired, according to its age 20m 0s ago. Rotate it, or set a new one in Fusion and write it to the engine. Start with: vault read oracle-financials/status/unverified-past"
+              description: "The password of unverified-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-past"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
