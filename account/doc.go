@@ -25,6 +25,7 @@
 //	signer           a key that an identity domain trusts to request users' tokens        Signer
 //	credential       an entry's possibly valid passwords and its rotation state           Credential
 //	candidate        a password that Oracle was asked to set and may have set             Candidate
+//	managed          an integration whose applications are known to follow rotations      Snapshot.managed
 //	method           whether a directory or the user itself sets the password             Method
 //	progress         the state of a running rotation                                      Progress
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt

@@ -85,7 +85,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	pair := entry.Standby != nil && options.Side == ""
 	if options.Permit != nil && (byToken || pair) {
 		if err := options.Permit.Take(ctx); err != nil {
-			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil //nolint:nilerr // nothing was asked
+			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil // nothing was asked
 		}
 		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}

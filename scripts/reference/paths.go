@@ -20,7 +20,8 @@ with ` + "`vault path-help oracle-financials/…`" + `, and [openapi.json](opena
 |---|---|
 | address | ` + "`/v1/`" + `, the mount, then the path |
 | methods | read is GET, create and update are POST or PUT, list is LIST or GET with ` + "`?list=true`" + ` |
-| write | stands for create, update and patch |
+| write | stands for create, update and patch. Its fields belong in the body: Vault ignores them in the query, even dry_run |
+| delete | takes no field but force, and has no dry run |
 | patch | has the content type ` + "`application/merge-patch+json`" + `; null restores a field's default |
 | answers | 200, with the fields below in ` + "`data`" + ` and any ` + "`warnings`" + ` beside it; 204 if there are neither |
 | errors | 400 for a mistake, 403 if denied or disabled, 404 for an unknown name, 500 if Vault's storage fails; ` +
