@@ -72,7 +72,7 @@ func errorText(why Failure, i Integration) string {
 		return fmt.Sprintf("the directory %s did not answer", directory)
 	case NotOwnPassword:
 		return "Oracle refuses the stored password, so another Vault or a person may have set a newer one: " +
-			"unless this Vault is a copy, request a rotation"
+			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
 	case PodSilent:
 		return "the pod did not answer the login that must precede the rotation: check whether it is up"
 	case DirectoryRefused:

@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -16,7 +17,7 @@ import (
 //	was set by somebody else              store it                                   store it
 //	is refused for no known reason        release the hold                           ask for the valid password
 //
-// A managed pair is rotated in each case, because that changes only the standby.
+// A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm.
 
 const (
 	directoryStep = "let the directory set a new password."
@@ -68,6 +69,9 @@ func (s Snapshot) orRotated(d diagnosis) diagnosis {
 }
 
 func (s Snapshot) byHandNote() string {
+	if s.Integration.Rotation.Phase != PhaseIdle { // the write would be refused
+		return ""
+	}
 	return orRun("To store a password that was set by hand", s.target().storeFile())
 }
 
@@ -100,7 +104,7 @@ func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
 	release := t.target().release()
 	right := orRun("If the stored password is right", release)
 	switch {
-	case t.Integration.Rotation.Pair && t.prefersRotation():
+	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm():
 		return t.rotated(d, first+directoryStep).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(d.do(first+"enter the valid password, also "+inCopies+".", t.target().adopt()).note(right))
@@ -115,6 +119,15 @@ func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
 			note(d.causes[1:]...)
 	}
 	return t.orRotated(d.do(step, release).note(t.byHandNote()))
+}
+
+// swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
+// the standby's password since the last rotation, or get less from the standby than from the current account.
+func (t messageInput) swapMayHarm() bool {
+	if r := t.Integration.Rotation; t.Standby == nil {
+		return r.Phase == PhaseIdle && t.now.Before(r.Last.Add(MaxCredentialTTL))
+	}
+	return slices.ContainsFunc(t.Standby.Current().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
 // lastResort returns the step for a password that nobody knows.

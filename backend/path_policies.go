@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -261,6 +262,10 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			return p, usererror.BadRequest("%v", err)
 		}
 		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
+		if minute, _, _ := strings.Cut(strings.TrimSpace(p.RotationSchedule), " "); req.fields.has("rotation_schedule") && strings.ContainsAny(minute, "*,-/") {
+			warnings = append(warnings, "rotation_schedule rotates more than once in an hour, because its first field is the minute: "+
+				"for once at 02:00, write 0 2 * * *")
+		}
 		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
 			name := "NAME"
 			if len(due) == 1 {

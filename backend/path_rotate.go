@@ -74,7 +74,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
-		return withWarnings(answer, copyWarnings(snapshot)), err
+		return withWarnings(answer, harmWarnings(snapshot)), err
 	}
 	before := snapshot.Integration.CredentialVersion
 	ended := before // the version whose password this rotation replaces
@@ -102,11 +102,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.reportRotation(answer, req.name, before, outcome, err)
-		if lacking := snapshot.StandbyLacks(); err == nil && len(lacking) > 0 {
-			answer.AddWarning("the last check of the account that becomes current showed that it " + account.LackText(lacking))
-		}
 		if err == nil {
-			answer.Warnings = append(answer.Warnings, copyWarnings(snapshot)...)
+			answer.Warnings = append(answer.Warnings, harmWarnings(snapshot)...)
 		}
 		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
 			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
@@ -117,13 +114,16 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	return answer, statusErr
 }
 
-// copyWarnings returns a warning if a rotation of the integration may end a password that programs have copied.
-func copyWarnings(s account.Snapshot) []string {
-	if !s.Integration.NoAutoRotate {
-		return nil
+// harmWarnings returns a warning for each way in which a requested rotation is known to endanger applications.
+func harmWarnings(s account.Snapshot) (warnings []string) {
+	if lacking := s.StandbyLacks(); len(lacking) > 0 {
+		warnings = append(warnings, "the last check of the account that becomes current showed that it "+account.LackText(lacking))
 	}
-	return []string{"auto_rotate is false, so programs may keep a copy of the password, and lock the account with it after a rotation: " +
-		"give them the new one from `vault read MOUNT/creds/" + s.Integration.Name + "`"}
+	if s.Integration.NoAutoRotate {
+		warnings = append(warnings, "auto_rotate is false, so programs may keep a copy of the password, and lock the account with it "+
+			"after a rotation: give them the new one from `vault read MOUNT/creds/"+s.Integration.Name+"`")
+	}
+	return warnings
 }
 
 // notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
@@ -177,8 +177,8 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
 	case phase == account.PhaseIdle && version == before && len(snapshot.StandbyLacks()) > 0:
-		answer.AddWarning("the rotation is finished, but did not swap the accounts, because the standby account " +
-			account.LackText(snapshot.StandbyLacks()))
+		answer.AddWarning("not rotated, because the standby account " + account.LackText(snapshot.StandbyLacks()) +
+			": it keeps its new password; to make it current all the same, rotate again")
 	case phase != account.PhaseIdle || version == before:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")
 	}

@@ -358,10 +358,13 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 }
 
 // completed returns the credential and the step that end a rotation whose new password has logged in. If that login shows that the
-// standby of a pair lacks something, the rotation keeps the password but does not swap the accounts, unless a person is waiting for it.
+// standby of a pair lacks something, the rotation keeps the password but does not swap the accounts. A person can overrule that by
+// requesting a rotation while the status reports the lack.
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
-	if cred.Standby != nil && (cred.Progress.By != account.ByPerson || cred.Progress.InPhase() == account.PhaseUnverified) {
-		if s, _ := r.store.Cache().Snapshot(cred.Owner.Name); len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
+	if cred.Standby != nil {
+		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
+		overruled := cred.Progress.By == account.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified && len(s.StandbyLacks()) > 0
+		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side, step.Done = account.SideStandby, false
 			return cred.Renewed(password, step.Verification.Began, step.At), step
 		}

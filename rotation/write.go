@@ -164,7 +164,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		if err := w.checkUnchanged(ctx, req, seen, m.Entry); err != nil {
 			return err
 		}
-		if m.Moves {
+		if m.Moves && m.Entry.ServerURL != seen.ServerURL { // a move that only changes the CA says nothing about the pod
 			if err := tx.AddPod(ctx, m.Entry.Directory, m.Entry.ServerURL); err != nil {
 				return err
 			}

@@ -128,6 +128,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
+	case s.Version == before.Version && s.Reason == account.ReasonStandby:
+		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
 	case s.Version == before.Version && !before.RotationOpen():
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	case !before.RotationOpen() && once.OutcomeOf(before, s, waited) != once.Rotated: // after a resumed rotation, the history decides

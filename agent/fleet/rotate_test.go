@@ -36,7 +36,8 @@ func (v slowRotation) RoundTrip(r *http.Request) (*http.Response, error) {
 func TestPasswordStoredDuringWaitIsNoRotation(t *testing.T) {
 	t.Parallel()
 	for vault, want := range map[slowRotation]Outcome{
-		`"credential_version": 2`: Unfinished,
+		`"credential_version": 2`:                                               Unfinished,
+		`"credential_version": 1, "reason": "standby_trouble"`:                  Failed,
 		`"credential_version": 2, "last_rotation_time": "2000-01-01T00:00:01Z"`: Done,
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
@@ -138,7 +139,7 @@ func describeOutcome(result once.Rotation) string {
 		switch {
 		case result.Changed:
 			text = fmt.Sprintf("the rotation did not succeed, and version %d is the current password", s.Version)
-		case s.RotationError == "": // the engine may still be preparing the rotation
+		case s.RotationError == "" && s.Reason != account.ReasonStandby: // the engine may still be preparing the rotation
 			text = "not rotated so far; to see whether the rotation starts later, run " + estate.Command("status", s.Mount, s.Name)
 		}
 		return strings.TrimSuffix(text+": "+s.RotationError, ": ")

@@ -157,7 +157,7 @@ func TestClientFollowsScheduleOfPair(t *testing.T) {
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.AsPair)
-	m.Write("policies/each", e2etest.Fields{"rotation_period": "60s"}).Want(http.StatusNoContent)
+	m.Write("policies/each", e2etest.Fields{"rotation_period": "60s"}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "each"}).Want(http.StatusOK)
 	c := call(t, m, pod, 1, client.Options{})
 	e2etest.Await(t, 4*time.Minute, "two scheduled rotations", func() bool {

@@ -198,7 +198,7 @@ func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	server := e2etest.SharedVault(t)
 	m, pod := e2etest.NewMount(t, server, ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(pod, "gl", e2etest.AsPair)
-	m.Write("policies/minutely", e2etest.Fields{"rotation_period": "1m"}).Want(http.StatusNoContent)
+	m.Write("policies/minutely", e2etest.Fields{"rotation_period": "1m"}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "minutely"}).Want(http.StatusOK)
 	p := newVaultProgram(m)
 	p.example(server, "vault-agent/gl-prod.ctmpl")

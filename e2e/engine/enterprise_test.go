@@ -18,7 +18,7 @@ func TestCommunityEditionSchedulesRotationWithoutWarning(t *testing.T) {
 	m.Write("policies/monthly", e2etest.Fields{"rotation_period": "30d"}).Want(http.StatusNoContent)
 	m.Patch("policies/monthly", e2etest.Fields{"rotation_schedule": "0 2 1 * *", "rotation_window": "2h"}).Want(http.StatusNoContent)
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
-	r := m.AddRotating(pod, "gl", e2etest.ThroughFusion)
+	r := m.AddRotating(pod, "gl", e2etest.AsPair) // a single account gets a warning in every edition
 	r.Written = r.Written.With(e2etest.Fields{"policy": "monthly", "password_set_time": m.Read("status/gl").Text("password_set_time")})
 	written := m.Write("integrations/gl", r.Written).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	if len(written.Warnings) != 0 {

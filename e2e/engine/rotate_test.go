@@ -200,7 +200,7 @@ func TestTTLFollowsRotationSchedule(t *testing.T) {
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(pod, "gl", e2etest.AsPair)
-	m.Write("policies/each", e2etest.Fields{"rotation_period": "30m"}).Want(http.StatusNoContent)
+	m.Write("policies/each", e2etest.Fields{"rotation_period": "30m"}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"policy": "each"}).Want(http.StatusOK)
 	creds := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": 1800})
 	if ttl, err := time.ParseDuration(creds.Text("ttl") + "s"); err != nil || ttl < 26*time.Minute || ttl > 30*time.Minute {

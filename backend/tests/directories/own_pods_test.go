@@ -104,3 +104,15 @@ func TestTargetOfMoveBecomesOwnPod(t *testing.T) {
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
 	m.Rotate()
 }
+
+func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	second, fields := secondServer(t)
+	m.Write(fields)
+	both := string(second.CACertPEM()) + string(m.Sim.CACertPEM())
+	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": second.URL(), "new_ca_cert": both})
+	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"ca_cert": strings.TrimSpace(both)})
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
+}

@@ -48,14 +48,57 @@ func TestPairDoesNotSwapToStandbyWithLess(t *testing.T) {
 			f.expectServed(mounttest.User, "standby_trouble")
 			f.expect("+", "idle | old | new1 previous=old2")
 		})
-		runTest(t, name+", requested", pair, func(f *fixture) {
+		runTest(t, name+", requested twice", pair, func(f *fixture) {
 			f.setAccess(oraclesim.GeneralLedger, access)
-			f.Check()
-			if answer := f.Ok(write, "rotate/gl", nil); answer.Data["rotated"] != true || !warns(answer, "GL (General Ledger)") {
-				f.T.Errorf("want a rotation with a warning, got %v", answer)
+			for _, swaps := range []bool{false, true} {
+				if answer := f.Ok(write, "rotate/gl", nil); (answer.Data["rotated"] == true) != swaps || !warns(answer, "GL (General Ledger)") {
+					f.T.Errorf("want a warning, and rotated to be %t, got %v", swaps, answer)
+				}
 			}
 		})
+		runTest(t, name+", hidden by a wrong password", pair, func(f *fixture) {
+			f.setPolicy(fields{"rotation_period": "30d"})
+			f.setAccess(oraclesim.GeneralLedger, access)
+			f.Check()
+			f.setInOracle("other")
+			f.Check()
+			f.runAction()
+			f.expectServed(mounttest.User, "standby_trouble")
+		})
+		runTest(t, name+", after a stray 401", pair, func(f *fixture) {
+			f.setPolicy(fields{"rotation_period": "30d"})
+			f.setAccess(oraclesim.GeneralLedger, access)
+			f.refuseOnce()
+			f.runAction()
+			f.expectServed(mounttest.User, "standby_trouble")
+		})
 	}
+}
+
+// refuseOnce lets the pod refuse the current account's valid password at one check.
+func (f *fixture) refuseOnce() {
+	mounttest.Must(f.T, f.pod.Inject(oraclesim.Fault{Kind: "status", Status: 401, User: mounttest.User, Count: 1}))
+	f.Check()
+}
+
+func (f *fixture) runAction() {
+	action, _ := f.Read("status/gl")["action"].(string)
+	command, _ := mounttest.ParseCommand(action)
+	f.Ok(command.Operation, command.Path, command.Fields)
+}
+
+func TestActionsLeavePairsPreviousPasswordValid(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", pair, func(f *fixture) {
+		f.setPolicy(fields{"rotation_period": "30d"})
+		f.refuseOnce()
+		f.runAction()
+		f.runAction()
+		f.expectServed(mounttest.StandbyUser, "logged_in")
+		if !f.pod.HasPassword(mounttest.User, mounttest.Password) {
+			f.T.Error("the password that applications have just read has ended")
+		}
+	})
 }
 
 func TestNewModuleIsVerifiedForStandby(t *testing.T) {
