@@ -175,7 +175,7 @@ func (t messageInput) unlocked() diagnosis {
 	if at := lifted.Add(t.Policy.UnlockDelay); t.now.Before(at) {
 		try = "at " + clock.Stamp(at)
 	}
-	return because("Oracle's API can refuse the right password for about an hour after an unlock.").after(known+".").
-		do("The engine logs in "+try+", or at once if you release the hold.", t.target().release()).
-		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.keptNote(false))
+	d := because("Oracle's API can refuse the right password for about an hour after an unlock.").after(known + ".")
+	return t.orRotated(t.afterRelease(d).do("The engine logs in "+try+", or at once if you release the hold.", t.target().release()).
+		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.keptNote(false)))
 }

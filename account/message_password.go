@@ -113,12 +113,17 @@ func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
 	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
 		step = first + "release the hold after " + clock.Stamp(until) + "."
 	}
-	if t.Ledger.refusedAfterRelease(t.Policy) { // the other repair takes the place of the guessed causes in the message
-		d = because(d.causes[0]).
-			note("If the account is open and applications fail too, store the valid password; if nobody knows it, " + t.lastResort() + ".").
-			note(d.causes[1:]...)
+	return t.orRotated(t.afterRelease(d).do(step, release).note(t.byHandNote()))
+}
+
+// afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
+func (t messageInput) afterRelease(d diagnosis) diagnosis {
+	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.refusedAfterRelease(t.Policy) {
+		return d
 	}
-	return t.orRotated(d.do(step, release).note(t.byHandNote()))
+	return because(d.causes[0]).
+		note("If the account is open and applications fail too, store the valid password; if nobody knows it, " + t.lastResort() + ".").
+		note(d.causes[1:]...)
 }
 
 // swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold

@@ -1,6 +1,7 @@
 package rotations_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -177,6 +178,24 @@ func TestWiderAlphabetOnlyAfterRefusal(t *testing.T) {
 			f.setSwitches(oraclesim.Switches{ForbiddenCharacters: forbidden})
 			if plain := rotatesToPlain(); plain != (forbidden == "") {
 				f.T.Errorf("Oracle forbids %q, and the password is plain: %t", forbidden, plain)
+			}
+		}
+	})
+}
+
+func TestMessageNamesRotationOnlyAfterReleaseHasFailed(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", fusion, func(f *fixture) {
+		f.setPolicy(fields{"rotation_period": "30d"})
+		f.setInOracle("other")
+		f.Check()
+		for i, names := range []bool{false, true, true} {
+			f.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": i == 2})
+			f.Advance(2 * time.Hour) // longer than unlock_delay
+			status := f.Read("status/gl")
+			message, action := fmt.Sprint(status["message"]), fmt.Sprint(status["action"])
+			if strings.Contains(message, "request a rotation") != names || !strings.Contains(action, "action=release") {
+				f.T.Errorf("after release %d: %s <%s>", i+1, message, action)
 			}
 		}
 	})
