@@ -108,6 +108,8 @@ func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
 		return t.rotated(d, first+directoryStep).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(d.do(first+"enter the valid password, also "+inCopies+".", t.target().adopt()).note(right))
+	case t.Ledger.spentWithReaders() && t.Ledger.Lifted.IsZero(): // a release with a wrong password would lock the account
+		return t.orRotated(d.do(first+"enter the valid password; if nobody knows it, "+t.lastResort()+".", t.target().adopt()).note(right))
 	}
 	step := first + "release the hold."
 	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {

@@ -75,6 +75,15 @@ func TestActionForBadPassword(t *testing.T) {
 	}
 }
 
+func TestActionIsNoReleaseThatCouldLock(t *testing.T) {
+	t.Parallel()
+	s := snapshotWith(changes{withSetter, rotatesMonthly, withRefusals(1), func(s *account.Snapshot) { s.Ledger.ReaderFailures = 3 }})
+	v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly))
+	if !strings.Contains(v.Action, "action=adopt") || !strings.Contains(v.Message, "request a rotation") {
+		t.Errorf("got %s", adviceText(t, v))
+	}
+}
+
 func TestPolicyRefusalMakesStoringTheAction(t *testing.T) {
 	t.Parallel()
 	refused := withRotation(func(r *account.RotationStatus) { r.Error = account.PolicyRefused })

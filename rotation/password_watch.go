@@ -75,7 +75,8 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		}
 		open := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
-			return s, found && s.Integration.CredentialVersion == report.Version && !s.Current().LastSuccess.After(failed)
+			// After a restore, a client may report a later version. Oracle counts those logins too.
+			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failed)
 		}
 		// Record before waiting for another client's check, because a client reports its test only once.
 		if s, ok := open(); ok {
@@ -97,8 +98,8 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 
 // recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
 func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report) error {
-	if s.Barred() {
-		report.Test = "" // the rotation needs its logins to find the valid password
+	if s.Barred() || report.Version != s.Integration.CredentialVersion {
+		report.Test = "" // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
 	add := func(l account.Ledger) (account.Ledger, bool) {
 		l, changed := l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())

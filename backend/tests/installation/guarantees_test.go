@@ -69,7 +69,7 @@ func (w *world) play(atLeast time.Duration) {
 	w.install()
 	w.endImport()
 	// If the schedule got no warning, the integrations must work without an operator.
-	w.unattended = w.schedule != "manual" && len(w.readStatus("status/gl").Warnings) == 0
+	w.unattended = w.schedule != "manual" && w.application != "copy" && len(w.readStatus("status/gl").Warnings) == 0
 	// These do most harm before the first rotation, when no login has shown yet that the directory's passwords work.
 	for _, event := range w.selected(w.shutOutVault, w.scriptLocks, w.maintenance) {
 		event()

@@ -49,9 +49,13 @@ func (w *world) maintenance() {
 	if !w.beforeRotation(time.Minute) {
 		return
 	}
+	const length = 3 * time.Hour
+	if state, _ := w.pod.State(w.readStatus("integrations/gl").Username); time.Until(state.PasswordExpiry) < length {
+		return // the access would end without any rotation
+	}
 	w.note("the pod is in maintenance, but its identity domain is not")
 	w.switches(func(s *oraclesim.Switches) { s.Maintenance = oraclesim.MaintenanceUnavailable })
-	w.advance(3 * time.Hour)
+	w.advance(length)
 	w.switches(func(s *oraclesim.Switches) { s.Maintenance = oraclesim.MaintenanceOff })
 	w.lastOutage = time.Now()
 	if err := w.failure("gl"); err != nil {

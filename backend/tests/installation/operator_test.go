@@ -131,7 +131,7 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 	rotates := func(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "rotate/") }
 	stores := func(c mounttest.Command) bool { return c.Secret != "" }
 	user := w.readStatus("integrations/" + name).Username
-	if strings.Contains(s.Message, "nobody knows it") && (s.Reason == "password_trouble" || w.failure(name) != nil) {
+	if strings.Contains(s.Message, "nobody knows it") && (s.Reason == "password_trouble" || w.failure(name) != nil || w.failsAfterRestart(name)) {
 		choice := stores
 		if strings.Contains(s.Message, "request a rotation") && !w.knows(user) && w.application != "copy" {
 			choice = rotates
@@ -143,6 +143,11 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 	return slices.DeleteFunc(commands, func(c mounttest.Command) bool {
 		return c.Line != s.Action && (rotates(c) || c.Fields["auto_rotate"] != nil || stores(c) && w.failure(name) == nil)
 	})
+}
+
+// failsAfterRestart reports whether an application would fail once it reads Vault again. After a restore, it may hold a newer password.
+func (w *world) failsAfterRestart(name string) bool {
+	return slices.ContainsFunc(w.apps, func(app *application) bool { return app.name == name && app.path == "creds" && !w.hasAccess(app) })
 }
 
 // knows reports whether a person has noted a password with which the user can sign in to Fusion, once the account is open.
@@ -231,7 +236,9 @@ func (w *world) followError(err error) bool {
 
 // setByHand sets a password in Oracle as a person who notes it, and returns it.
 func (w *world) setByHand(user string) string {
-	w.byHand++
+	if user != adminUser {
+		w.byHand++
+	}
 	w.known[user] = w.setByStranger(user)
 	return w.known[user]
 }

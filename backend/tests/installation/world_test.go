@@ -70,7 +70,7 @@ type world struct {
 	period                  time.Duration     // the check period
 	tried                   map[string]int    // advice that was followed since everything last worked
 	commandsRun, actionsRun int               // how many commands of the advice operators have run, and how many of them were an action
-	byHand                  int               // how many passwords operators have set in Oracle
+	byHand                  int               // how many passwords of integration users operators have set in Oracle
 	known                   map[string]string // the last password that a person has set and noted, by user
 	otherLocks              map[string]int    // the locks that the product has not caused, by user
 	unguardedFailure        map[string]bool   // the users whose last login by an ordinary program was refused

@@ -200,3 +200,16 @@ func TestMessageNamesRotationOnlyAfterReleaseHasFailed(t *testing.T) {
 		}
 	})
 }
+
+// After a restore, a proxy may hold a later version of the password than Vault.
+func TestFailedLoginsWithLaterVersionCount(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", fusion, func(f *fixture) {
+		f.setPolicy(fields{"rotation_period": "30d"})
+		f.setInOracle("other")
+		f.Ok(logical.ReadOperation, "creds/gl", fields{"watch": true, "refused_version": 2, "refused_logins": 3})
+		if action := fmt.Sprint(f.Check()["action"]); !strings.Contains(action, "action=adopt") {
+			f.T.Errorf("one more failed login locks the account, and the action is %s", action)
+		}
+	})
+}
