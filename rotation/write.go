@@ -119,43 +119,6 @@ func (w *Writer) pinPods(ctx context.Context, entry store.IntegrationEntry) erro
 	return cmp.Or(w.tokens.PinPod(ctx, entry.Signer), w.store.PinPods(ctx, entry.Directory))
 }
 
-// verifications holds the results of a write's logins. A field is nil if its login was skipped.
-type verifications struct {
-	current, standby *account.Verification
-	token            *tokenVerification
-}
-
-// verifyWrite sends the password logins that a write needs.
-func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verifications, error) {
-	if !m.Verification && !m.StandbyVerification {
-		return verifications{}, nil
-	}
-	if err := w.checkNotReplaced(ctx, req, old, m); err != nil {
-		return verifications{}, err
-	}
-	if !req.Verify {
-		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
-		return verifications{}, nil
-	}
-	ctx, cancel := w.jobs.LoginContext(ctx)
-	defer cancel()
-	var made verifications
-	var err error
-	if m.Verification {
-		if made.current, err = w.verifyCurrent(ctx, req, old, m); err != nil {
-			return verifications{}, err
-		}
-	}
-	if m.StandbyVerification {
-		if made.standby, err = w.verifyStandby(ctx, req, m, account.Subject{}); err != nil {
-			return verifications{}, err
-		}
-	} else if m.NewProbes && m.Entry.Standby != nil {
-		made.standby, err = w.probeStandby(ctx, req, m)
-	}
-	return made, err
-}
-
 // commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name

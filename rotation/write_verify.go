@@ -15,6 +15,43 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+// verifications holds the results of a write's logins. A field is nil if its login was skipped.
+type verifications struct {
+	current, standby *account.Verification
+	token            *tokenVerification
+}
+
+// verifyWrite sends the password logins that a write needs.
+func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verifications, error) {
+	if !m.Verification && !m.StandbyVerification {
+		return verifications{}, nil
+	}
+	if err := w.checkNotReplaced(ctx, req, old, m); err != nil {
+		return verifications{}, err
+	}
+	if !req.Verify {
+		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
+		return verifications{}, nil
+	}
+	ctx, cancel := w.jobs.LoginContext(ctx)
+	defer cancel()
+	var made verifications
+	var err error
+	if m.Verification {
+		if made.current, err = w.verifyCurrent(ctx, req, old, m); err != nil {
+			return verifications{}, err
+		}
+	}
+	if m.StandbyVerification {
+		if made.standby, err = w.verifyStandby(ctx, req, m, account.Subject{}); err != nil {
+			return verifications{}, err
+		}
+	} else if m.NewProbes && m.Entry.Standby != nil {
+		made.standby, err = w.probeStandby(ctx, req, m)
+	}
+	return made, err
+}
+
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
 var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
 	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")

@@ -34,7 +34,7 @@ func TestCrashLosesNoRotationEvent(t *testing.T) {
 					m.Ok(write, "rotate/gl", nil)
 				}
 				after = m.Read("creds/gl")
-				m.Ok(next, "integrations/gl", fields{"owner": fmt.Sprint(n)})
+				m.Ok(next, "integrations/gl", map[logical.Operation]fields{patch: {"owner": fmt.Sprint(n)}}[next])
 				if next == remove {
 					m.Write(fields{"password": after["password"], "directory": directory})
 				}
