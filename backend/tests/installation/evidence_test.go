@@ -24,8 +24,11 @@ func (w *world) wantExpiryAnnounced() {
 	for _, name := range names {
 		s := w.readStatus("status/" + name)
 		expiry, ok := expiries[w.readStatus("integrations/"+name).Username]
-		// A password that was set by hand is dated when it is stored, which can be some hours later.
-		if ok && time.Until(expiry) < expiryWarning-day && s.State == "ok" && !s.assumesExpiry() {
+		slack := time.Hour
+		if w.directory != "domain" && w.knows(w.readStatus("integrations/"+name).Username) && w.byHand > 0 {
+			slack = day // without a domain, a password that was set by hand is dated when it is stored, which can be hours later
+		}
+		if ok && time.Until(expiry) < expiryWarning-slack && s.State == "ok" && !s.assumesExpiry() {
 			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok: %s", name, time.Until(expiry)/day, s.Message)
 		}
 	}
