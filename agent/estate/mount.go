@@ -71,6 +71,8 @@ func (m Mount) Down(fault string) Mount {
 type Snapshot struct {
 	Mounts []Mount // in the order of the configuration
 	Taken  time.Time
+
+	Notifications *Notifications // nil outside the daemon
 }
 
 // All returns the integrations of all mounts, ordered by mount and name.
