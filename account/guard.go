@@ -17,8 +17,8 @@ import "time"
 //  6. Operators may add OperatorLoginBudget refused or unanswered logins per OperatorLoginWindow. No login is allowed while
 //     the directory shows that one more refusal would lock the account.
 //  7. A refused password is remembered for a while. A password replaced by a rotation is remembered indefinitely; see replaced_passwords.go.
-//  8. A lock ends after the domain's lockoutDuration, even if the directory still shows it. One login is allowed
-//     UnlockDelay later.
+//  8. A lock by failed logins ends after the domain's lockoutDuration, even if the directory still shows it. One login
+//     is allowed UnlockDelay later.
 //  9. Oracle may refuse the right password within UnlockDelay of an unlock or of the release of a hold. The engine logs in once
 //     after that delay, without waiting for the hold.
 //  10. If a directory counted the refusal and shows more than three attempts left, the engine retries after an hour instead

@@ -30,7 +30,7 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		return accounttest.See(l, status, at(time.Minute))
 	}
 	noDuration := lockEndingAfter(lasts)
-	noDuration.Rules.LockDuration = nil
+	noDuration.Rules = oracle.Rules{}
 	charge := account.Charge{ID: "x", By: account.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
 	var (
 		shown      = observe(accounttest.Spent(), lockEndingAfter(lasts))

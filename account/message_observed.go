@@ -19,9 +19,6 @@ func (t messageInput) locked() diagnosis {
 	status, _, _ := t.UserStatus()
 	d := t.reported(t.Integration.Username + " is locked" + lockText(t.Snapshot, status))
 	d = t.reopened(d, lockCauseText(status)+", then unlock the user in Fusion's Security Console or in the identity domain.")
-	if status.LockReason == oracle.LockedByAdministrator { // the domain's rules may not end such a lock
-		return d
-	}
 	if end := t.Ledger.lockEnds(); t.now.Before(end) {
 		return d.note(fmt.Sprintf("By the domain's rules, the lock ends on %s at the latest.", clock.Stamp(end)))
 	} else if !end.IsZero() && !t.verdict.byToken {

@@ -14,17 +14,24 @@ import (
 // assumed if the domain's policy cannot be read.
 const longestLock = 24 * time.Hour
 
-// lockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known.
+// lockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known. Oracle
+// defines lockoutDuration only for failed logins, and a policy without it has no automatic unlock.
 func (l Ledger) lockEnds() time.Time {
 	status, fresh := l.Evidence()
 	if !fresh || status.Locked != oracle.Yes || status.LockedSince.IsZero() {
 		return time.Time{}
 	}
-	lasts := longestLock
-	if status.Rules.LockDuration != nil {
+	if status.LockReason != oracle.LockedByPassword && status.LockReason != oracle.LockReasonNotKnown {
+		return time.Time{}
+	}
+	var lasts time.Duration
+	switch {
+	case status.Rules == oracle.Rules{}:
+		lasts = longestLock
+	case status.Rules.LockDuration != nil:
 		lasts = *status.Rules.LockDuration
 	}
-	if lasts == 0 { // unknown, since real locks last at least five minutes
+	if lasts == 0 {
 		return time.Time{}
 	}
 	return status.LockedSince.Add(lasts + clock.MaxStep) // allow for the domain's clock being behind Vault's

@@ -12,13 +12,22 @@ import (
 // A domain may still show a lock that has expired under its own rules. Its clock may be five minutes behind.
 func TestLockExpiresByDomainRules(t *testing.T) {
 	t.Parallel()
+	halfHour := oracle.Rules{LockDuration: new(30 * time.Minute)}
 	tests := map[string]struct {
-		lasts *time.Duration
-		over  time.Duration // when the lock ends, after it began; zero if it never expires
+		rules  oracle.Rules
+		reason oracle.LockReason
+		over   time.Duration // when the lock ends, after it began; zero if it never expires
 	}{
-		"the policy says how long":     {new(30 * time.Minute), 35 * time.Minute},
-		"the policy cannot be read":    {nil, 24*time.Hour + 5*time.Minute},
-		"the policy gives no duration": {new(time.Duration(0)), 0},
+		"the policy says how long":           {halfHour, oracle.LockedByPassword, 35 * time.Minute},
+		"the domain names no cause":          {halfHour, oracle.LockReasonNotKnown, 35 * time.Minute},
+		"the policy cannot be read":          {oracle.Rules{}, oracle.LockedByPassword, 24*time.Hour + 5*time.Minute},
+		"the policy gives no duration":       {oracle.Rules{LockDuration: new(time.Duration(0))}, oracle.LockedByPassword, 0},
+		"the policy has no automatic unlock": {oracle.Rules{LockAfter: new(5)}, oracle.LockedByPassword, 0},
+		"the policy is empty":                {oracle.Rules{Empty: true}, oracle.LockedByPassword, 0},
+		"an administrator's lock":            {halfHour, oracle.LockedByAdministrator, 0},
+		"the same, with an unread policy":    {oracle.Rules{}, oracle.LockedByAdministrator, 0},
+		"a lock after failed resets":         {halfHour, oracle.LockedByReset, 0},
+		"a lock after failed second factors": {halfHour, oracle.LockedByMFA, 0},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -26,7 +35,7 @@ func TestLockExpiresByDomainRules(t *testing.T) {
 			p := account.DefaultPolicy()
 			p.UnlockDelay = 0
 			shown := accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) {
-				v.LockedSince, v.Rules.LockDuration = accounttest.Start, tt.lasts
+				v.LockedSince, v.Rules, v.LockReason = accounttest.Start, tt.rules, tt.reason
 			})
 			ledger := accounttest.SeeUnder(account.Ledger{}, shown, p, accounttest.Start)
 			denied := func(after time.Duration) account.Denial {
