@@ -86,7 +86,8 @@ chart-check: ## Validate the Helm chart and the image against Kubernetes' types
 
 # The packages that start goroutines or share state between them.
 CONCURRENT = ./backend/... ./rotation/... ./oracle ./client ./cmd/... ./internal/memnet ./internal/ports \
-	./agent ./agent/engine ./agent/fleet ./agent/importer ./agent/login ./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
+	./agent ./agent/engine ./agent/fleet ./agent/heartbeat ./agent/importer ./agent/login \
+	./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
 
 # The simulations that search for bad orders of concurrent requests. The others take minutes each here, and are left to make soak.
 SEARCHES = ./backend/tests/proxies ./backend/tests/sequences

@@ -61,7 +61,8 @@
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses
-//	restores and copies               ownership.go; rotation/startup_lookups.go looks accounts up after a start
+//	restores and copies               ownership.go
+//	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
 //	which passwords are kept          passwords.go and credential.go
 //	token access                      token.go (records), token_verdict.go, token_guard.go (when to check), reason_token.go

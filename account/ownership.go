@@ -64,14 +64,6 @@ func (l Ledger) refusedBefore(what Subject, at time.Time) bool {
 	return false
 }
 
-// ChangedSinceCheck reports whether a lookup shows another password date than the last one, or a new reason to refuse a login.
-func (s Snapshot) ChangedSinceCheck(status oracle.UserStatus) bool {
-	last, _, _ := s.UserStatus()
-	// The last report may be from a write or rotation that was interrupted, so the date of the last login counts too.
-	unverified := s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted
-	return unverified || !status.PasswordSet.Equal(last.PasswordSet) || hasProblem(status) != hasProblem(last)
-}
-
 // RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
 // replace. Otherwise it returns "".
 func (s Snapshot) RotationBlocked(now time.Time) string {
@@ -81,13 +73,4 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 		return ""
 	}
 	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"
-}
-
-// NeedsLookup reports whether to look up the integration's accounts after a start. That is not needed if the domain has been asked since,
-// or if a check or rotation is about to ask it.
-func (s Snapshot) NeedsLookup(started, now time.Time) bool {
-	_, observed, _ := s.UserStatus()
-	_, due := s.Due(now)
-	return s.Integration.DirectoryKind == oracle.IdentityDomain && s.Integration.NotServed == nil && s.HostAllowed &&
-		!now.Before(s.Integration.PausedUntil) && observed.Before(started) && (due.IsZero() || due.After(now)) && !s.Barred()
 }

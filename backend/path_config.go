@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -28,6 +29,8 @@ const (
 	// minAuditRetention is the lower bound for audit_retention, so that an administrator cannot erase recent events by lowering it.
 	minAuditRetention = 35 * account.Day
 	maxAuditRetention = 3650 * account.Day
+	// minLookupPeriod is the lower bound for lookup_period, which leaves most of a domain's request limit to others.
+	minLookupPeriod = time.Minute
 )
 
 func configFields() map[string]*framework.FieldSchema {
@@ -45,11 +48,15 @@ func configFields() map[string]*framework.FieldSchema {
 			Type: framework.TypeInt, Description: "How many checks of one pod may run at once (1 to 256, default 4).",
 		},
 		"disable_automated_sweep": {
-			Type: framework.TypeBool, Description: "Stop the engine's own schedule. " +
+			Type: framework.TypeBool, Description: "Stop the engine's own schedule, and the look-ups of lookup_period. " +
 				"Checks and scheduled rotations then run only when sweep or check is written (default false).",
 		},
 		"audit_retention": {
 			Type: framework.TypeDurationSecond, Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
+		},
+		"lookup_period": {
+			Type: framework.TypeDurationSecond, Description: "The pause between two rounds of look-ups in an identity domain, " +
+				"which find a lock without a login (at least 1m, or 0 for never; default 5m).",
 		},
 		"password_end_date": {
 			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
@@ -70,7 +77,7 @@ func pathConfig(b *backend) *framework.Path {
 			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
 				"Restore the default settings, except a longer audit_retention.", noAnswerOrWarnings()),
 		},
-		HelpSynopsis: "Settings of this mount: allowed hosts, parallel checks, the audit record, and the deadline for tokens.",
+		HelpSynopsis: "Settings of this mount: allowed hosts, checks and look-ups, the audit record, and the deadline for tokens.",
 		HelpDescription: `
 The engine sends passwords only to hosts that allowed_hosts matches. List your pods by their
 exact names: with a pattern, everybody who can write integrations can choose any host that
@@ -88,7 +95,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts": config.AllowedHosts, "max_concurrent_checks": config.MaxChecks,
 		"max_concurrent_checks_per_host": config.MaxChecksPerHost, "disable_automated_sweep": config.DisableSweep,
-		"password_end_date": endDate(config), "audit_retention": seconds(config.Retention()),
+		"password_end_date": endDate(config), "audit_retention": seconds(config.Retention()), "lookup_period": seconds(config.LookupEvery()),
 	}}, nil
 }
 
@@ -126,6 +133,18 @@ func mergeEndDate(config *store.Settings, f fields) error {
 	return nil
 }
 
+// mergeLookupPeriod applies lookup_period.
+func mergeLookupPeriod(config *store.Settings, f fields) error {
+	period := get(f, "lookup_period", config.LookupEvery())
+	if period != 0 && period < minLookupPeriod {
+		return usererror.BadRequest("lookup_period must be at least %s, or 0 for never: a number without a unit means seconds", clock.Span(minLookupPeriod))
+	}
+	if period != config.LookupEvery() {
+		config.LookupPeriod = &period
+	}
+	return nil
+}
+
 func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	byDefault := store.DefaultSettings()
 	set(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
@@ -137,7 +156,7 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	} else if retention != config.Retention() {
 		config.AuditRetention = retention
 	}
-	if err := mergeEndDate(&config, f); err != nil {
+	if err := cmp.Or(mergeEndDate(&config, f), mergeLookupPeriod(&config, f)); err != nil {
 		return config, err
 	}
 	if len(config.AllowedHosts) == 0 || len(config.AllowedHosts) > maxHostPatterns {

@@ -3,6 +3,7 @@ package oracle
 import (
 	"context"
 	"net/http"
+	"time"
 )
 
 // Resource paths of an identity domain (REST API for Identity Domains, OCI IAM).
@@ -49,10 +50,18 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 // queryDomain reads a user and the password policy that applies to that user.
 func (c *Client) queryDomain(ctx context.Context, directory Directory, auth credential, username string) LookUp {
 	var list userList
+	var header http.Header
 	answer := c.do(ctx, directory.Endpoint, request{
 		method: http.MethodGet, place: domainUsersPath + userQuery(username, domainAttributes()...), accept: acceptSCIM,
 		auth: auth, parse: parseUsers(username, true, &list),
+		override: func(response reply, outcome Outcome) Outcome {
+			header = response.header
+			return outcome
+		},
 	})
+	if answer.Outcome == Throttled {
+		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), time.Now())
+	}
 	look := LookUp{Login: LoginUnproved, Answer: answer}
 	switch answer.Outcome {
 	case OK:

@@ -82,7 +82,7 @@ type Answer struct {
 	Delivery   Delivery
 	HTTPStatus int    // 0 if there was no response
 	Detail     string // message from Oracle or the network, truncated and redacted
-	// RetryAfter is the Retry-After delay of a failed UserToken request, or 0.
+	// RetryAfter is the Retry-After delay of a failed UserToken request or of an identity domain's lookup, or 0.
 	RetryAfter time.Duration `json:"-"`
 }
 

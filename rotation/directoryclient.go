@@ -86,20 +86,10 @@ func isPermission(err error) bool {
 // lookUp queries the directory about an integration's user. Each call checks that the directory is still permitted to manage the
 // user, because the directory's settings may have changed since the integration was written.
 func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
-	return c.query(ctx, i, false)
-}
-
-// lookUpWithoutPolicy is like lookUp, but does not read an identity domain's password policy.
-func (c *DirectoryClient) lookUpWithoutPolicy(ctx context.Context, i account.Integration) (timedLookUp, error) {
-	return c.query(ctx, i, true)
-}
-
-func (c *DirectoryClient) query(ctx context.Context, i account.Integration, skipPolicy bool) (timedLookUp, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
 		return timedLookUp{}, err
 	}
-	target.SkipPolicy = skipPolicy
 	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
 		at := clock.Now()
 		c.saveHealth(ctx, d, look)
@@ -119,7 +109,6 @@ func (c *DirectoryClient) query(ctx context.Context, i account.Integration, skip
 				}
 				var err error
 				d, target, policy, err = c.permitted(loginCtx, i) // reload: the password may have changed while waiting for the lock
-				target.SkipPolicy = skipPolicy
 				return d, target, policy, err
 			})
 		if err == nil && decision.Denial != account.Allowed && decision.Denial != account.DenyInFlight {
@@ -213,24 +202,30 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 	var look timedLookUp
 	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
 		d, target, policy, err := load(ctx)
-		subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
-		if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
-			subject = account.Subject{}
-		}
-		return Attempt{
-			Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
-			Fingerprint: d.Fingerprint, NotIfRejected: by == account.ByPerson, NotIfReplaced: d.Written, Directory: d.WatchedBy,
-			Login: func(ctx context.Context) oracle.Findings {
-				look.LookUp = c.lookUps.LookUp(ctx, target, username)
-				look.at = clock.Now()
-				return oracle.Findings{Login: look.Login, Cause: look.Answer}
-			},
-		}, err
+		attempt := directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {
+			look.LookUp = c.lookUps.LookUp(ctx, target, username)
+			look.at = clock.Now()
+			return oracle.Findings{Login: look.Login, Cause: look.Answer}
+		})
+		attempt.NotIfRejected = by == account.ByPerson
+		return attempt, err
 	})
 	if err == nil && verification.Decision.Denial == account.Allowed && look.Answer.Outcome == "" {
 		look.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	}
 	return look, verification.Decision, err
+}
+
+// directoryAttempt returns the attempt for a directory's own login.
+func directoryAttempt(d account.Directory, target oracle.Directory, policy account.Policy, login func(context.Context) oracle.Findings) Attempt {
+	subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
+	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
+		subject = account.Subject{}
+	}
+	return Attempt{
+		Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
+		Fingerprint: d.Fingerprint, NotIfReplaced: d.Written, Directory: d.WatchedBy, Login: login,
+	}
 }
 
 // checkClient checks the client secret of an identity domain's directory. It first clears the client's failed logins, so that the lockout

@@ -4,7 +4,7 @@
 // NewMount builds the parts, and package backend calls those that Mount lists. Each layer calls the layers listed below it. Only the
 // scheduler (package sweep) calls back into the Engine:
 //
-//	Engine                      engine.go; schedule.go runs due work, and startup_lookups.go the lookups after a start
+//	Engine                      engine.go; schedule.go runs due work, and lookup_schedule.go the rounds of lookups
 //	Checker, Writer, Rotator    check.go, write.go, rotate.go; settle.go continues an interrupted rotation
 //	tokens.Manager              signers, key renewal and the token cache
 //	DirectoryClient, Verifier   directoryclient.go, login.go: every login, under the lockout guard

@@ -53,6 +53,8 @@ type Engine struct {
 	locks        keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
 	close        func()
 
+	directoriesChanged chan struct{} // signals a change of a directory or of the settings
+
 	scheduleMu    sync.Mutex
 	scheduledLoad int64 // the cache's load count when all entries were last scheduled
 }
@@ -68,7 +70,7 @@ type Mount struct {
 
 // NewMount returns a Mount that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
 func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() float64) Mount {
-	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}}
+	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}, directoriesChanged: make(chan struct{}, 1)}
 	if jitter == nil {
 		jitter = randomJitter
 	}
@@ -77,7 +79,12 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 		client, e.close = own, own.Close
 	}
 	sweeper := sweep.NewSweeper(e)
-	e.store = store.New(vault, storage, func(ref store.Reference) { sweeper.Reschedule(ref.Label()) })
+	e.store = store.New(vault, storage, func(ref store.Reference) {
+		sweeper.Reschedule(ref.Label())
+		if ref.Kind == store.KindDirectory {
+			signal(e.directoriesChanged)
+		}
+	})
 	e.sweeper, e.cache = sweeper, e.store.Cache()
 	e.verifier = NewVerifier(client, e.store)
 	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
@@ -115,12 +122,13 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 			reloading.Go(func() {
 				for e.store.WaitForInvalidation(running) {
 					e.loadForSweep(running)
+					signal(e.directoriesChanged)
 				}
 			})
 			reloading.Go(func() { e.store.RereadFailedWrites(running) })
 			reloading.Go(func() { e.store.ProbeStorage(running) })
 			reloading.Go(func() { e.pruneAudit(running) })
-			reloading.Go(func() { e.lookUpAll(running) })
+			reloading.Go(func() { e.watchDomains(running) })
 			e.sweeper.Run(running, work)
 			reloading.Wait()
 		}

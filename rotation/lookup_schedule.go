@@ -5,101 +5,124 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-	"golang.org/x/time/rate"
-
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A start may follow the restore of a snapshot, whose passwords may have been replaced since. The engine therefore looks up each
-// account in its identity domain, without a login, and checks those that have changed.
+// The engine looks up its accounts in their identity domain in rounds, without a login to the pod, and checks those that have changed.
+// A round in each lookup_period finds a lock within minutes. A round after the start finds passwords that were replaced since a restored
+// snapshot was taken. This file decides when rounds run, and lookup_round.go runs one.
 
 const (
-	// lookupsPerSecond leaves most of a domain's limit, 50 requests a second and 1,500 a minute, to checks and other clients.
-	lookupsPerSecond = 10
-	// checkRequests is the number of requests that the check of one account sends to the domain.
-	checkRequests = 4
-	// maxLookups limits the concurrent lookups at one domain.
-	maxLookups = 8
-	// firstLookupRetry is the delay before lookups without an answer are repeated. It doubles until maxLookupRetry.
+	// firstLookupRetry is the delay before the lookups after a start are repeated if they got no answer. It doubles until maxLookupRetry.
 	firstLookupRetry = 15 * time.Second
 	maxLookupRetry   = time.Hour
 )
 
-// lookUpAll looks up the accounts of all integrations that have an identity domain. It returns when each account was looked up or
-// checked, or when ctx ends.
-func (e *Engine) lookUpAll(ctx context.Context) {
-	started := time.Now()
-	byDomain := map[string][]string{}
-	for _, name := range e.cache.Names() {
-		entry, _ := e.cache.EntryOf(name)
-		if directory, _ := e.cache.Directory(entry.Directory); directory.Entry.Kind == oracle.IdentityDomain {
-			byDomain[directory.Entry.URL] = append(byDomain[directory.Entry.URL], name)
+// domainWatch runs the rounds of one identity domain, so that a failing domain delays no other.
+type domainWatch struct {
+	engine      *Engine
+	url         string
+	pace        *pace
+	rescheduled chan struct{} // signals that lookup_period may have changed
+	stop        context.CancelFunc
+
+	triggers sync.Map // by account.ID, the last account.LookupChange that made a check due
+}
+
+// watchDomains runs a domainWatch for each identity domain that a directory names, until ctx ends.
+func (e *Engine) watchDomains(ctx context.Context) {
+	var running sync.WaitGroup
+	defer running.Wait()
+	watches := map[string]*domainWatch{}
+	for atStart := true; ; atStart = false {
+		domains := e.domains()
+		for url, w := range watches {
+			if domains[url] {
+				signal(w.rescheduled)
+			} else {
+				w.stop()
+				delete(watches, url)
+			}
 		}
-	}
-	var domains sync.WaitGroup
-	for _, names := range byDomain {
-		domains.Go(func() {
-			limiter := rate.NewLimiter(lookupsPerSecond, 1)
-			for delay := firstLookupRetry; ; delay = min(2*delay, maxLookupRetry) {
-				names = e.lookUpEach(ctx, limiter, names, started)
-				if len(names) == 0 || !jobs.Sleep(ctx, delay) {
-					return
+		for url := range domains {
+			if watches[url] == nil {
+				own, stop := context.WithCancel(ctx)
+				w := &domainWatch{engine: e, url: url, pace: newPace(), rescheduled: make(chan struct{}, 1), stop: stop}
+				watches[url] = w
+				var first []string
+				if atStart {
+					first = w.integrations()
 				}
+				running.Go(func() { w.run(own, first) })
 			}
-		})
+		}
+		select {
+		case <-e.directoriesChanged:
+		case <-ctx.Done():
+			return
+		}
 	}
-	domains.Wait()
 }
 
-// lookUpEach looks up the accounts of the named integrations, and returns the names for which the domain did not answer.
-func (e *Engine) lookUpEach(ctx context.Context, limiter *rate.Limiter, names []string, started time.Time) (unanswered []string) {
-	var mu sync.Mutex
-	var group errgroup.Group
-	group.SetLimit(maxLookups)
-	for _, name := range names {
-		own, _ := jobs.WithOwnIndex(ctx)
-		group.Go(func() error {
-			if !e.lookUpAccounts(own, limiter, name, started) {
-				mu.Lock()
-				defer mu.Unlock()
-				unanswered = append(unanswered, name)
-			}
-			return nil
-		})
+// domains returns the set of the addresses of all identity domains.
+func (e *Engine) domains() map[string]bool {
+	urls := map[string]bool{}
+	for _, name := range e.cache.DirectoryNames() {
+		if directory, _ := e.cache.Directory(name); directory.Entry.Kind == oracle.IdentityDomain {
+			urls[directory.Entry.URL] = true
+		}
 	}
-	_ = group.Wait() // always nil
-	return unanswered
+	return urls
 }
 
-// lookUpAccounts looks up an integration's accounts, and makes a check due if one has changed. It reports whether it is done.
-func (e *Engine) lookUpAccounts(ctx context.Context, limiter *rate.Limiter, name string, started time.Time) bool {
-	s, found := e.cache.Snapshot(name)
-	if !found || !e.Limits().Automated || !s.NeedsLookup(started, time.Now()) {
-		return true
+// integrations returns the names of the domain's integrations. They are sorted, so each has the same place in every round.
+func (w *domainWatch) integrations() []string {
+	cache, served := w.engine.cache, map[string]bool{}
+	for _, name := range cache.DirectoryNames() {
+		directory, _ := cache.Directory(name)
+		served[name] = directory.Entry.Kind == oracle.IdentityDomain && directory.Entry.URL == w.url
 	}
-	accounts := []account.Snapshot{s}
-	if s.Standby != nil {
-		accounts = append(accounts, *s.Standby)
+	return cache.NamesWith(func(entry store.IntegrationEntry) bool { return served[entry.Directory] })
+}
+
+// run looks up the integrations in first, and then all of the domain's integrations in each period. It returns when ctx ends.
+func (w *domainWatch) run(ctx context.Context, first []string) {
+	var retries sync.WaitGroup
+	defer retries.Wait()
+	started := time.Now()
+	unanswered := w.round(ctx, first, started, true)
+	retries.Go(func() {
+		for delay := firstLookupRetry; len(unanswered) > 0 && jobs.Sleep(ctx, delay); delay = min(2*delay, maxLookupRetry) {
+			unanswered = w.round(ctx, unanswered, started, true)
+		}
+	})
+	for w.awaitRound(ctx, time.Now()) {
+		w.round(ctx, w.integrations(), time.Now(), false)
 	}
-	for _, one := range accounts {
-		if limiter.Wait(ctx) != nil {
+}
+
+// awaitRound waits until lookup_period has passed since the last round ended. It returns false if ctx ends first.
+func (w *domainWatch) awaitRound(ctx context.Context, ended time.Time) bool {
+	for {
+		var due <-chan time.Time
+		if period := w.engine.cache.Settings().LookupEvery(); period > 0 {
+			due = time.After(time.Until(ended.Add(period)))
+		}
+		select {
+		case <-due:
+			return true
+		case <-w.rescheduled:
+		case <-ctx.Done():
 			return false
 		}
-		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
-		look, err := e.directories.lookUpWithoutPolicy(limited, one.Integration)
-		cancel()
-		if err != nil || !look.Answered() {
-			return false
-		}
-		if one.ChangedSinceCheck(look.Status) {
-			for range checkRequests * len(accounts) {
-				limiter.Reserve() // the check's requests count towards the same limit
-			}
-			return e.store.MakeCheckDue(ctx, name) == nil
-		}
 	}
-	return true
+}
+
+func signal(wake chan<- struct{}) {
+	select {
+	case wake <- struct{}{}:
+	default:
+	}
 }

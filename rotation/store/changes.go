@@ -72,7 +72,7 @@ func shownValues(entry versioned) map[string]string {
 	case *Settings:
 		return map[string]string{
 			"audit_retention": seconds(e.Retention()), "disable_automated_sweep": flag(e.DisableSweep),
-			"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd),
+			"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd), "lookup_period": seconds(e.LookupEvery()),
 		}
 	}
 	return nil

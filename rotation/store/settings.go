@@ -44,6 +44,17 @@ const DefaultAuditRetention = 400 * account.Day
 // Retention returns how long audit events are kept.
 func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
 
+// DefaultLookupPeriod is a sixth of the usual duration of a lock.
+const DefaultLookupPeriod = 5 * time.Minute
+
+// LookupEvery returns the pause between two rounds of lookups in an identity domain, or 0 if there are none.
+func (s Settings) LookupEvery() time.Duration {
+	if s.LookupPeriod == nil {
+		return DefaultLookupPeriod
+	}
+	return *s.LookupPeriod
+}
+
 // ResetSettings restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
 func (s *Store) ResetSettings(ctx context.Context) error {
 	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {

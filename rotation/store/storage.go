@@ -62,13 +62,14 @@ type versioned interface{ stored() *header }
 // Settings are the settings of the mount.
 type Settings struct {
 	header
-	AllowedHosts     []string      `json:"allowed_hosts"`
-	PasswordEndDate  string        `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
-	MaxChecks        int           `json:"max_concurrent_checks"`
-	MaxChecksPerHost int           `json:"max_concurrent_checks_per_host"`
-	AuditRetention   time.Duration `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
-	DisableSweep     bool          `json:"disable_automated_sweep"`
-	Modified         time.Time     `json:"modified,omitzero"`
+	AllowedHosts     []string       `json:"allowed_hosts"`
+	PasswordEndDate  string         `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
+	MaxChecks        int            `json:"max_concurrent_checks"`
+	MaxChecksPerHost int            `json:"max_concurrent_checks_per_host"`
+	AuditRetention   time.Duration  `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
+	LookupPeriod     *time.Duration `json:"lookup_period,omitempty"`   // nil means DefaultLookupPeriod
+	DisableSweep     bool           `json:"disable_automated_sweep"`
+	Modified         time.Time      `json:"modified,omitzero"`
 }
 
 type policyEntry struct {

@@ -135,7 +135,7 @@ func TestSweepRecoversAfterUnlock(t *testing.T) {
 			t.Errorf("while it was locked: %d logins, %d look-ups", pod.Count(), pod.lookUpCount()-lookUpCount)
 		}
 		pod.setDomain(func(p *domainPod) { p.view = healthyUser() })
-		time.Sleep(62 * time.Minute)
+		time.Sleep(6 * time.Minute)
 		status := m.Read("status/gl")
 		mounttest.AssertFields(t, "unlocked", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 		due, err := time.Parse(time.RFC3339, fmt.Sprint(status["next_check_time"]))
@@ -143,7 +143,7 @@ func TestSweepRecoversAfterUnlock(t *testing.T) {
 		if pod.Count() != 0 || time.Until(due) > time.Hour {
 			t.Errorf("after %d logins the next check is due at %v", pod.Count(), due)
 		}
-		time.Sleep(62 * time.Minute)
+		time.Sleep(time.Hour)
 		mounttest.AssertFields(t, "recovered", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 		if pod.Count() != 1 {
 			t.Errorf("the recovery took %d logins", pod.Count())

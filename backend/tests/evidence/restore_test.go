@@ -67,6 +67,7 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 		lookups := func() int {
 			return m.CountRequests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
 		}
+		m.Ok(write, "config", fields{"lookup_period": 0})
 		m.Advance(time.Minute)
 		seq := m.Read("status/gl")["event_seq"]
 		m.Sim.Pod().ResetLogs()

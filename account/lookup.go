@@ -1,0 +1,81 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file decides which accounts a round of lookups asks about, and which answers make a check due.
+
+// AccountsToLookUp returns the integration's accounts that a round should look up in their identity domain. It omits an account that was
+// looked up since the round began, or that a rotation has taken over. It returns none if a check or rotation is about to ask the domain.
+func (s Snapshot) AccountsToLookUp(began, now time.Time) []Snapshot {
+	i := s.Integration
+	if i.DirectoryKind != oracle.IdentityDomain || i.NotServed != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
+		return nil
+	}
+	if _, due := s.Due(now); !due.IsZero() && !due.After(now) {
+		return nil
+	}
+	accounts := []Snapshot{s}
+	if s.Standby != nil {
+		accounts = append(accounts, *s.Standby)
+	}
+	return slices.DeleteFunc(accounts, func(one Snapshot) bool {
+		_, observed, _ := one.UserStatus()
+		return one.Barred() || !observed.Before(began) && !observed.After(now) // a later time comes from a clock that was ahead
+	})
+}
+
+// A LookupChange identifies a difference between the directory's last stored report and a lookup. It is comparable.
+type LookupChange struct {
+	checked  time.Time // when the directory was last asked by a check
+	facts    accountFacts
+	password time.Time
+	failures int
+}
+
+// accountFacts holds the parts of a directory's report that decide whether Oracle accepts a login.
+type accountFacts struct {
+	missing, inactive, locked, expired, mustChange bool
+	lockedSince                                    time.Time
+}
+
+func factsOf(status oracle.UserStatus) accountFacts {
+	return accountFacts{
+		missing: status.Found == oracle.No, inactive: status.Active == oracle.No, locked: status.Locked == oracle.Yes,
+		expired: status.Expired == oracle.Yes, mustChange: status.MustChange == oracle.Yes, lockedSince: status.LockedSince.UTC(),
+	}
+}
+
+// failuresOf returns the directory's count of failed logins, or 0 if it has none. It is also 0 for a locked account, where further
+// failures change nothing.
+func failuresOf(status oracle.UserStatus) int {
+	if status.LoginAttempts == nil || status.Locked == oracle.Yes {
+		return 0
+	}
+	return *status.LoginAttempts
+}
+
+// ChangeSinceCheck reports whether a lookup shows a reason for a check: a problem that has begun or ended, another password date, or more
+// failed logins than at the last check. Set afterStart if the stored data may come from a restored snapshot.
+func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (change LookupChange, changed bool) {
+	last, observed, known := s.UserStatus()
+	change = LookupChange{
+		checked: observed.UTC(), facts: factsOf(status), password: status.PasswordSet.UTC(), failures: failuresOf(status),
+	}
+	if s.Current().DirectorySilent { // that check stored no report, so the same change needs another check
+		change.checked = s.Current().SlotBase.UTC()
+	}
+	switch {
+	case change.facts != factsOf(last), change.failures > failuresOf(last):
+		return change, true
+	case !known && !afterStart: // no date to compare, as after a write without verification, which asked for no login
+		return change, false
+	case afterStart && s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted:
+		return change, true // the last report may be from a write or rotation that was interrupted
+	}
+	return change, !status.PasswordSet.Equal(last.PasswordSet)
+}

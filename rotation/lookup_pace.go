@@ -1,0 +1,77 @@
+package rotation
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+const (
+	// lookupsPerSecond leaves most of a domain's limit, 50 requests a second and 1,500 a minute, to checks and other clients.
+	lookupsPerSecond = 10
+	// maxSlowdown limits how far 429s reduce the pace. A sixteenth is a quarter of what the smallest kind of domain allows.
+	maxSlowdown = 16
+	// throttleWait, multiplied by the slowdown, is the pause after a 429 without a longer Retry-After.
+	throttleWait = 2 * time.Second
+	// recoveryTime is how long no 429 must come before the pace doubles again. It is twice the longest window of a domain's limits.
+	recoveryTime = 2 * time.Minute
+)
+
+// pace spaces the lookups at one identity domain. A 429 pauses them and halves their rate.
+type pace struct {
+	limiter *rate.Limiter
+
+	mu       sync.Mutex
+	slowdown int       // the divisor of lookupsPerSecond
+	changed  time.Time // when the slowdown last changed or, after a 429, when the pause ends
+}
+
+func newPace() *pace { return &pace{limiter: rate.NewLimiter(lookupsPerSecond, 1), slowdown: 1} }
+
+// wait blocks until a request may be sent. It returns false if ctx ends first.
+func (p *pace) wait(ctx context.Context) bool {
+	for p.limiter.Wait(ctx) == nil {
+		pause := p.pause(time.Now())
+		if pause <= 0 {
+			return true
+		}
+		jobs.Sleep(ctx, pause)
+	}
+	return false
+}
+
+// pause returns how long requests must still wait after a 429. It doubles the pace for each recoveryTime without one.
+func (p *pace) pause(now time.Time) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for p.slowdown > 1 && now.Sub(p.changed) >= recoveryTime {
+		p.set(p.slowdown/2, p.changed.Add(recoveryTime))
+	}
+	return p.changed.Sub(now)
+}
+
+// slowDown records a 429 to a request that was sent at the given time. Requests that were in flight together count once.
+func (p *pace) slowDown(sent time.Time, retryAfter time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !sent.Before(p.changed) {
+		slowdown := min(2*p.slowdown, maxSlowdown)
+		p.set(slowdown, time.Now().Add(max(retryAfter, time.Duration(slowdown)*throttleWait)))
+	}
+}
+
+func (p *pace) set(slowdown int, from time.Time) {
+	p.slowdown, p.changed = slowdown, from
+	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
+}
+
+// reserve counts requests that others will send towards the same limit.
+func (p *pace) reserve(requests int) {
+	for range requests {
+		p.limiter.Reserve()
+	}
+}

@@ -1,0 +1,200 @@
+package rotation
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+const (
+	// checkRequests is the number of requests that the check of one account sends to the domain.
+	checkRequests = 4
+	// maxLookups limits the concurrent lookups of a round.
+	maxLookups = 8
+	// maxThrottled is how often a round sends a lookup that the domain answers with 429.
+	maxThrottled = 3
+)
+
+// round is one pass over the accounts of an identity domain.
+type round struct {
+	*domainWatch
+	began      time.Time // an account that a check has looked up since then is skipped
+	afterStart bool      // the stored data may come from a restored snapshot
+
+	mu         sync.Mutex
+	logins     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
+	unanswered []string
+}
+
+// round looks up the accounts of the named integrations, and returns the names for which the domain did not answer.
+func (w *domainWatch) round(ctx context.Context, names []string, began time.Time, afterStart bool) (unanswered []string) {
+	r := &round{domainWatch: w, began: began, afterStart: afterStart, logins: map[string]chan struct{}{}}
+	var group errgroup.Group
+	group.SetLimit(maxLookups)
+	for _, name := range names {
+		own, _ := jobs.WithOwnIndex(ctx)
+		group.Go(func() error {
+			if !r.lookUpAccounts(own, name) {
+				r.mu.Lock()
+				defer r.mu.Unlock()
+				r.unanswered = append(r.unanswered, name)
+			}
+			return nil
+		})
+	}
+	_ = group.Wait() // always nil
+	return r.unanswered
+}
+
+// lookUpAccounts looks up an integration's accounts, and makes a check due if one has changed. It reports whether it is done.
+func (r *round) lookUpAccounts(ctx context.Context, name string) (done bool) {
+	done = true
+	accounts := r.accountsOf(name)
+	for _, before := range accounts {
+		look := r.pacedLookUp(ctx, before.Integration)
+		if !look.Answered() {
+			done = false
+			continue
+		}
+		for _, s := range r.accountsOf(name) { // a check or write may have ended during the lookup
+			if s.Integration.Account() == before.Integration.Account() && r.isNewChange(s, look.Status) {
+				r.pace.reserve(checkRequests * len(accounts))
+				return r.makeCheckDue(ctx, s)
+			}
+		}
+	}
+	return done
+}
+
+// accountsOf returns those accounts of an integration that this round should look up.
+func (r *round) accountsOf(name string) []account.Snapshot {
+	settings := r.engine.cache.Settings()
+	s, found := r.engine.cache.Snapshot(name)
+	if !found || settings.DisableSweep || settings.LookupEvery() == 0 && !r.afterStart {
+		return nil
+	}
+	return s.AccountsToLookUp(r.began, time.Now())
+}
+
+// isNewChange reports whether status shows a change that has not made a check due yet. A check normally stores what the domain shows,
+// which ends the change. One that leaves an account out, as a check of only the token does, must not be repeated in every round.
+func (r *round) isNewChange(s account.Snapshot, status oracle.UserStatus) bool {
+	change, changed := s.ChangeSinceCheck(status, r.afterStart)
+	if !changed {
+		r.triggers.Delete(s.Integration.Account())
+		return false
+	}
+	last, _ := r.triggers.Swap(s.Integration.Account(), change)
+	return last != change
+}
+
+// makeCheckDue makes a check of the account's integration due, and reports whether that was stored. If not, the next round tries again.
+func (r *round) makeCheckDue(ctx context.Context, s account.Snapshot) bool {
+	err := r.engine.store.MakeCheckDue(ctx, s.Integration.Name)
+	if err != nil {
+		r.triggers.Delete(s.Integration.Account())
+	}
+	return err == nil
+}
+
+// pacedLookUp looks up one account at the domain's pace, and tries again after a 429. It sends nothing while the directory is held.
+func (r *round) pacedLookUp(ctx context.Context, i account.Integration) (look oracle.LookUp) {
+	for range maxThrottled {
+		if r.engine.cache.DirectoryHeld(i.Directory, time.Now()) || !r.pace.wait(ctx) {
+			break
+		}
+		sent := time.Now()
+		if look = r.lookUp(ctx, i); look.Answer.Outcome != oracle.Throttled {
+			break
+		}
+		r.pace.slowDown(sent, look.Answer.RetryAfter)
+	}
+	return look
+}
+
+// lookUp looks up one account with its directory's token. The first lookup of the round that finds no token logs in, and the others wait
+// for that.
+func (r *round) lookUp(ctx context.Context, i account.Integration) oracle.LookUp {
+	directories := r.engine.directories
+	if look, hasToken := directories.pollByToken(ctx, i); hasToken {
+		return look
+	}
+	r.mu.Lock()
+	ended, used := r.logins[i.Directory]
+	if !used {
+		ended = make(chan struct{})
+		r.logins[i.Directory] = ended
+	}
+	r.mu.Unlock()
+	if !used {
+		defer close(ended)
+		return directories.pollByLogin(ctx, i)
+	}
+	<-ended
+	look, _ := directories.pollByToken(ctx, i)
+	return look
+}
+
+// pollByToken looks up a user for a round. It reports false if the directory must log in first.
+func (c *DirectoryClient) pollByToken(ctx context.Context, i account.Integration) (look oracle.LookUp, hasToken bool) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	d, target, _, err := c.permitted(ctx, i)
+	if err != nil {
+		return oracle.LookUp{}, true
+	}
+	if look, hasToken = c.lookUps.LookUpByToken(ctx, singleRequest(target), i.Username); hasToken {
+		c.notePoll(ctx, d, i, look)
+	}
+	return look, hasToken
+}
+
+// pollByLogin looks up a user for a round, with one login of the directory under the lockout guard. A login without an answer is not
+// counted. Rounds are so frequent that a short outage would otherwise hold the directory, and thereby stop rotations.
+func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookUp) {
+	ctx, cancel := c.detach(ctx)
+	defer cancel()
+	d, _, _, err := c.permitted(ctx, i)
+	if err != nil {
+		return look
+	}
+	_, err = c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
+		current, target, policy, err := c.permitted(ctx, i) // the secret may have changed while waiting for the lock
+		d = current
+		return directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {
+			limited, cancel := context.WithTimeout(ctx, lookupTimeout)
+			defer cancel()
+			look = c.lookUps.LookUp(limited, singleRequest(target), i.Username)
+			if look.Login == oracle.LoginUnanswered {
+				look.Login = oracle.LoginUnproved
+			}
+			return oracle.Findings{Login: look.Login, Cause: look.Answer}
+		}), err
+	})
+	if err == nil {
+		c.notePoll(ctx, d, i, look)
+	}
+	return look
+}
+
+// singleRequest returns target without retries and without the read of the password policy, so that a round can pace its requests.
+func singleRequest(target oracle.Directory) oracle.Directory {
+	target.SkipPolicy, target.Endpoint.RetryAttempts = true, 0
+	return target
+}
+
+// notePoll stores what a round's lookup shows about the directory: that its login was refused, or that it works again. Other failures are
+// left to the checks, so that a short outage of the domain alerts nobody.
+func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, i account.Integration, look oracle.LookUp) {
+	c.store.NoteLookup(ctx, i, look.Status)
+	known, _ := c.store.Cache().Directory(d.Name)
+	if look.Login == oracle.LoginRefused || look.Answered() && known.Health.StateOf(d) != account.DirectoryOK {
+		c.saveHealth(ctx, d, look)
+	}
+}
