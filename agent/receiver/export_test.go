@@ -30,6 +30,9 @@ func Connect(to Receiver, dial func(context.Context, string, string) (net.Conn, 
 	server.dial, server.tls.RootCAs = dial, roots
 }
 
+// GreetingName exports greetingName.
+func GreetingName(host string, local net.Addr) string { return greetingName(host, local) }
+
 // OneLine exports oneLine.
 func OneLine(text string, limit int) string { return oneLine(text, limit) }
 

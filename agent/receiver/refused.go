@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Refused is the error for an HTTP response other than 2xx, or an SMTP reply of 4xx or 5xx.
+// Refused is the error for an HTTP response other than 2xx, or an SMTP reply that does not accept a step.
 type Refused struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool

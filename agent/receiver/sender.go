@@ -125,9 +125,9 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 	for name, value := range p.header {
 		request.Header.Set(name, value)
 	}
-	response, err := s.client.Do(request)
+	response, err := do(s.client, request)
 	if err != nil {
-		return transportError(err)
+		return err
 	}
 	defer func() { _ = response.Body.Close() }()
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"io"
 	"net"
+	"net/netip"
 	"net/textproto"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -66,7 +68,7 @@ func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelo
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
 
 	d := &dialogue{smtpServer: s, password: password}
-	if err := d.open(limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
+	if err := d.open(ctx, limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
 	reached, refused, err = d.transfer(m)
@@ -86,20 +88,22 @@ type dialogue struct {
 }
 
 // open greets the server, starts TLS and logs in.
-func (d *dialogue) open(conn net.Conn) (err error) {
+func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
 	if d.mode == config.TLSImplicit {
-		conn = tls.Client(conn, d.tls)
+		d.step = stepTLS
+		encrypted := tls.Client(conn, d.tls)
+		if err := encrypted.HandshakeContext(ctx); err != nil {
+			return err
+		}
+		conn = encrypted
 	}
 	d.step = stepGreeting
 	if d.client, err = smtp.NewClient(conn, d.tls.ServerName); err != nil {
 		return err
 	}
 	d.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
-	name, err := os.Hostname()
-	if err != nil {
-		name = "localhost"
-	}
-	if err := d.client.Hello(name); err != nil {
+	host, _ := os.Hostname()    // without a name, the greeting has the address
+	if err := d.client.Hello(greetingName(host, conn.LocalAddr())); err != nil {
 		return err
 	}
 	if d.mode != config.TLSImplicit && d.mode != config.TLSNone {
@@ -116,6 +120,24 @@ func (d *dialogue) open(conn net.Conn) (err error) {
 		return nil
 	}
 	return d.login()
+}
+
+// fullName matches a host name with a domain, in the syntax of RFC 5321.
+var fullName = regexp.MustCompile(`^([A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?\.)+[A-Za-z]([A-Za-z0-9-]*[A-Za-z0-9])?$`)
+
+// greetingName returns the argument of EHLO. RFC 5321 allows only a full host name or an address in brackets, and relays enforce that.
+func greetingName(host string, local net.Addr) string {
+	if fullName.MatchString(host) && !strings.HasPrefix(strings.ToLower(host), "localhost.") {
+		return host
+	}
+	at, err := netip.ParseAddrPort(local.String())
+	switch {
+	case err != nil:
+		return "[127.0.0.1]"
+	case at.Addr().Is4():
+		return "[" + at.Addr().String() + "]"
+	}
+	return "[IPv6:" + at.Addr().WithZone("").String() + "]"
 }
 
 func (d *dialogue) login() error {
@@ -142,7 +164,7 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 	}
 	d.step = stepRecipient
 	for _, to := range m.to {
-		err := d.client.Rcpt("<" + to + ">")
+		err := d.recipient(to)
 		switch reply, answered := errors.AsType[*textproto.Error](err); {
 		case err == nil:
 			reached = append(reached, to)
@@ -166,4 +188,17 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 		return nil, nil, err
 	}
 	return reached, refused, body.Close()
+}
+
+// recipient names one recipient, and returns a *textproto.Error unless the reply is 250 or 251. The library's Rcpt accepts every 25x,
+// but OCI Email Delivery answers 254 for an address to which it delivers nothing.
+func (d *dialogue) recipient(address string) error {
+	if err := d.client.Text.PrintfLine("RCPT TO:<%s>", address); err != nil {
+		return err
+	}
+	code, text, err := d.client.Text.ReadResponse(0)
+	if err != nil || code == 250 || code == 251 {
+		return err
+	}
+	return &textproto.Error{Code: code, Msg: text}
 }

@@ -3,7 +3,6 @@ package receiver
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -53,7 +52,8 @@ func (e *replyError) Error() string {
 
 func (e *replyError) quote() string { return strings.TrimSpace(strconv.Itoa(e.code) + " " + e.text) }
 
-func (e *replyError) permanent() bool { return e.code >= 500 }
+// permanent reports whether a retry would get the same reply. Only 4xx is temporary; a 2xx or 3xx that does not fit the step is not.
+func (e *replyError) permanent() bool { return e.code/100 != 4 }
 
 // refusal returns the reply as a *Refused with advice.
 func (e *replyError) refusal() *Refused {
@@ -86,7 +86,6 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 		reply   *textproto.Error
 		garbled textproto.ProtocolError
 		notTLS  tls.RecordHeaderError
-		name    x509.HostnameError
 		invalid *tls.CertificateVerificationError
 	)
 	switch {
@@ -101,14 +100,12 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 		return transportError(ctx.Err())
 	case errors.As(err, &notTLS) && d.mode == config.TLSImplicit:
 		return errors.New("the mail server does not use TLS from the start on this port: set tls to starttls, or correct the port in smtp_server")
-	case errors.As(err, &name):
-		return errors.New("the certificate of the mail server is for another host: use a name from that certificate in smtp_server")
 	case errors.As(err, &invalid):
-		return transportError(err)
+		return certificateError(invalid, "smtp_server")
 	case errors.As(err, &garbled):
 		return errors.New("the answer is not SMTP: check the host and port in smtp_server")
-	case d.step == stepTLS:
-		return errors.New("TLS could not be started, so nothing was sent: check that the mail server supports TLS 1.2 or later")
+	case d.step == stepTLS, d.step == stepGreeting && isAlert(err):
+		return errHandshake
 	case d.step != stepMessage:
 		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", d.step)
 	}

@@ -7,8 +7,33 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptrace"
 	"strings"
+	"sync/atomic"
 )
+
+var (
+	// errHandshake lists every requirement, because many servers close the connection without naming the one that they do not meet.
+	errHandshake = errors.New("TLS could not be started: check that the server offers TLS 1.3, or TLS 1.2 with an ECDHE cipher suite, " +
+		"and that it requires no client certificate")
+	errEnded = errors.New("the connection ended before a response arrived; the agent tries again by itself")
+)
+
+// do sends a request. Its error is safe to show and says what to do.
+func do(client *http.Client, request *http.Request) (*http.Response, error) {
+	var handshakeFailed atomic.Bool
+	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(_ tls.ConnectionState, err error) { handshakeFailed.Store(err != nil) }}
+	response, err := client.Do(request.WithContext(httptrace.WithClientTrace(request.Context(), trace)))
+	if err == nil {
+		return response, nil
+	}
+	explained := transportError(err)
+	if errors.Is(explained, errEnded) && (handshakeFailed.Load() || isAlert(err)) {
+		return nil, errHandshake
+	}
+	return nil, explained
+}
 
 // transportError explains why no response arrived. It does not quote err, which may contain the URL or data from the server.
 func transportError(err error) error {
@@ -17,7 +42,6 @@ func transportError(err error) error {
 		lookup      *net.DNSError
 		operation   *net.OpError
 		certificate *tls.CertificateVerificationError
-		authority   x509.UnknownAuthorityError
 		proxy       *proxyRefusedError
 	)
 	switch {
@@ -27,17 +51,47 @@ func transportError(err error) error {
 		return fmt.Errorf("it did not answer in time; the agent tries again by itself: %w", context.DeadlineExceeded)
 	case errors.As(err, &proxy):
 		return proxy
-	case errors.As(err, &certificate), errors.As(err, &authority):
-		return errors.New("its certificate is not trusted: " +
-			"add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
+	case errors.As(err, &certificate):
+		return certificateError(certificate, "its address")
 	case errors.As(err, &operation) && operation.Op == "proxyconnect":
 		return errors.New("cannot connect to the proxy in HTTPS_PROXY: check that it is running, or add the receiver's host to NO_PROXY")
 	case errors.As(err, &lookup):
 		return errors.New("its host name cannot be resolved: check the address, and check the name server of this machine")
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return errors.New("cannot connect to it: check its address, and check the firewall")
-	case strings.Contains(err.Error(), "server gave HTTP response to HTTPS client"):
+	case errors.Is(err, http.ErrSchemeMismatch):
 		return errors.New("it uses http, but its address begins with https: correct the address")
 	}
-	return errors.New("the connection ended before a response arrived; the agent tries again by itself, so the receiver may get this notification twice")
+	return fmt.Errorf("%w, so the receiver may get this notification twice", errEnded)
+}
+
+// certificateError explains why a server's certificate was rejected. The argument setting names the place of the server's host name.
+func certificateError(err *tls.CertificateVerificationError, setting string) error {
+	name, wrongName := errors.AsType[x509.HostnameError](err)
+	invalid, isInvalid := errors.AsType[x509.CertificateInvalidError](err)
+	switch {
+	case wrongName && needsAlternativeName(name):
+		return errors.New("its certificate does not list its host as a subject alternative name, and the common name does not count: " +
+			"ask the server's administrator for a certificate that does")
+	case wrongName:
+		return fmt.Errorf("its certificate is for another host: use a subject alternative name of that certificate in %s", setting)
+	case isInvalid && invalid.Reason == x509.Expired:
+		return errors.New("its certificate has expired or is not valid yet: have it renewed, or correct the clock of this machine")
+	case isInvalid:
+		return errors.New("its certificate or that of its authority is not valid for this use: ask the server's administrator for a new one")
+	}
+	return errors.New("its certificate is not trusted: " +
+		"add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
+}
+
+// needsAlternativeName reports whether the certificate has to change: it has no usable name, or has the host only as its common name.
+func needsAlternativeName(err x509.HostnameError) bool {
+	c := err.Certificate
+	return len(c.DNSNames)+len(c.IPAddresses) == 0 || strings.EqualFold(c.Subject.CommonName, err.Host)
+}
+
+// isAlert reports whether the server ended TLS with an alert. In TLS 1.3, the alert about a missing client certificate follows the handshake.
+func isAlert(err error) bool {
+	operation, is := errors.AsType[*net.OpError](err)
+	return is && operation.Op == "remote error"
 }
