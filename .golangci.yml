@@ -150,7 +150,7 @@ linters:
             - "${base-path}/rotation/sweep/*.go"
             - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
             - "${base-path}/internal/oraclesim/**"
-            - "${base-path}/agent/{config,estate,metrics,notify,output,page,receiver,web}/*.go"
+            - "${base-path}/agent/{config,estate,heartbeat,metrics,notify,output,page,receiver,web}/*.go"
             - "!$test"
           deny:
             - { pkg: github.com/hashicorp/vault, desc: "this package must work without Vault" }

@@ -38,7 +38,10 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-const receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
+const (
+	receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
+	heartbeatDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/heartbeat.conf"
+)
 
 // hereDocument returns the text that the commands in README.md write to a file.
 func hereDocument(t *testing.T, file string) string {
@@ -58,7 +61,7 @@ func hereDocument(t *testing.T, file string) string {
 // of the README's configuration, from a file that the README creates.
 func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 	loaded := map[string]bool{}
-	for _, text := range []string{read(t, "systemd/oracle-financials-agent.service"), hereDocument(t, receiversDropIn)} {
+	for _, text := range []string{read(t, "systemd/oracle-financials-agent.service"), hereDocument(t, receiversDropIn), hereDocument(t, heartbeatDropIn)} {
 		for _, credential := range regexp.MustCompile(`(?m)^LoadCredential=([^:\n]+):(\S+)$`).FindAllStringSubmatch(text, -1) {
 			loaded["/run/credentials/oracle-financials-agent.service/"+credential[1]] = true
 			if !strings.Contains(read(t, "README.md"), "> "+credential[2]) {
@@ -67,7 +70,7 @@ func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 		}
 	}
 	named := regexp.MustCompile(`(?m)_file: (\S+)$`).FindAllStringSubmatch(hereDocument(t, "/etc/oracle-financials-agent/agent.yaml"), -1)
-	if len(named) < 3 {
+	if len(named) < 4 {
 		t.Errorf("only %d secrets are named", len(named))
 	}
 	for _, secret := range named {

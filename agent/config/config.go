@@ -21,6 +21,8 @@ type Config struct {
 	LogFormat     string     `yaml:"log_format"`      // one of LogFormats
 	Receivers     []Receiver `yaml:"receivers"`
 	Proxies       []Proxy    `yaml:"proxies"`
+	// HeartbeatURLFile is an optional file with the secret address that the daemon calls once a minute while it works.
+	HeartbeatURLFile string `yaml:"heartbeat_url_file"`
 
 	origin *origin
 }

@@ -10,7 +10,7 @@ const variablePrefix = "ORACLE_FINANCIALS_AGENT_"
 
 // PlainKeys returns the top-level keys that environment variables and flags can set.
 func PlainKeys() []string {
-	return []string{"mounts", "interval", "listen", "external_url", "web_config_file", "state_dir", "log_level", "log_format"}
+	return []string{"mounts", "interval", "listen", "external_url", "web_config_file", "state_dir", "log_level", "log_format", "heartbeat_url_file"}
 }
 
 // Variable returns the name of the environment variable for one of PlainKeys.
@@ -31,7 +31,7 @@ func (c *Config) Set(source, key, text string) error {
 func (c *Config) set(key, text string) string {
 	into := map[string]*string{
 		"listen": &c.Listen, "external_url": &c.ExternalURL, "web_config_file": &c.WebConfigFile, "state_dir": &c.StateDir,
-		"log_level": &c.LogLevel, "log_format": &c.LogFormat,
+		"log_level": &c.LogLevel, "log_format": &c.LogFormat, "heartbeat_url_file": &c.HeartbeatURLFile,
 	}
 	switch {
 	case !slices.Contains(PlainKeys(), key):

@@ -78,6 +78,7 @@ func TestExampleUsesDefaultValues(t *testing.T) {
 	c.ExternalURL = ""
 	c.WebConfigFile = ""
 	c.StateDir = ""
+	c.HeartbeatURLFile = ""
 	c.Receivers = nil
 	c.Proxies = nil
 	if !c.Equal(defaults) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"regexp"
 	"strings"
@@ -39,6 +40,27 @@ func ReadSecret(path string) (secret.Value, error) {
 		return secret.Value{}, fmt.Errorf("%s %w: put the token or secret into it", path, ErrEmpty)
 	}
 	return secret.New(text), nil
+}
+
+// ReadURL is like ReadSecret for a file that must hold one HTTP URL.
+func ReadURL(path string) (secret.Value, error) {
+	text, err := ReadSecret(path)
+	if err != nil {
+		return secret.Value{}, err
+	}
+	if _, err := ParseURL(text, path); err != nil {
+		return secret.Value{}, err
+	}
+	return text, nil
+}
+
+// ParseURL parses a secret HTTP URL. Its error names source, the file or key from which text came, and does not quote text.
+func ParseURL(text secret.Value, source string) (*url.URL, error) {
+	address, err := url.Parse(text.Reveal())
+	if err != nil || address.Host == "" || (address.Scheme != "https" && address.Scheme != "http") || strings.ContainsAny(text.Reveal(), " \t\r\n") {
+		return nil, fmt.Errorf("the content of %s is not a URL: write only an address that begins with https:// into it", source)
+	}
+	return address, nil
 }
 
 // trimLines converts raw to UTF-8 and trims invisible characters from each line and from the whole text.

@@ -80,6 +80,8 @@ func inlineSecretAdvice(section, name string) string {
 			"or put the whole address with it into the file that url_file names (other types)"
 	case receiver && slices.Contains([]string{"token", "bearer_token", "api_key"}, name):
 		return never + "put the whole address with it into a file that only the agent can read, and name that file in url_file"
+	case name == "heartbeat_url", name == "heartbeat":
+		return never + "put the address into a file that only the agent can read, and name that file in heartbeat_url_file, at the top level"
 	case name == "token":
 		return never + "name the file with it in vault.auth.token_file, with method token_file, or give it as VAULT_TOKEN"
 	case name == "secret_id", name == "secret":

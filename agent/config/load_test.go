@@ -161,16 +161,17 @@ func TestFileOverridesEnvironmentOverridesDefaults(t *testing.T) {
 	want.StateDir = "./state"
 	want.LogLevel = "debug"
 	want.LogFormat = "json"
+	variables["HEARTBEAT_URL_FILE"], want.HeartbeatURLFile = "/env/url", "/env/url"
 	if got := must(config.Load("", environment(variables)))(t); !got.Equal(want) {
 		t.Errorf("without a file: got %+v", got)
 	}
 	file := map[string]string{
 		"mounts": "[c]", "interval": "7s", "listen": ":2", "external_url": "https://c",
-		"web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard",
+		"web_config_file": "/file/web.yaml", "state_dir": "/file", "log_level": "warn", "log_format": "standard", "heartbeat_url_file": "/file/url",
 	}
 	fromFile := config.Config{
 		Vault: want.Vault, Mounts: []string{"c"}, Interval: 7 * time.Second, Listen: ":2", ExternalURL: "https://c",
-		WebConfigFile: "/file/web.yaml", StateDir: "/file", LogLevel: "warn", LogFormat: "standard",
+		WebConfigFile: "/file/web.yaml", StateDir: "/file", LogLevel: "warn", LogFormat: "standard", HeartbeatURLFile: "/file/url",
 	}
 	var text strings.Builder
 	for key, value := range file {

@@ -25,6 +25,7 @@ func (c *Config) paths() []namedPath {
 		{"vault.auth.client_key", &auth.ClientKey},
 		{"web_config_file", &c.WebConfigFile},
 		{"state_dir", &c.StateDir},
+		{"heartbeat_url_file", &c.HeartbeatURLFile},
 	}
 	for i := range c.Receivers {
 		r, key := &c.Receivers[i], fmt.Sprintf("receivers[%d].", i)

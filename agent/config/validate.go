@@ -65,6 +65,10 @@ func (c Config) fileProblem(key, path string) string {
 		if _, err := tls.X509KeyPair(pemText(certificate), pemText(content)); err != nil && certificate != nil {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}
+	case "heartbeat_url_file":
+		if _, err := ReadURL(path); err != nil {
+			return "does not hold one URL: write only an address that begins with https:// into the file"
+		}
 	case "web_config_file":
 		if err := web.Validate(path); err != nil {
 			return "is not a valid web configuration for Prometheus exporters: " + masked(err)

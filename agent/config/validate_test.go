@@ -28,6 +28,8 @@ func newFolder(t *testing.T) folder {
 	f := folder{t, t.TempDir()}
 	f.file("token", "hvs.CANARY")
 	f.file("empty", "")
+	f.file("url", "\uFEFFhttps://example.com/CANARY\r\n")
+	f.file("urls", "https://example.com/CANARY\nhttps://example.com/CANARY\n")
 	for _, name := range []string{"pair", "other"} {
 		certificate, key := newKeyPair(t)
 		f.file(name+".pem", certificate)
@@ -69,6 +71,7 @@ const (
 	isFolder = "is a folder: name a file in it"
 	isEmpty  = "is an empty file: add its content, or correct the path"
 	noPair   = "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
+	noURL    = "does not hold one URL: write only an address that begins with https:// into the file"
 	notWeb   = "is not a valid web configuration for Prometheus exporters: "
 )
 
@@ -122,6 +125,10 @@ func TestValidateChecksEveryFile(t *testing.T) {
 			"state_dir: DIR\nreceivers: [{name: a, type: slack, url_file: DIR/none}]",
 			"agent.yaml:2: receivers[0].url_file: " + noFile,
 		},
+		"a heartbeat":                  {"heartbeat_url_file: DIR/url", ""},
+		"a heartbeat without a file":   {"heartbeat_url_file: DIR/none", "agent.yaml:1: heartbeat_url_file: " + noFile},
+		"a heartbeat without a URL":    {"heartbeat_url_file: DIR/token", "agent.yaml:1: heartbeat_url_file: " + noURL},
+		"a heartbeat with two URLs":    {"heartbeat_url_file: DIR/urls", "agent.yaml:1: heartbeat_url_file: " + noURL},
 		"a folder for the state":       {"state_dir: DIR/folder", ""},
 		"a folder that can be created": {"state_dir: DIR/folder/state", ""},
 		"a folder without a parent": {

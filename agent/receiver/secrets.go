@@ -1,7 +1,6 @@
 package receiver
 
 import (
-	"fmt"
 	"net/url"
 	"strings"
 
@@ -11,17 +10,17 @@ import (
 
 // address returns the receiver's URL. It is a secret, because many webhook URLs contain credentials.
 func (s *sender) address() (secret.Value, error) {
-	given, where := secret.New(s.cfg.URL), "url"
+	given := secret.New(s.cfg.URL)
 	if given.IsZero() {
-		read, err := config.ReadSecret(s.cfg.URLFile)
+		read, err := config.ReadURL(s.cfg.URLFile)
 		if err != nil {
 			return secret.Value{}, err
 		}
-		given, where = read, s.cfg.URLFile
+		given = read
 	}
-	address, err := url.Parse(given.Reveal())
-	if err != nil || address.Host == "" || (address.Scheme != "https" && address.Scheme != "http") || strings.ContainsAny(given.Reveal(), " \t\r\n") {
-		return secret.Value{}, fmt.Errorf("the content of %s is not a URL: write only an address that begins with https:// into it", where)
+	address, err := config.ParseURL(given, "url")
+	if err != nil {
+		return secret.Value{}, err
 	}
 	if s.format.path != "" && !strings.HasSuffix(address.Path, s.format.path) {
 		address = address.JoinPath(s.format.path)

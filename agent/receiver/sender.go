@@ -116,12 +116,20 @@ func (s *sender) send(ctx context.Context, m Message, encode func(Message, secre
 // maxResponseBytes limits how much of a response is read. Only the start of an error message is needed.
 const maxResponseBytes = 4 << 10
 
-func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(p.body))
+func newRequest(ctx context.Context, method string, address secret.Value, body io.Reader) (*http.Request, error) {
+	request, err := http.NewRequestWithContext(ctx, method, address.Reveal(), body)
 	if err != nil {
-		return errors.New("its address is invalid: check that the file has the complete address and nothing else") // omit err, which would reveal the URL
+		return nil, errors.New("its address is invalid: check that the file has the complete address and nothing else") // omit err, which would reveal the URL
 	}
 	request.Header.Set("User-Agent", "oracle-financials-agent")
+	return request, nil
+}
+
+func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
+	request, err := newRequest(ctx, http.MethodPost, address, bytes.NewReader(p.body))
+	if err != nil {
+		return err
+	}
 	for name, value := range p.header {
 		request.Header.Set(name, value)
 	}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
 // When one part ends, the others are stopped. The error of a part that was stopped is ignored.
@@ -79,6 +81,18 @@ func TestReloadsContinueAfterBadConfiguration(t *testing.T) {
 			t.Errorf("reloaded %d times", reloads)
 		}
 	})
+}
+
+func TestLossOfLastReceiverIsLoggedOnce(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	check := receiverChecker(hclog.New(&hclog.LoggerOptions{Output: &log}))
+	for i, step := range []struct{ receivers, warnings int }{{0, 1}, {0, 1}, {1, 1}, {0, 2}} {
+		check(config.Config{Receivers: make([]config.Receiver, step.receivers)})
+		if got := strings.Count(log.String(), noReceiver); got != step.warnings {
+			t.Errorf("%d warnings after configuration %d, want %d", got, i, step.warnings)
+		}
+	}
 }
 
 // If the agent's loop hangs, the notifications must stop, so that systemd restarts the agent.

@@ -45,7 +45,7 @@ func TestScripts(t *testing.T) {
 		Setup:         setUp,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"agent": cmdAgent, "normalize": cmdNormalize, "requested": cmdRequested, "get": cmdGet, "signal": cmdSignal,
-			"notified": cmdNotified, "empty": cmdEmpty, "expand": cmdExpand, "delivered": cmdDelivered, "failnext": cmdFailNext,
+			"notified": cmdNotified, "empty": cmdEmpty, "expand": cmdExpand, "delivered": cmdDelivered, "failnext": cmdFailNext, "pinged": cmdPinged,
 		},
 	})
 }

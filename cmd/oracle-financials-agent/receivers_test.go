@@ -6,6 +6,7 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -22,7 +23,10 @@ const (
 // receiversKey is the key of a script's receivers in its values.
 type receiversKey struct{}
 
-// listenAsReceivers starts one fake receiver of each type, at $RECEIVERS/TYPE.
+// pingedKey is the key of the flag that says whether a heartbeat has arrived.
+type pingedKey struct{}
+
+// listenAsReceivers starts one fake receiver of each type, at $RECEIVERS/TYPE, and takes heartbeats below $RECEIVERS/ping/.
 func listenAsReceivers(env *testscript.Env) {
 	fakes := map[string]*receiverfake.Fake{}
 	mux := http.NewServeMux()
@@ -31,6 +35,9 @@ func listenAsReceivers(env *testscript.Env) {
 		mux.Handle("/"+kind, fakes[kind])
 		mux.Handle("/"+kind+"/", fakes[kind])
 	}
+	pinged := new(atomic.Bool)
+	mux.HandleFunc("GET /ping/", func(http.ResponseWriter, *http.Request) { pinged.Store(true) })
+	env.Values[pingedKey{}] = pinged
 	server := httptest.NewServer(mux)
 	env.Defer(server.Close)
 	env.Values[receiversKey{}] = fakes
@@ -60,6 +67,11 @@ func cmdFailNext(ts *testscript.TestScript, _ bool, args []string) {
 	code, err := strconv.Atoi(args[1])
 	ts.Check(err)
 	receiverOf(ts, args[0]).Fail(receiverfake.Status(code))
+}
+
+// cmdPinged implements "pinged", which waits for a heartbeat.
+func cmdPinged(ts *testscript.TestScript, _ bool, _ []string) {
+	waitUntil(ts, "a heartbeat arrives", ts.Value(pingedKey{}).(*atomic.Bool).Load)
 }
 
 // cmdDelivered implements "[!] delivered RECEIVER TITLE". It waits until the receiver has accepted a message whose title contains

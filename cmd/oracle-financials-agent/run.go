@@ -18,9 +18,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent"
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/heartbeat"
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/page"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/agent/web"
 )
 
@@ -30,7 +32,8 @@ func runCommand(s *settings) *cobra.Command {
 		Short: "Run the daemon, which sends notifications and serves the status page and metrics",
 		Long: `Runs until it is stopped. Once in each interval, it starts the checks and rotations that are due,
 reads what has changed, and notifies the configured receivers. While Vault is unavailable, the agent
-keeps running, shows the last known state, and reports the mount as down.
+keeps running, shows the last known state, and reports the mount as down. If heartbeat_url_file is
+set, it calls that address once a minute for as long as it is able to report a problem.
 
 Its HTTP server has the status page at /, Prometheus metrics at /metrics, all data as JSON at
 /api/v1/report, and the probes /-/healthy and /-/ready.
@@ -62,9 +65,12 @@ func (s *settings) run(ctx context.Context) error {
 	log := s.logger(loaded)
 	var notifying *notifyingAgent
 	vault := &sessionReader{}
-	daemon, err := agent.New(agent.Options{
-		Load: s.load, Connect: connector(log, vault), Log: log, Adopted: func(c config.Config) { notifying.reconfigure(c) },
-	})
+	checkReceivers := receiverChecker(log)
+	adopted := func(c config.Config) {
+		notifying.reconfigure(c)
+		checkReceivers(c)
+	}
+	daemon, err := agent.New(agent.Options{Load: s.load, Connect: connector(log, vault), Log: log, Adopted: adopted})
 	if err != nil {
 		return err
 	}
@@ -77,7 +83,7 @@ func (s *settings) run(ctx context.Context) error {
 		metrics.New(notifying, metrics.Version{Version: build.Version, Commit: build.Commit}),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
-	handler := web.New(daemon, page.New(daemon, daemon, log), registry, log)
+	handler := web.New(notifying, page.New(notifying, daemon, log), registry, log)
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -97,6 +103,8 @@ func (s *settings) run(ctx context.Context) error {
 	}
 	parts = append(parts, proxies...)
 	log.Info("started", "version", build.Version, "mounts", loaded.Mounts, "interval", loaded.Interval.String(), "receivers", receiverNames(loaded.Receivers))
+	checkReceivers(loaded)
+	go heartbeat.Run(ctx, notifying, receiver.NewClient(), log.Named("heartbeat"))
 	manager := systemd{log: log}
 	go manager.watch(ctx, daemon.Healthy)
 	go manager.reloadOn(ctx, hangups(ctx), daemon.Reload)
@@ -107,6 +115,22 @@ func (s *settings) run(ctx context.Context) error {
 	}
 	log.Info("stopped")
 	return nil
+}
+
+// noReceiver is the warning of run and validate about a configuration without receivers.
+const noReceiver = "no receiver is configured, so the daemon tells nobody of a lock or an expiry: " +
+	"add one (see docs/receivers.md), unless Prometheus alerts you"
+
+// receiverChecker returns a function that logs a warning if a configuration has no receiver, unless the one before it had none either.
+func receiverChecker(log hclog.Logger) func(config.Config) {
+	warned := false
+	return func(c config.Config) {
+		none := len(c.Receivers) == 0
+		if none && !warned {
+			log.Warn(noReceiver)
+		}
+		warned = none
+	}
 }
 
 // daemonQuotaWait is how long a request of the daemon waits for a rate limit quota. After that, the daemon reports the mount as down.

@@ -33,8 +33,11 @@ The exit code is 0 if the configuration is valid, and 3 if it is not.`,
 					fmt.Fprintf(cmd.ErrOrStderr(), "Warning: %s.\n", warning)
 				}
 			}
-			if s.config != "" && s.fileHasNoEffect() {
+			switch {
+			case s.config != "" && s.fileHasNoEffect():
 				s.warn("Warning: %s is empty or sets only defaults, so no receiver is notified: check the template that wrote it.", s.config)
+			case len(loaded.Receivers) == 0:
+				s.warn("Warning: %s.", noReceiver)
 			}
 			what := "The configuration from environment variables and flags"
 			if s.config != "" {

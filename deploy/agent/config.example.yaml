@@ -1,9 +1,9 @@
 # yaml-language-server: $schema=config.schema.json
 #
 # Configuration of oracle-financials-agent, with all its keys. Every key is optional. If the file omits one of the top-level
-# keys mounts, interval, listen, external_url, web_config_file, state_dir, log_level and log_format, the agent reads it from an
-# environment variable: ORACLE_FINANCIALS_AGENT_ and the key in capitals. Mounts are separated by commas there. Flags override
-# both.
+# keys mounts, interval, listen, external_url, web_config_file, state_dir, heartbeat_url_file, log_level and log_format, the
+# agent reads it from an environment variable: ORACLE_FINANCIALS_AGENT_ and the key in capitals. Mounts are separated by commas
+# there. Flags override both.
 #
 #   oracle-financials-agent validate --config agent.yaml    lists all errors in the file
 #
@@ -85,6 +85,10 @@ web_config_file: /etc/oracle-financials-agent/web.yaml
 # Receivers require it.
 state_dir: /var/lib/oracle-financials-agent
 
+# A file with the secret address of a monitoring service, which alerts people when the calls stop. The daemon sends it a GET
+# once a minute, but only while it can read every mount and write its state, and no receiver has been failing for five minutes.
+heartbeat_url_file: /etc/oracle-financials-agent/heartbeat-url
+
 # trace, debug, info, warn or error.
 log_level: info
 
@@ -103,7 +107,8 @@ receivers:
     tls: starttls
     from: Vault <vault@example.com>
     to: [oracle-admins@example.com, on-call@example.com]
-    # Omit both if the server needs no login. The password is never sent without TLS.
+    # Omit both if the server needs no login. The password is never sent without TLS. For Microsoft 365, do not use the
+    # password of a mailbox: see docs/receivers.md.
     username: vault@example.com
     password_file: /etc/oracle-financials-agent/smtp-password
 

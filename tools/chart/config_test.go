@@ -15,7 +15,7 @@ import (
 
 // contractKeys are the documented top-level keys of the agent's configuration. Receivers have their own keys.
 var contractKeys = []string{
-	"interval", "listen", "log_format", "log_level", "mounts", "receivers", "state_dir", "vault", "web_config_file",
+	"heartbeat_url_file", "interval", "listen", "log_format", "log_level", "mounts", "receivers", "state_dir", "vault", "web_config_file",
 }
 
 // agentConfig returns the agent's configuration as the chart renders it.
@@ -99,6 +99,26 @@ func TestEveryPathOfTheConfigurationIsMounted(t *testing.T) {
 					t.Errorf("%s: %s: nothing is mounted for %s", file, name, path)
 				}
 			}
+		}
+	}
+}
+
+func TestNotesSayWhatTheHeartbeatLacks(t *testing.T) {
+	const (
+		heartbeat = "config: {heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url}\n"
+		complete  = heartbeat + "credentialsSecret: agent\n"
+	)
+	for values, want := range map[string]string{
+		"{}":      "config.heartbeat_url_file",
+		heartbeat: "credentialsSecret",
+		complete:  "",
+		complete + "networkPolicy: {enabled: true}":                                   "networkPolicy.egress",
+		complete + "networkPolicy: {enabled: true, egress: [{ports: [{port: 443}]}]}": "",
+		"prometheusRule: {enabled: true}":                                             "",
+	} {
+		notes := rendered(t, values)["NOTES.txt"]
+		if strings.Contains(notes, "heartbeat") != (want != "") || !strings.Contains(notes, want) {
+			t.Errorf("with %s, want a note about %q:\n%s", values, want, notes)
 		}
 	}
 }

@@ -32,6 +32,9 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 			t.Errorf("%s is not where systemd puts the login", path)
 		}
 	}
+	if agentConfig(t, files["heartbeat-values.yaml"])["heartbeat_url_file"] == nil {
+		t.Error("the values of the page give no heartbeat")
+	}
 	added := valuesToAdd.FindStringSubmatch(page)
 	if files["agent-values.yaml"] == "" || added == nil {
 		t.Fatal("no values for the chart")

@@ -36,6 +36,8 @@ config:
   log_format: json
   # Receivers of notifications: docs/receivers.md. Their secrets are files in credentialsSecret, and networkPolicy must allow them.
   receivers: []
+  # The heartbeat, which reports a stopped agent: docs/setup.md. Its address is a file in credentialsSecret, and networkPolicy must allow it.
+  # heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
 
 # The token of the pod's service account that Vault's auth method is shown. It is made for Vault alone.
 vaultToken:
@@ -50,8 +52,8 @@ vaultCA:
   configMap: ""
   key: ca.crt
 
-# A Secret of yours, each key a file in /var/run/secrets/oracle-financials-agent/: for logins other than kubernetes, and
-# for the receivers' secrets, such as password_file, url_file and secret_file.
+# A Secret of yours, each key a file in /var/run/secrets/oracle-financials-agent/: for logins other than kubernetes, for
+# the receivers' secrets, such as password_file, url_file and secret_file, and for heartbeat_url_file.
 credentialsSecret: ""
 
 # TLS and basic auth for the agent's own port.
@@ -148,7 +150,7 @@ networkPolicy:
   vault: []
   vaultPort: 8200
   # Further allowed destinations, such as the receivers: [{to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 443}]}]
-  # For e-mail, allow the mail server and the port in smtp_server, such as 587.
+  # For e-mail, allow the mail server and the port in smtp_server, such as 587. For the heartbeat, allow its monitoring service.
   egress: []
 
 # For both the daemon's pod and the sweeps'.

@@ -29,6 +29,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 data:
   config.yaml: |
+    heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
     interval: 30s
     listen: :9720
     log_format: json
@@ -95,7 +96,7 @@ spec:
             cost-centre: "42"
           annotations:
             # A changed configuration starts a new pod.
-            checksum/config: fd6f560fcab313eece69a00690ea2dd685ef015bf51f0aa690361b103bf9ee2b
+            checksum/config: d0fedae4bfc49812227ad0a7e97d5d564608f31e4567729273777d8b70ad6e2a
             example.com/owner: finance
         spec:
           serviceAccountName: credentials-agent
@@ -3180,7 +3181,7 @@ spec:
         cost-centre: "42"
       annotations:
         # A changed configuration starts a new pod.
-        checksum/config: fd6f560fcab313eece69a00690ea2dd685ef015bf51f0aa690361b103bf9ee2b
+        checksum/config: d0fedae4bfc49812227ad0a7e97d5d564608f31e4567729273777d8b70ad6e2a
         example.com/owner: finance
     spec:
       serviceAccountName: credentials-agent

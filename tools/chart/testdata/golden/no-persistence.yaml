@@ -23,6 +23,8 @@ The agent monitors oracle-financials in https://vault.vault.svc:8200.
    If it does not become ready, its log shows what to do: kubectl --namespace monitoring logs deployment/fusion-oracle-financials-agent
 
 No alerts are installed. With the Prometheus operator, set prometheusRule.enabled and serviceMonitor.enabled.
+
+Nothing reports it if the agent stops. Set config.heartbeat_url_file (see deploy/README.md), or install the alerts.
 ---
 # configmap.yaml
 apiVersion: v1

@@ -17,6 +17,7 @@ config:
   mounts: [oracle-financials, team-b/oracle-financials]
   interval: 30s
   log_level: debug
+  heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
 vaultToken:
   audience: https://vault.example.com
   expirationSeconds: 600

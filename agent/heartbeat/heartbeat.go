@@ -1,0 +1,116 @@
+// Package heartbeat calls a monitoring service once a minute for as long as the daemon is able to report a problem. The service alerts
+// people when the calls stop, which a daemon that has stopped cannot do.
+package heartbeat
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+const (
+	// period is the time between the starts of two calls, successful or not.
+	period = time.Minute
+	// recheck is the time between two looks at the daemon while a call is due.
+	recheck = time.Second
+	// logAfter is how long a call is withheld before the reason is logged. It covers the first read after a start or a reload.
+	logAfter = 15 * time.Second
+	// pollTime is how long a poll may take before the mount's data counts as stale. The daemon allows a minute for each request.
+	pollTime = 2 * time.Minute
+)
+
+// Source is the daemon.
+type Source interface {
+	Config() config.Config
+	Snapshot() estate.Snapshot
+}
+
+// Run sends the heartbeat until ctx ends. It reads the configuration and the file for each call, so both can change while it runs.
+func Run(ctx context.Context, source Source, client *http.Client, log hclog.Logger) {
+	h := &heartbeat{source: source, client: client, log: log, logged: map[string]bool{}}
+	for {
+		select {
+		case <-time.After(time.Until(h.step(ctx, time.Now()))):
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+type heartbeat struct {
+	source Source
+	client *http.Client
+	log    hclog.Logger
+
+	withheldSince time.Time       // when the due call was first withheld, or zero
+	accepted      bool            // a call was accepted, and no fault was logged since
+	logged        map[string]bool // the faults that were logged since the last accepted call
+}
+
+// step makes the call that is due, if it may, and returns the time of the next step.
+func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
+	cfg := h.source.Config()
+	if cfg.HeartbeatURLFile == "" {
+		h.withheldSince, h.accepted = time.Time{}, false
+		clear(h.logged)
+		return now.Add(recheck)
+	}
+	if reason := reasonToWithhold(h.source.Snapshot(), cfg.Interval, now); reason != "" {
+		if h.withheldSince.IsZero() {
+			h.withheldSince = now
+		}
+		if now.Sub(h.withheldSince) >= logAfter && h.isNew(reason) {
+			h.log.Warn("the heartbeat is withheld", "reason", reason)
+		}
+		return now.Add(recheck)
+	}
+	h.withheldSince = time.Time{}
+	switch err := receiver.Ping(ctx, h.client, cfg.HeartbeatURLFile); {
+	case err == nil && !h.accepted:
+		h.log.Info("the heartbeat was accepted")
+		h.accepted = true
+		clear(h.logged)
+	case err != nil && ctx.Err() == nil && h.isNew(err.Error()):
+		h.log.Error("the heartbeat failed", "error", err)
+	}
+	return now.Add(period)
+}
+
+// isNew records a fault, and reports whether it has yet to be logged.
+func (h *heartbeat) isNew(fault string) bool {
+	known := h.logged[fault]
+	h.logged[fault], h.accepted = true, false
+	return !known
+}
+
+// reasonToWithhold says why the daemon might fail to report a problem, or returns "". The text stays the same while the cause lasts.
+func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) string {
+	staleAfter := interval + interval/10 + pollTime // the daemon delays its second poll by up to a tenth of the interval
+	for _, mount := range s.Mounts {
+		switch {
+		case !mount.Up:
+			return fmt.Sprintf("the mount %s cannot be read: see the error in this log or on the status page", mount.Path)
+		case now.Sub(mount.ReadAt) > staleAfter:
+			return fmt.Sprintf("the mount %s was not read for more than %s: check that Vault answers, and restart the agent if it does", mount.Path, staleAfter)
+		}
+	}
+	if s.Notifications == nil {
+		return ""
+	}
+	if s.Notifications.StateFault != "" {
+		return "the record of sent notifications cannot be stored: check state_dir"
+	}
+	for _, r := range s.Notifications.Receivers {
+		if r.Down(now) {
+			return fmt.Sprintf("the receiver %s keeps failing: see the error in this log or on the status page", r.Name)
+		}
+	}
+	return ""
+}
