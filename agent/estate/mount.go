@@ -89,28 +89,6 @@ func (s Snapshot) Read() bool {
 	return len(s.Mounts) > 0 && !slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Revision == "" })
 }
 
-// severities lists the severities from worst to best.
-var severities = []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
-
-// Worst returns the worst severity of the statuses, or ok if there are none.
-func Worst(statuses []Status) account.Severity {
-	worst := len(severities) - 1
-	for _, status := range statuses {
-		if at := rank(status.Severity); at < worst {
-			worst = at
-		}
-	}
-	return severities[worst]
-}
-
-// rank returns the index of severity in severities. An unrecognized severity ranks as unknown.
-func rank(severity account.Severity) int {
-	if at := slices.Index(severities, severity); at >= 0 {
-		return at
-	}
-	return slices.Index(severities, account.SeverityUnknown)
-}
-
 // ByUrgency returns a copy of statuses sorted by severity (worst first), expiry, mount and name.
 func ByUrgency(statuses []Status) []Status {
 	return slices.SortedStableFunc(slices.Values(statuses), func(a, z Status) int {

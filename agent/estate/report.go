@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Report is one page of a response from a mount's report path. It holds either the full state or only changes.
@@ -79,6 +80,30 @@ func (d Directory) Standing() account.DirectoryState {
 		return DirectoryRotationFailed
 	}
 	return d.State
+}
+
+// Severity returns the severity of Standing. Applications keep working without the directory, so its trouble is a warning. Only an
+// unresolved rotation of its own password is critical.
+func (d Directory) Severity() account.Severity {
+	switch d.Standing() { //nolint:exhaustive // every other state is trouble, also one that a newer engine adds
+	case account.DirectoryOK:
+		return account.SeverityOK
+	case account.DirectoryUnchecked:
+		return account.SeverityUnknown
+	case DirectoryUnresolved:
+		return account.SeverityCritical
+	}
+	return account.SeverityWarning
+}
+
+// Advice returns the message and the action for Standing. They are the engine's, except after a failed rotation, which d.Message omits.
+func (d Directory) Advice() (message, action string) {
+	if d.Standing() != DirectoryRotationFailed {
+		return d.Message, d.Action
+	}
+	_, why := ParseRotationError(d.RotationError)
+	return "The directory works, but its own password was not rotated: " + why + ". Solve that, then rotate it again.",
+		shell.Mount(d.Mount).Write("directories/" + d.Name + "/rotate")
 }
 
 // ReadReport parses the data of a response from a mount's report path.

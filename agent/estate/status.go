@@ -3,7 +3,6 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -39,6 +38,7 @@ type Status struct {
 
 	Rules        Rules      `json:"rules"`
 	Expiry       *time.Time `json:"password_expiry_time"`
+	PasswordSet  *time.Time `json:"password_set_time"`
 	SetSource    string     `json:"password_set_source"`
 	ExpiryDays   *int       `json:"days_until_expiry"`
 	LastCheck    *time.Time `json:"last_check_time"`
@@ -47,7 +47,7 @@ type Status struct {
 	LastRotation *time.Time `json:"last_rotation_time"`
 	NextRotation *time.Time `json:"next_rotation_time"`
 
-	Held          bool              `json:"held"`
+	Held          bool              `json:"held"` // see HeldAt
 	HeldUntil     *time.Time        `json:"held_until"`
 	Refused       int               `json:"refused_logins"`
 	AttemptsLeft  *int              `json:"attempts_left"`
@@ -57,6 +57,10 @@ type Status struct {
 	RotationError string            `json:"last_rotation_error"`
 	Modules       map[string]Module `json:"modules"`
 	Warnings      []string          `json:"warnings"`
+
+	PasswordRefused bool                `json:"password_refused"` // Oracle refused the last login with the stored password, whatever the state
+	View            View                `json:"directory_view"`
+	Users           []account.UserFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.Access `json:"access"` // empty if the engine does not support tokens
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
@@ -98,29 +102,32 @@ func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
 }
 
-// OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
-func (s Status) OutlivesMaxAge() bool {
-	return s.Reason == account.ReasonPastMaxAge || s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
+// HeldAt reports whether the lockout guard holds the engine's logins at the given time. Held alone can be stale, because the engine sends
+// no new status when a hold expires. A hold without an end lasts until it is released.
+func (s Status) HeldAt(at time.Time) bool {
+	return s.Held && (s.HeldUntil == nil || at.Before(*s.HeldUntil))
 }
 
-// PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
-func (s Status) PastMaxAge(now time.Time) bool {
-	return s.OutlivesMaxAge() && s.Expiry != nil && !now.Before(*s.Expiry)
-}
-
-// ExpiryMisleads reports whether Expiry lies ahead although the status shows that the password is already out of use. Expiry follows from
-// the password's age alone, so it knows nothing of a password that was expired, replaced or turned off early.
-func (s Status) ExpiryMisleads(now time.Time) bool {
-	outOfUse := []account.Reason{
-		account.ReasonMustChange, account.ReasonSetElsewhere, account.ReasonWrongPassword, account.ReasonUnresolved,
-		account.ReasonPasswordsEnded, account.ReasonPasswordTrouble,
+// Accounts returns the status of the current account, and then that of a pair's standby.
+func (s Status) Accounts() []Status {
+	if s.Standby == nil {
+		return []Status{s}
 	}
-	return s.Expiry != nil && s.Expiry.After(now) && (s.State == account.StateExpired || slices.Contains(outOfUse, s.Reason))
+	return []Status{s, *s.Standby}
 }
 
 // Rules are the password rules in use.
 type Rules struct {
-	MaxAgeEnforced *bool `json:"max_age_enforced"` // nil means true; see Status.OutlivesMaxAge
+	MaxAge         int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
+	Warning        *int64 `json:"expiry_warning"`   // in seconds
+	Source         string `json:"source"`           // policy or directory
+	MaxAgeEnforced *bool  `json:"max_age_enforced"` // nil means true; see Status.OutlivesMaxAge
+}
+
+// View is a part of the directory's last report about a user.
+type View struct {
+	Expired bool     `json:"expired"`
+	Roles   []string `json:"roles"`
 }
 
 // RolesChange is a change of a user's roles in Oracle.

@@ -157,7 +157,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		}
 	}
 	inventory.damaged = s.Damaged > 0
-	users, err := inventory.finish(mount, now)
+	users := inventory.finish(mount, now)
 	s.Gaps = inventory.gaps
 	s.Complete = !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
 	counts := map[Verdict]int{}
@@ -165,7 +165,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		counts[u.Compliance]++
 	}
 	s.Compliant, s.NotCompliant, s.Unknown = counts[Compliant], counts[NotCompliant], counts[Unknown]
-	return s, users, err
+	return s, users, nil
 }
 
 func (x Export) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {

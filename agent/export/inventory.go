@@ -2,8 +2,6 @@ package export
 
 import (
 	"cmp"
-	"encoding/json"
-	"fmt"
 	"slices"
 	"time"
 
@@ -254,11 +252,9 @@ func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 }
 
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
-func (v *inventory) finish(mount estate.Mount, now time.Time) ([]User, error) {
+func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
-		if err := v.addStatus(v.timeline(status.Name), status, now); err != nil {
-			return nil, err
-		}
+		v.addStatus(v.timeline(status.Name), status, now)
 	}
 	var users []User
 	for _, t := range v.timelines {
@@ -275,7 +271,7 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) ([]User, error) {
 		includeStandby(users[first:])
 	}
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(a.Name, b.Name) })
-	return users, nil
+	return users
 }
 
 // includeStandby extends the verdict and the counts of the row that names a standby to both users. If the standby came after the period,
@@ -313,46 +309,20 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
 }
 
-// accountStatus holds the fields of a status that estate.Status lacks.
-type accountStatus struct {
-	Username string    `json:"username"`
-	Set      time.Time `json:"password_set_time"`
-	Source   string    `json:"password_set_source"`
-	Rules    struct {
-		MaxAge int64  `json:"password_max_age"`
-		Source string `json:"source"`
-	} `json:"rules"`
-	Directory struct {
-		Roles []string `json:"roles"`
-	} `json:"directory_view"`
-	Invalidated bool                `json:"password_invalidated"`
-	Version     int64               `json:"credential_version"`
-	Users       []account.UserFacts `json:"audit_users"` // absent in earlier releases
-	Standby     *accountStatus      `json:"standby"`
-}
-
 // addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
-func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) error {
-	var current accountStatus
-	if err := json.Unmarshal(status.Raw, &current); err != nil {
-		return fmt.Errorf("read the status of %s: %w", status.Name, err)
-	}
-	current.Username = status.Username
-	accounts := []accountStatus{current}
-	if current.Standby != nil {
-		accounts = append(accounts, *current.Standby)
-	}
+func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
+	accounts := status.Accounts()
 	facts := &account.PasswordFacts{
-		Policy: status.Policy, RotationSchedule: v.schedules[status.Policy], ServerURL: status.ServerURL, Users: current.Users,
+		Policy: status.Policy, RotationSchedule: v.schedules[status.Policy], ServerURL: status.ServerURL, Users: status.Users,
 	}
-	for _, a := range accounts[min(len(current.Users), len(accounts)):] {
+	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
 		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, DirectoryLimit: a.Rules.Source == "directory"}
 		if status.Access != account.AccessToken {
-			user.SetTime, user.SetSource = a.Set, a.Source
+			user.SetTime, user.SetSource = setTime(a), a.SetSource
 		}
 		facts.Users = append(facts.Users, user)
 	}
-	v.checkVersion(t, current.Version, 0, now)
+	v.checkVersion(t, status.Version, 0, now)
 	v.advance(t, facts, "", now)
 	t.exists, t.deleted = true, time.Time{} // any delete event came from an interrupted deletion
 	for _, r := range t.rows {
@@ -361,20 +331,22 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 	for i, a := range accounts {
 		t.active[i].describe(status, a)
 	}
-	t.active[0].Invalidated = current.Invalidated
-	if current.Standby != nil {
-		t.active[0].StandbyUsername = current.Standby.Username
+	t.active[0].Invalidated = status.Invalidated
+	if status.Standby != nil {
+		t.active[0].StandbyUsername = status.Standby.Username
 	}
-	return nil
 }
 
+// setTime returns when the account's password was set, or zero if that is unknown.
+func setTime(a estate.Status) time.Time { return *cmp.Or(a.PasswordSet, &time.Time{}) }
+
 // describe copies the present status of an integration, and of one of its accounts, into u.
-func (u *User) describe(status estate.Status, a accountStatus) {
+func (u *User) describe(status, a estate.Status) {
 	u.Username = a.Username
 	u.State = status.State
 	u.Access = status.Access
 	u.AutoRotate = !status.RotationOff()
-	u.Directory, u.Roles = status.Directory, a.Directory.Roles
+	u.Directory, u.Roles = status.Directory, a.View.Roles
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation
 	}
@@ -382,6 +354,6 @@ func (u *User) describe(status estate.Status, a accountStatus) {
 		u.Signer = status.Token.Signer
 	}
 	if status.Access != account.AccessToken {
-		u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
+		u.PasswordSet, u.MaxAgeDays = setTime(a), a.Rules.MaxAge/int64(account.Day/time.Second)
 	}
 }

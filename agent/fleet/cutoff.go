@@ -3,7 +3,6 @@ package fleet
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -77,12 +76,9 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 }
 
 // heldAt reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again since.
+// An older engine does not say, and then only the history counts.
 func heldAt(s estate.Status, username string, cutoff time.Time) bool {
-	var status struct {
-		Users []account.UserFacts `json:"audit_users"`
-	}
-	_ = json.Unmarshal(s.Raw, &status) // an older engine lacks the field, and then only the history counts
-	return slices.ContainsFunc(status.Users, func(user account.UserFacts) bool {
+	return slices.ContainsFunc(s.Users, func(user account.UserFacts) bool {
 		return user.Username == username && !user.HeldSince.IsZero() && !user.HeldSince.After(cutoff)
 	})
 }

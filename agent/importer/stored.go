@@ -2,7 +2,6 @@ package importer
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,13 +15,7 @@ import (
 
 // A storedAccount is an account of an existing integration, as its status shows it.
 type storedAccount struct {
-	Username string         `json:"username"`
-	State    account.State  `json:"state"`
-	Reason   account.Reason `json:"reason"`
-	Message  string         `json:"message"`
-	Action   string         `json:"action"`
-	Refused  bool           `json:"password_refused"`
-	Standby  *storedAccount `json:"standby"`
+	estate.Status
 
 	id    account.ID
 	field string // the engine's field for the account's password
@@ -31,21 +24,18 @@ type storedAccount struct {
 // storedAccounts returns the standby of a pair, and then the current account. Writing the passwords in this order keeps the
 // credential_version for both writes.
 func storedAccounts(s estate.Status) []storedAccount {
-	current := storedAccount{Username: s.Username, State: s.State, Reason: s.Reason, Message: s.Message}
-	_ = json.Unmarshal(s.Raw, &current) // estate.ReadStatus has decoded the same text
-	current.id, current.field = account.IDOf(s.Username, s.ServerURL), fieldPassword
-	if current.Standby == nil {
+	current := storedAccount{Status: s, id: account.IDOf(s.Username, s.ServerURL), field: fieldPassword}
+	if s.Standby == nil {
 		return []storedAccount{current}
 	}
-	standby := *current.Standby
-	standby.id, standby.field = account.IDOf(standby.Username, s.ServerURL), fieldStandbyPassword
+	standby := storedAccount{Status: *s.Standby, id: account.IDOf(s.Standby.Username, s.ServerURL), field: fieldStandbyPassword}
 	return []storedAccount{standby, current}
 }
 
 // unusable reports whether the status shows that the account cannot log in. An integration that is disabled in Vault is not meant.
 func (a storedAccount) unusable() bool {
 	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
-	return a.Refused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
+	return a.PasswordRefused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
 }
 
 // passwordField returns the field in which the source has the password of an account, or "". Rotations exchange the accounts of a
@@ -71,7 +61,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 	steps := []fleet.Result{fleet.Resultf(fleet.Unchanged, "is already stored")}
 	for _, a := range stored {
 		switch field := u.passwordField(a.id); {
-		case a.Refused && field != "":
+		case a.PasswordRefused && field != "":
 			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
 		case a.unusable():
 			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",

@@ -164,7 +164,7 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
-	s.gauge(s.descs.held, boolValue(held(status, s.now)), mount, name)
+	s.gauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
 	modules := labels{}
 	for code, module := range status.Modules {
 		if label, isNew := modules.add(code); isNew {

@@ -3,6 +3,5 @@ package metrics
 // These are exported for the tests in package metrics_test.
 var (
 	SweepLag = sweepLag
-	Held     = held
 	Valid    = validLabel
 )

@@ -22,12 +22,6 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 	return lag, true
 }
 
-// held reports whether the engine has stopped its logins to avoid locking the account. status.Held can be stale, because the engine sends
-// no new status when a hold expires. So held also checks the end time. A hold without an end time lasts until it is released.
-func held(status estate.Status, now time.Time) bool {
-	return status.Held && (status.HeldUntil == nil || now.Before(*status.HeldUntil))
-}
-
 // labels is the set of label values that were already emitted. It prevents duplicate series, which would fail the whole scrape.
 type labels map[string]bool
 

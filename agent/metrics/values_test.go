@@ -35,26 +35,6 @@ func TestSweepLagOfDownMountGrowsWithReportAge(t *testing.T) {
 	}
 }
 
-func TestHoldEndsAtHeldUntil(t *testing.T) {
-	t.Parallel()
-	now := time.Date(2026, 11, 23, 8, 0, 0, 0, time.UTC)
-	before, after := now.Add(-time.Second), now.Add(time.Second)
-	for name, row := range map[string]struct {
-		status estate.Status
-		want   bool
-	}{
-		"not held":                 {estate.Status{}, false},
-		"held until a person acts": {estate.Status{Held: true}, true},
-		"held for a second more":   {estate.Status{Held: true, HeldUntil: &after}, true},
-		"held until just now":      {estate.Status{Held: true, HeldUntil: &now}, false},
-		"held until a second ago":  {estate.Status{Held: true, HeldUntil: &before}, false},
-	} {
-		if got := metrics.Held(row.status, now); got != row.want {
-			t.Errorf("%s: got %t", name, got)
-		}
-	}
-}
-
 func TestValidLabelEscapesInvalidUTF8(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{

@@ -27,6 +27,9 @@ type Estate struct {
 	Mounts   []string // the configured mounts; if there are several, names are prefixed with their mount
 	Now      time.Time
 	Detailed bool // the text format shows a view of each integration instead of a table
+
+	Services      []estate.Service // the directories and signers in trouble
+	CountServices bool             // Services affect the exit code; otherwise they are only shown
 }
 
 // Style describes the capabilities of a terminal. The zero value suits a file.
@@ -54,6 +57,9 @@ func (e Estate) ExitCode() int { return codeOf(e.severity()) }
 // that could not be read may be critical.
 func (e Estate) severity() account.Severity {
 	worst := estate.Worst(e.Statuses)
+	if e.CountServices {
+		worst = estate.Worst(e.Statuses, e.Services...)
+	}
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {
 		return account.SeverityUnknown
 	}
@@ -79,7 +85,7 @@ func (e Estate) severalMounts() bool {
 func (e Estate) tally() map[account.Severity]int {
 	counts := map[account.Severity]int{}
 	for _, status := range e.Statuses {
-		counts[estate.Worst([]estate.Status{status})]++
+		counts[estate.KnownSeverity(status.Severity)]++
 	}
 	return counts
 }

@@ -21,7 +21,8 @@ type statusDocument struct {
 	Generated    string                       `json:"generated_time"`
 	Integrations []map[string]json.RawMessage `json:"integrations"`
 	Faults       []Fault                      `json:"faults,omitempty"`
-	Problems     []problemDocument            `json:"shared_problems,omitempty"` // problems of two or more integrations
+	Problems     []problemDocument            `json:"shared_problems,omitempty"`  // problems of two or more integrations
+	Services     []estate.Service             `json:"service_problems,omitempty"` // directories and signers in trouble
 }
 
 type problemDocument struct {
@@ -35,7 +36,7 @@ type problemDocument struct {
 
 func (e Estate) json(w io.Writer) error {
 	document := statusDocument{
-		Schema: StatusSchema, Generated: stamp(e.Now), Integrations: []map[string]json.RawMessage{}, Faults: e.Faults,
+		Schema: StatusSchema, Generated: stamp(e.Now), Integrations: []map[string]json.RawMessage{}, Faults: e.Faults, Services: e.Services,
 	}
 	for _, status := range e.Statuses {
 		integration, err := jsonFields(status)

@@ -1,7 +1,6 @@
 package output
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"strings"
@@ -30,9 +29,15 @@ const (
 	lineBytes     = 600  // for each line of the long text
 )
 
-// nagios writes the summary line, followed by the problems, the failed requests, the caller's extra lines, and the notes.
+// nagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
 func (e Estate) nagios(w io.Writer, more []string) error {
 	var long []string
+	for _, s := range e.Services {
+		long = append(long, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
+		if s.Action != "" {
+			long = append(long, nagiosLine(line{text: s.Action, command: true}, s.Mount))
+		}
+	}
 	for _, p := range estate.GroupProblems(e.Statuses) {
 		verb := "is"
 		if len(p) > 1 {
@@ -63,14 +68,15 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 // nagiosSpecial holds the characters that Nagios interprets in a plugin's output, or by default removes from notifications.
 const nagiosSpecial = "|;`~$&'\"<>\\"
 
-// nagiosLine returns the text of a line about an integration. If a command would not reach the reader intact, it returns one that shows it.
-func nagiosLine(l line, mount, name string) string {
+// nagiosLine returns the text of a line about a mount or an integration. If a command would not reach the reader intact, it returns one
+// that shows it.
+func nagiosLine(l line, mount string, name ...string) string {
 	if !l.command {
 		return l.text
 	}
 	const label = "What to do: "
 	if strings.ContainsAny(l.text, nagiosSpecial) || len(label+l.text) > lineBytes {
-		return label + estate.Command("status", mount, name)
+		return label + estate.Command("status", mount, name...)
 	}
 	return label + l.text
 }
@@ -147,6 +153,9 @@ func (e Estate) headline() string {
 	case len(parts) == 0:
 		parts = append(parts, fmt.Sprintf("%d of %d ok", len(e.Statuses), len(e.Statuses)))
 	}
+	if len(e.Services) > 0 {
+		parts = append(parts, "in trouble: "+e.serviceNames(maxHeadlineNames))
+	}
 	return strings.Join(parts, "; ")
 }
 
@@ -170,7 +179,7 @@ func (e Estate) fault(f Fault) string {
 func (e Estate) perfData() string {
 	counts := e.tally()
 	var data []string
-	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK} {
+	for _, severity := range estate.Severities() {
 		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(e.Statuses)))
 	}
 	whole := strings.Join(data, " ")
@@ -198,13 +207,8 @@ func perfLabel(label string) string {
 
 // warnFrom returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is unknown.
 func warnFrom(s estate.Status) string {
-	var result struct {
-		Rules struct {
-			Warning *int64 `json:"expiry_warning"` // in seconds
-		} `json:"rules"`
-	}
-	if err := json.Unmarshal(s.Raw, &result); err != nil || result.Rules.Warning == nil {
+	if s.Rules.Warning == nil {
 		return ""
 	}
-	return fmt.Sprintf("%d:", time.Duration(*result.Rules.Warning)*time.Second/account.Day)
+	return fmt.Sprintf("%d:", time.Duration(*s.Rules.Warning)*time.Second/account.Day)
 }

@@ -30,6 +30,15 @@ func (e Estate) names(statuses []estate.Status) string {
 	return shortList(labels, maxListed)
 }
 
+// serviceNames joins the paths and states of the first limit directories and signers in trouble, and counts the rest.
+func (e Estate) serviceNames(limit int) string {
+	var names []string
+	for _, s := range e.Services {
+		names = append(names, e.label(s.Mount, s.Path())+" "+plain(s.State))
+	}
+	return shortList(names, limit)
+}
+
 // subject returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
 func (e Estate) subject(p estate.Problem) string {
 	if len(p) == 1 {

@@ -50,7 +50,8 @@ func (s Sweep) text(w io.Writer, style Style) error {
 		}
 	}
 	if len(s.Estate.Statuses) == 0 {
-		return nil
+		_, err := io.WriteString(w, s.Estate.serviceParagraphs(style))
+		return err
 	}
 	return s.Estate.writeProblems(w, style)
 }
@@ -116,6 +117,7 @@ type sweepDocument struct {
 	// Integrations holds the statuses after the sweep, which determine Severity and the exit code.
 	Integrations []map[string]json.RawMessage `json:"integrations"`
 	Faults       []Fault                      `json:"faults,omitempty"`
+	Services     []estate.Service             `json:"service_problems,omitempty"`
 }
 
 type sweptMount struct {
@@ -135,7 +137,7 @@ type sweptName struct {
 func (s Sweep) json(w io.Writer) error {
 	document := sweepDocument{
 		Schema: SweepSchema, Generated: stamp(s.Estate.Now), DryRun: s.DryRun, Mounts: []sweptMount{}, Faults: s.Estate.Faults,
-		Severity: s.Estate.severity(), Integrations: []map[string]json.RawMessage{},
+		Severity: s.Estate.severity(), Integrations: []map[string]json.RawMessage{}, Services: s.Estate.Services,
 	}
 	for _, status := range s.Estate.Statuses {
 		integration, err := jsonFields(status)

@@ -13,7 +13,11 @@ import (
 
 func (e Estate) text(w io.Writer, style Style) error {
 	if len(e.Statuses) == 0 {
-		return e.empty(w)
+		if err := e.empty(w); err != nil {
+			return err
+		}
+		_, err := io.WriteString(w, e.serviceParagraphs(style))
+		return err
 	}
 	if e.Detailed {
 		return e.writeViews(w, style)
@@ -83,6 +87,7 @@ func colourOf(severity account.Severity) colour {
 // writeProblems writes a paragraph for each problem, the notes and the summary.
 func (e Estate) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
+	text.WriteString(e.serviceParagraphs(style))
 	for _, p := range estate.GroupProblems(e.Statuses) {
 		fmt.Fprintf(&text, "\n%s\n", plain(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range e.explain(p) {
@@ -96,15 +101,31 @@ func (e Estate) writeProblems(w io.Writer, style Style) error {
 		fmt.Fprintln(&text, note.format("", style))
 	}
 	fmt.Fprintf(&text, "\n%s.\n", e.summary())
+	if len(e.Services) > 0 {
+		fmt.Fprintf(&text, "In trouble: %s.\n", e.serviceNames(maxListed))
+	}
 	_, err := io.WriteString(w, text.String())
 	return err
+}
+
+// serviceParagraphs returns a paragraph for each directory and signer in trouble.
+func (e Estate) serviceParagraphs(style Style) string {
+	var text strings.Builder
+	for _, s := range e.Services {
+		fmt.Fprintf(&text, "\n%s: %s, %s\n", e.label(s.Mount, s.Path()), plain(s.State), s.Severity)
+		fmt.Fprintln(&text, line{text: s.Message}.format("  ", style))
+		if s.Action != "" {
+			fmt.Fprintln(&text, line{text: s.Action, command: true}.format("  ", style))
+		}
+	}
+	return text.String()
 }
 
 // summary returns the number of integrations of each severity, the worst first.
 func (e Estate) summary() string {
 	counts := e.tally()
 	var parts []string
-	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK} {
+	for _, severity := range estate.Severities() {
 		if n := counts[severity]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, severity))
 		}

@@ -70,6 +70,8 @@ func expiry(s estate.Status, now time.Time) string {
 		return unknownCell
 	case s.PastMaxAge(now):
 		return "past max age"
+	case s.OutlivesMaxAge():
+		return "never (max age " + ahead(s.Expiry, now) + ")"
 	}
 	return dateAndDistance(*s.Expiry, now)
 }

@@ -152,7 +152,7 @@ func nextCheckText(s estate.Status, now time.Time) string {
 		return "none until a person acts"
 	}
 	text := scheduled(*s.NextCheck, now)
-	if s.Held && (s.HeldUntil == nil || s.HeldUntil.After(*s.NextCheck)) {
+	if s.HeldAt(now) && s.HeldAt(*s.NextCheck) {
 		text += "; the lockout guard holds logins with this password"
 	}
 	return text
@@ -161,7 +161,7 @@ func nextCheckText(s estate.Status, now time.Time) string {
 // rotationText describes a running or failed rotation, or else the next one. It omits the next one while a problem may delay it.
 func rotationText(s estate.Status, now time.Time) string {
 	_, failure := estate.ParseRotationError(s.RotationError)
-	onSchedule := !s.Held && !s.Critical() && (s.OK() || s.State == account.StateExpiring)
+	onSchedule := !s.HeldAt(now) && !s.Critical() && (s.OK() || s.State == account.StateExpiring)
 	switch {
 	case DescribePhase(s.Phase) != "":
 		return DescribePhase(s.Phase)

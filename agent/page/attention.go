@@ -33,7 +33,7 @@ const maxNamed = 8
 func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
 	failing, blamed := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, signer := range signers {
-		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble()
+		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble
 	}
 	var statuses []estate.Status
 	for _, r := range rows {
@@ -100,12 +100,12 @@ func (t trouble) tone() tone {
 func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Time) (all []trouble, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
-		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble() && q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word) {
+		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble && q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word) {
 			all = append(all, trouble{Signer: &l})
 		}
 	}
 	for _, l := range v.Directories {
-		if l.Trouble() && q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word) {
+		if l.Trouble && q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word) {
 			all = append(all, trouble{Directory: &l})
 		}
 	}

@@ -65,9 +65,9 @@ func (c *chart) StateTop(s segment) int { return c.StatesFoot - s.Height }
 func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
-func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
+func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 	times, expires := []time.Time{now}, r.Expiry
-	if passwordFaultOf(r, now) != noPasswordFault {
+	if r.PasswordFault(now) != estate.NoPasswordFault {
 		expires = nil
 	}
 	last := pinAt("Expiry date", expires, now, toneCritical)
@@ -75,10 +75,10 @@ func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 		last = pinAt("Maximum age", expires, now, toneWarning)
 	}
 	pins := []pin{
-		pinAt("Password set", s.PasswordSet, now, toneQuiet),
-		pinAt("Last rotation", distinct(r.LastRotation, s.PasswordSet, time.Hour), now, toneOK),
+		pinAt("Password set", r.PasswordSet, now, toneQuiet),
+		pinAt("Last rotation", distinct(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
-		pinAt("Warning begins", s.warnFrom(expires), now, toneWarning),
+		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
 		last,
 	}
 	for _, p := range pins {
@@ -92,22 +92,22 @@ func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	a := newAxis(times...)
 	c := chart{
 		ID: "life-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now), States: a.states(events, now),
-		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)), Caption: lifeWords(r, s, now),
+		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)), Caption: lifeWords(r, now),
 	}
-	if s.PasswordSet != nil && passwordFaultOf(r, now) == noPasswordFault {
+	if r.PasswordSet != nil && r.PasswordFault(now) == estate.NoPasswordFault {
 		end := a.to
 		if r.Expiry != nil {
 			end = *r.Expiry
 		}
-		c.Bars = append(c.Bars, a.segment(*s.PasswordSet, end, toneQuiet))
-		if warn := s.warnFrom(r.Expiry); warn != nil && warn.Before(end) {
+		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, end, toneQuiet))
+		if warn := warnFrom(r, r.Expiry); warn != nil && warn.Before(end) {
 			c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
 		}
 		spent := end
 		if now.Before(end) {
 			spent = now
 		}
-		c.Bars = append(c.Bars, a.segment(*s.PasswordSet, spent, toneOK))
+		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, spent, toneOK))
 	}
 	return c.layout()
 }
@@ -120,17 +120,17 @@ func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 	return nil
 }
 
-func lifeWords(r row, s details, now time.Time) string {
-	switch passwordFaultOf(r, now) {
-	case passwordExpired:
+func lifeWords(r row, now time.Time) string {
+	switch r.PasswordFault(now) {
+	case estate.PasswordExpired:
 		return "The password has expired, whatever its age."
-	case passwordMustChange:
+	case estate.PasswordMustChange:
 		return "The password must be changed now, whatever its age."
-	case passwordRefused:
+	case estate.PasswordUnusable:
 		return "The stored password does not work, so its expiry date does not apply."
-	case passwordUnknown:
+	case estate.PasswordUnknown:
 		return "The expiry date depends on which password is current."
-	case noPasswordFault:
+	case estate.NoPasswordFault:
 	}
 	switch {
 	case r.Access == account.AccessToken:
@@ -139,14 +139,16 @@ func lifeWords(r row, s details, now time.Time) string {
 		return "The expiry date of this password is unknown."
 	case r.PastMaxAge(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
+	case r.OutlivesMaxAge():
+		return "The password reaches its maximum age " + relative(*r.Expiry, now) + ", but Oracle does not expire it."
 	case !now.Before(*r.Expiry) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
 	case !now.Before(*r.Expiry):
 		return "The password expired " + relative(*r.Expiry, now) + "."
-	case s.PasswordSet == nil || !s.PasswordSet.Before(*r.Expiry):
+	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Word + "."
 	}
-	whole, left := int(r.Expiry.Sub(*s.PasswordSet)/account.Day), account.DaysUntil(*r.Expiry, now)
+	whole, left := int(r.Expiry.Sub(*r.PasswordSet)/account.Day), account.DaysUntil(*r.Expiry, now)
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
 }
 

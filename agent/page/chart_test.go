@@ -30,7 +30,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			LastCheck: drawTime(t, "last check"), LastSuccess: drawTime(t, "last success"), NextCheck: drawTime(t, "next check"),
 			Held: true, HeldUntil: drawTime(t, "held until"),
 		}}
-		s := details{PasswordSet: drawTime(t, "set"), Rules: &rules{Warning: rapid.Int64Range(0, 400*86400).Draw(t, "warning")}}
+		r.PasswordSet, r.Rules.Warning = drawTime(t, "set"), new(rapid.Int64Range(0, 400*86400).Draw(t, "warning"))
 		var events []estate.Event
 		for i := range rapid.IntRange(0, 6).Draw(t, "events") {
 			at := drawTime(t, "event")
@@ -39,7 +39,7 @@ func TestChartIsValidForAnyTimes(t *testing.T) {
 			}
 			events = append(events, estate.Event{Seq: int64(i), Time: *at, ToState: rapid.SampledFrom(account.States()).Draw(t, "state")})
 		}
-		for _, c := range []*chart{lifeOf(r, s, events, now), checksOf(r, now)} {
+		for _, c := range []*chart{lifeOf(r, events, now), checksOf(r, now)} {
 			if c != nil {
 				checkChart(t, c)
 			}
@@ -94,7 +94,7 @@ func checkChart(t *rapid.T, c *chart) {
 func TestPasswordLifeChart(t *testing.T) {
 	m := pagetest.Mount(t, "m", nil, pagetest.OK("gl"))
 	r := row{Status: &m.Statuses[0], mount: &m}
-	c := lifeOf(r, parseDetails(r.Status), shortHistory(), now)
+	c := lifeOf(r, shortHistory(), now)
 	var words []string
 	for _, p := range c.Pins {
 		words = append(words, p.Word)
@@ -127,7 +127,7 @@ func TestPasswordLifeCaption(t *testing.T) {
 		"set at expiry":  {&soon, &soon, "The password expires in 10 days."},
 		"nothing at all": {nil, nil, "The expiry date of this password is unknown."},
 	} {
-		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry}}, details{PasswordSet: tt.set}, now); got != tt.want {
+		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry, PasswordSet: tt.set}}, now); got != tt.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}

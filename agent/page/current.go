@@ -15,49 +15,31 @@ func loginWorks(r row) bool {
 	return r.State == account.StateOK || r.State == account.StateLimited || r.State == account.StateExpiring
 }
 
-// A passwordFault is the reason why a password does not last until its expiry date. Its value is shown in place of that date.
-type passwordFault string
-
-const (
-	noPasswordFault    passwordFault = ""
-	passwordExpired    passwordFault = "already expired"
-	passwordMustChange passwordFault = "must be changed now"
-	passwordRefused    passwordFault = "password does not work"
-	passwordUnknown    passwordFault = "current password unknown"
-)
-
-// passwordFaultOf returns why the expiry date does not apply. A date in the past always applies.
-func passwordFaultOf(r row, now time.Time) passwordFault {
-	if r.Access == account.AccessToken || r.Expiry != nil && !now.Before(*r.Expiry) {
-		return noPasswordFault
+// faultWords returns the words that are shown in place of an expiry date that does not apply.
+func faultWords(fault estate.PasswordFault) string {
+	switch fault {
+	case estate.PasswordExpired:
+		return "already expired"
+	case estate.PasswordMustChange:
+		return "must be changed now"
+	case estate.PasswordUnusable:
+		return "password does not work"
+	case estate.PasswordUnknown:
+		return "current password unknown"
+	case estate.NoPasswordFault:
 	}
-	switch r.Reason { //nolint:exhaustive // the others say nothing about the password
-	case account.ReasonExpired, account.ReasonRefusedPastAge:
-		return passwordExpired
-	case account.ReasonMustChange:
-		return passwordMustChange
-	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser, account.ReasonPasswordsEnded,
-		account.ReasonPasswordTrouble:
-		return passwordRefused
-	case account.ReasonUnresolved, account.ReasonUnsettled:
-		return passwordUnknown
-	case account.ReasonLocked, account.ReasonInactive: // these hide an expiry that the directory shows too
-		if r.Directory != "" && parseDetails(r.Status).View["expired"] == true {
-			return passwordExpired
-		}
-	}
-	return noPasswordFault
+	return ""
 }
 
-// passwordEnd returns the time by which passwords are sorted and counted: the expiry date, now if Oracle has ended the password before
-// that date, or nil if there is no date that applies.
+// passwordEnd returns the time by which passwords are sorted: the expiry date, now if Oracle has ended the password before that date, or
+// nil if there is no date that applies.
 func passwordEnd(r row, now time.Time) *time.Time {
-	switch passwordFaultOf(r, now) {
-	case noPasswordFault:
+	switch r.PasswordFault(now) {
+	case estate.NoPasswordFault:
 		return r.Expiry
-	case passwordExpired, passwordMustChange:
+	case estate.PasswordExpired, estate.PasswordMustChange:
 		return new(now)
-	case passwordRefused, passwordUnknown:
+	case estate.PasswordUnusable, estate.PasswordUnknown:
 	}
 	return nil
 }

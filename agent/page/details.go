@@ -12,15 +12,12 @@ import (
 
 // details holds the status fields that only an integration's own page needs.
 type details struct {
-	PasswordSet *time.Time        `json:"password_set_time"`
-	SetBy       string            `json:"password_set_source"`
-	HeldSince   *time.Time        `json:"held_since"`
-	Excess      *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
-	Checklist   map[string]string `json:"checklist"`
-	View        map[string]any    `json:"directory_view"`
-	Usage       *usage            `json:"usage"`
-	Rules       *rules            `json:"rules"`
-	Standby     json.RawMessage   `json:"standby"`
+	HeldSince *time.Time        `json:"held_since"`
+	Excess    *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
+	Checklist map[string]string `json:"checklist"`
+	View      map[string]any    `json:"directory_view"`
+	Usage     *usage            `json:"usage"`
+	Standby   json.RawMessage   `json:"standby"`
 }
 
 type usage struct {
@@ -28,14 +25,6 @@ type usage struct {
 	Reads    int        `json:"reads_24h"`
 	Readers  int        `json:"readers_24h"`
 	Since    *time.Time `json:"since"`
-}
-
-// rules holds the password rules from which the engine computes expiry dates.
-type rules struct {
-	MaxAge    int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
-	Warning   int64  `json:"expiry_warning"`   // in seconds
-	LockAfter *int   `json:"lock_threshold"`
-	Source    string `json:"source"` // policy or directory
 }
 
 // parseDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
@@ -46,11 +35,11 @@ func parseDetails(status *estate.Status) details {
 }
 
 // warnFrom returns the time at which the engine starts to warn of the expiry, or nil if that is unknown.
-func (s details) warnFrom(expiry *time.Time) *time.Time {
-	if expiry == nil || s.Rules == nil || s.Rules.Warning <= 0 {
+func warnFrom(r row, expiry *time.Time) *time.Time {
+	if expiry == nil || r.Rules.Warning == nil || *r.Rules.Warning <= 0 {
 		return nil
 	}
-	from := expiry.Add(-time.Duration(s.Rules.Warning) * time.Second)
+	from := expiry.Add(-time.Duration(*r.Rules.Warning) * time.Second)
 	return &from
 }
 

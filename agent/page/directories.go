@@ -13,18 +13,22 @@ import (
 func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, inTrouble int) {
 	for _, m := range mounts {
 		for _, d := range m.mount.Directories {
-			severity := directoryTone(d.Standing())
-			_, failure := estate.ParseRotationError(d.RotationError)
+			severity := d.Severity()
+			message, action := d.Advice()
 			view := directoryLine{
-				Mark: mark{Tone: severity, Word: directoryWord(d.Standing()), Says: string(severity)}, Name: d.Name, Mount: m.Path,
-				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), diagnosis: diagnosisOf(d.Message, d.Action, d.Warnings),
-				RotationError: cmp.Or(failure, d.RotationError), LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
-				Stale: m.Stale,
+				Mark: mark{Tone: toneOf("", severity), Word: directoryWord(d.Standing()), Says: string(severity)}, Name: d.Name, Mount: m.Path,
+				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), diagnosis: diagnosisOf(message, action, d.Warnings),
+				LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
+				Stale: m.Stale, Trouble: estate.Trouble(severity),
+			}
+			if d.Standing() != estate.DirectoryRotationFailed { // otherwise the message has the error
+				_, failure := estate.ParseRotationError(d.RotationError)
+				view.RotationError = cmp.Or(failure, d.RotationError)
 			}
 			if d.Phase != "" && d.Phase != account.PhaseIdle {
 				view.Rotation = phaseWords(d.Phase)
 			}
-			if view.Trouble() {
+			if view.Trouble {
 				inTrouble++
 			}
 			lines = append(lines, view)
@@ -41,9 +45,5 @@ type directoryLine struct {
 	Rotation, RotationError string // both empty unless a rotation is in progress or has failed
 	LastSuccess, HeldSince  moment
 	Stale                   string
-}
-
-// Trouble reports whether the directory needs attention.
-func (d directoryLine) Trouble() bool {
-	return d.Mark.Tone == toneCritical || d.Mark.Tone == toneWarning
+	Trouble                 bool
 }

@@ -15,14 +15,16 @@ func newPanel(title string, facts ...fact) panel {
 	return panel{Title: title, Facts: known}
 }
 
-func credentialFacts(r row, s details, now time.Time) panel {
+func credentialFacts(r row, now time.Time) panel {
 	if r.Access == account.AccessToken {
 		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
 	e := expiryOf(r, now)
-	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: s.agedWords()}
+	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: agedWords(r.Rules)}
 	if !e.At.Known {
 		expires.Text, expires.Note = e.Word, ""
+	} else if r.OutlivesMaxAge() {
+		expires.Term, expires.Note = "Maximum age", "Oracle does not expire this password."
 	}
 	version := ""
 	if r.Version > 0 {
@@ -30,18 +32,18 @@ func credentialFacts(r row, s details, now time.Time) panel {
 	}
 	return newPanel("Password",
 		expires,
-		fact{Term: "Set", At: momentOf(s.PasswordSet, now), Note: sourceWords(s.SetBy)},
+		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: sourceWords(r.SetSource)},
 		fact{Term: "Version", Text: version},
 		fact{Term: "Policy", Text: r.Policy, Code: true},
 	)
 }
 
 // agedWords describes the maximum password age and its source.
-func (s details) agedWords() string {
-	if s.Rules == nil || s.Rules.MaxAge <= 0 {
+func agedWords(rules estate.Rules) string {
+	if rules.MaxAge <= 0 {
 		return ""
 	}
-	return fmt.Sprintf("at an age of %s, from the %s", span(time.Duration(s.Rules.MaxAge)*time.Second), s.Rules.Source)
+	return fmt.Sprintf("at an age of %s, from the %s", span(time.Duration(rules.MaxAge)*time.Second), rules.Source)
 }
 
 // sourceWords describes the source of password_set_time.

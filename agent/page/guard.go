@@ -22,13 +22,12 @@ const (
 	guardFree
 )
 
-// guardRank returns the lockout guard's state as a sort key. It compares r.HeldUntil with now, because r.Held can be stale: the engine
-// sends no new status when a hold expires.
+// guardRank returns the lockout guard's state as a sort key.
 func guardRank(r row, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:
 		return guardWaits
-	case r.Held && now.Before(*r.HeldUntil):
+	case r.HeldAt(now):
 		return guardHolds
 	case r.Refused > 0 || r.Foreign != nil && *r.Foreign > 0:
 		return guardCounts

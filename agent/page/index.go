@@ -157,7 +157,7 @@ func countRows(all []row, match func(row) bool) int {
 func nextExpiry(all []row, now time.Time) *line {
 	var next *row
 	for i, r := range all {
-		if end := passwordEnd(r, now); end != nil && now.Before(*end) && (next == nil || end.Before(*next.Expiry)) {
+		if end := passwordEnd(r, now); end != nil && now.Before(*end) && !r.OutlivesMaxAge() && (next == nil || end.Before(*next.Expiry)) {
 			next = &all[i]
 		}
 	}

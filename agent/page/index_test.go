@@ -79,7 +79,7 @@ func TestUnreachablePodIsOneProblem(t *testing.T) {
 func TestProblemsAreOrderedByUrgency(t *testing.T) {
 	v := indexViewOf(snapshotOf(pagetest.Mount(t, "m", []fields{
 		pagetest.Directory("fine"), pagetest.Directory("asleep").With(fields{"state": "unreachable"}),
-		pagetest.Directory("refused").With(fields{"state": "rejected"}),
+		pagetest.Directory("refused").With(fields{"state": "rejected"}), pagetest.Directory("unresolved").With(fields{"rotation_phase": "unresolved"}),
 		pagetest.Directory("failed").With(fields{"last_rotation_error": "x: y"}), pagetest.Directory("new").With(fields{"state": "unchecked"}),
 	},
 		pagetest.OK("fine"),
@@ -98,7 +98,7 @@ func TestProblemsAreOrderedByUrgency(t *testing.T) {
 			got = append(got, each.Item.Name)
 		}
 	}
-	if want := "directory refused, sooner, later, directory asleep, directory failed, warned, unproved"; strings.Join(got, ", ") != want {
+	if want := "directory unresolved, sooner, later, directory asleep, directory refused, directory failed, warned, unproved"; strings.Join(got, ", ") != want {
 		t.Errorf("got %s", strings.Join(got, ", "))
 	}
 }

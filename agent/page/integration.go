@@ -60,8 +60,8 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	v := integrationView{
 		Frame: f, Line: lineOf(r, now), Account: accountOf(r, s, now), Now: momentAt(now, now),
 		Mount: mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
-		Life:  lifeOf(r, s, p.events, now), Checks: checksOf(r, now),
-		Facts:   []panel{credentialFacts(r, s, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
+		Life:  lifeOf(r, p.events, now), Checks: checksOf(r, now),
+		Facts:   []panel{credentialFacts(r, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
 		History: eventLines(p.events, now), NoPassword: r.Access == account.AccessToken,
 		Read: r.vault().Read("status/" + r.Name),
 	}
@@ -127,7 +127,7 @@ func standbyOf(r row, s details, now time.Time) *accountCard {
 	extra := parseDetails(&status)
 	a := accountOf(other, extra, now)
 	a.Action.Plain = r.Action != ""
-	a.Facts = slices.Concat(credentialFacts(other, extra, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
+	a.Facts = slices.Concat(credentialFacts(other, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }
 

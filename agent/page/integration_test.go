@@ -124,9 +124,9 @@ func TestHistoryErrorLeavesOtherSections(t *testing.T) {
 // A newer engine may send a field with another type. The rest of the page still renders.
 func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 	for name, raw := range map[string]string{
-		"nothing": ``, "no object": `[]`, "a list instead of a map": `{"checklist":[1],"password_set_source":"engine"}`,
-		"a number instead of a string": `{"directory_view":{"locked":1,"observed_time":7},"password_set_source":"engine"}`,
-		"a string as standby":          `{"standby":"none","password_set_source":"engine"}`, "an empty standby": `{"standby":null}`,
+		"nothing": ``, "no object": `[]`, "a list instead of a map": `{"checklist":[1],"excess_modules":["FA"]}`,
+		"a number instead of a string": `{"directory_view":{"locked":1,"observed_time":7},"excess_modules":["FA"]}`,
+		"a string as standby":          `{"standby":"none","excess_modules":["FA"]}`, "an empty standby": `{"standby":null}`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthy(t)
@@ -137,7 +137,7 @@ func TestFieldsOfUnexpectedTypeAreSkipped(t *testing.T) {
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {
 				t.Errorf("the facts are %q", facts)
 			}
-			if strings.Contains(raw, "source") && !strings.Contains(raw, "[1]") && len(parseDetails(status).SetBy) == 0 {
+			if strings.Contains(raw, "excess") && parseDetails(status).Excess == nil {
 				t.Error("what could be read is gone, too")
 			}
 		})

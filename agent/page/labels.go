@@ -6,7 +6,6 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // tone selects a colour and an icon. For accessibility, it is always accompanied by text.
@@ -55,6 +54,8 @@ func badgeOf(r row) mark {
 		m.Word = word
 	} else if r.State == account.StateOK && needsAttention(r) {
 		m.Word = "Needs attention"
+	} else if r.Reason == account.ReasonExpiring && r.OutlivesMaxAge() {
+		m.Word = "Near maximum age"
 	}
 	return m
 }
@@ -183,19 +184,6 @@ func directoryWord(s account.DirectoryState) string {
 	default:
 		return humanize(string(s))
 	}
-}
-
-func directoryTone(s account.DirectoryState) tone {
-	switch s {
-	case account.DirectoryOK:
-		return toneOK
-	case account.DirectoryHeld, account.DirectoryRejected, estate.DirectoryUnresolved:
-		return toneCritical
-	case account.DirectoryForbidden, account.DirectoryUnreachable, estate.DirectoryRotationFailed:
-		return toneWarning
-	case account.DirectoryUnchecked:
-	}
-	return toneUnknown
 }
 
 func directoryTypeWords(kind string) string {

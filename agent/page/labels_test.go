@@ -59,14 +59,6 @@ func TestEveryEnumValueHasTextOrTone(t *testing.T) {
 			t.Errorf("the confidence %s has no words", c)
 		}
 	}
-	for state, want := range map[account.DirectoryState]tone{
-		account.DirectoryOK: toneOK, account.DirectoryHeld: toneCritical, account.DirectoryRejected: toneCritical,
-		account.DirectoryForbidden: toneWarning, account.DirectoryUnreachable: toneWarning, account.DirectoryUnchecked: toneUnknown, "of tomorrow": toneUnknown,
-	} {
-		if got := directoryTone(state); got != want {
-			t.Errorf("a directory that is %s is %s", state, got)
-		}
-	}
 }
 
 func TestHumanize(t *testing.T) {

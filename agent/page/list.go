@@ -164,7 +164,7 @@ func severityOptions(q query) []option {
 		{Word: "any severity", Chosen: q.Severity == ""},
 		{Value: severityAttention, Word: "critical or warning", Chosen: q.Severity == severityAttention},
 	}
-	for _, s := range severities() {
+	for _, s := range estate.Severities() {
 		options = append(options, option{Value: string(s), Word: string(s), Chosen: q.Severity == string(s)})
 	}
 	return options

@@ -158,14 +158,7 @@ func needsAttention(r row) bool {
 }
 
 // severityOf returns r's severity, or unknown if the agent does not recognize it.
-func severityOf(r row) account.Severity {
-	switch r.Severity {
-	case account.SeverityCritical, account.SeverityWarning, account.SeverityOK:
-		return r.Severity
-	case account.SeverityUnknown:
-	}
-	return account.SeverityUnknown
-}
+func severityOf(r row) account.Severity { return estate.KnownSeverity(r.Severity) }
 
 // order returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
 func (q query) order(now time.Time) func(a, z row) int {
@@ -221,26 +214,7 @@ func (q query) compareTimes(a, z *time.Time) int {
 
 // urgency compares rows by severity, the worst first, and then by expiry.
 func urgency(a, z row) int {
-	return cmp.Or(severityRank(a.Severity)-severityRank(z.Severity), estate.CompareTimes(a.Expiry, z.Expiry))
-}
-
-// severities returns the severities from worst to best.
-func severities() [4]account.Severity {
-	return [...]account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
-}
-
-// severityRank returns the index of s in severities. It uses a switch because sorting a large list calls it about 100,000 times.
-func severityRank(s account.Severity) int {
-	switch s {
-	case account.SeverityCritical:
-		return 0
-	case account.SeverityWarning:
-		return 1
-	case account.SeverityUnknown:
-	case account.SeverityOK:
-		return 3
-	}
-	return 2
+	return cmp.Or(estate.CompareSeverities(z.Severity, a.Severity), estate.CompareTimes(a.Expiry, z.Expiry))
 }
 
 // stateRank returns the index of s in account.States. An unrecognized state sorts first.

@@ -258,14 +258,3 @@ func TestStateRankFollowsAccountStates(t *testing.T) {
 		t.Error("a state that is not known hides behind those that are")
 	}
 }
-
-func TestSeverityRank(t *testing.T) {
-	for place, s := range severities() {
-		if severityRank(s) != place {
-			t.Errorf("%s has the rank %d", s, severityRank(s))
-		}
-	}
-	if severityRank("of tomorrow") != severityRank(account.SeverityUnknown) {
-		t.Error("a severity that is not known is not unknown")
-	}
-}

@@ -16,11 +16,7 @@ type signerLine struct {
 	EndsTone          tone
 	Users             int // the number of integrations that use the signer
 	Stale             string
-}
-
-// Trouble reports whether the signer needs attention.
-func (s signerLine) Trouble() bool {
-	return s.Mark.Tone == toneCritical || s.Mark.Tone == toneWarning
+	Trouble           bool
 }
 
 // signersOf returns the signers of all mounts, the worst first, and the number that have a problem.
@@ -43,11 +39,12 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				Mark: mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)}, Name: s.Name, Mount: m.Path,
 				Host: hostOf(s.URL), LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),
 				EndsTone: toneQuiet, Users: users[s.Name], Stale: m.Stale, diagnosis: diagnosisOf(s.Message, s.Action, s.Warnings),
+				Trouble: estate.Trouble(severity),
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				view.EndsTone = view.Mark.Tone
 			}
-			if view.Trouble() {
+			if view.Trouble {
 				inTrouble++
 			}
 			lines = append(lines, view)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // moment holds a time in all the formats that templates use.
@@ -94,8 +95,8 @@ func expiryOf(r row, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}
 	}
-	if fault := passwordFaultOf(r, now); fault != noPasswordFault {
-		return expiry{Word: string(fault), Tone: toneOf(r.State, severityOf(r))}
+	if fault := r.PasswordFault(now); fault != estate.NoPasswordFault {
+		return expiry{Word: faultWords(fault), Tone: toneOf(r.State, severityOf(r))}
 	}
 	if r.Expiry == nil || r.Expiry.IsZero() {
 		return expiry{Word: "date unknown", Tone: toneQuiet}
@@ -107,6 +108,8 @@ func expiryOf(r row, now time.Time) expiry {
 		e.Word, e.Tone = "past its maximum age", toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical
+	case r.OutlivesMaxAge():
+		e.Word = "none; maximum age " + e.Word
 	case e.Days >= 0 && e.Days < 2*365 && e.Days > 1:
 		e.Word = "in " + count(e.Days, "day", "days")
 	}

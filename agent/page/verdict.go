@@ -30,6 +30,9 @@ func verdictWords(r row) string {
 		if r.Severity == account.SeverityCritical {
 			return "The password is past its expiry date, but still works."
 		}
+		if r.OutlivesMaxAge() {
+			return "The password reaches its maximum age soon, but Oracle does not expire it."
+		}
 		return "The password expires soon."
 	case account.StateOK:
 		if r.Severity != account.SeverityOK {

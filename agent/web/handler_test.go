@@ -169,8 +169,8 @@ func TestReportKeepsEngineFields(t *testing.T) {
 				{Name: "b\"<", Raw: []byte(`{}`)},
 				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // Raw is three days old
 			},
-			Directories: []estate.Directory{{Name: "idm", Raw: []byte(`{"type": "fusion"}`)}},
-			Signers:     []estate.Signer{{Name: "fin", Raw: []byte(`{"state": "ok"}`)}},
+			Directories: []estate.Directory{{Name: "idm", State: account.DirectoryHeld, Raw: []byte(`{"type": "fusion"}`)}},
+			Signers:     []estate.Signer{{Name: "fin", State: account.SignerOK, Raw: []byte(`{"state": "ok"}`)}},
 			Access:      map[account.Access]int{account.AccessBoth: 3}, PasswordEnd: &ends,
 		},
 		{Path: "n", Fault: "sealed"},
@@ -182,11 +182,11 @@ func TestReportKeepsEngineFields(t *testing.T) {
 	want := `{"schema":"oracle-financials.report/v1","generated_time":"2026-11-23T08:00:00Z","mounts":[` +
 		`{"mount":"team/m","up":true,"sweep_fault":"denied","revision":"r-1","version":"v1","generated_time":"2026-11-23T07:59:59Z",` +
 		`"sweep":{"last_started_time":"2026-11-23T07:59:30Z","lag_seconds":3,"due":1},"counts":{"ok":1},` +
-		`"directories":[{"mount":"team/m","name":"idm","type":"fusion"}],` +
-		`"signers":[{"mount":"team/m","name":"fin","state":"ok"}],"access":{"both":3},"password_end_time":"2027-03-31T00:00:00Z"},` +
+		`"directories":[{"mount":"team/m","name":"idm","severity":"warning","type":"fusion"}],` +
+		`"signers":[{"mount":"team/m","name":"fin","severity":"ok","state":"ok"}],"access":{"both":3},"password_end_time":"2027-03-31T00:00:00Z"},` +
 		`{"mount":"n","up":false,"fault":"sealed","directories":[],"signers":[]}],` +
 		`"integrations":[{"mount":"team/m","name":"a","of_a_newer_engine":{"x":[1.50]},"state":"ok"},` +
-		`{"mount":"team/m","name":"b\"\u003c"},{"days_until_expiry":6,"mount":"team/m","name":"c"}]}`
+		`{"mount":"team/m","name":"b\"\u003c"},{"days_until_expiry":6,"mount":"team/m","name":"c"}],"notifications":{"receivers":[]}}`
 	got := answer.Body.String()
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -201,6 +201,19 @@ func TestEmptyReportHasEmptyLists(t *testing.T) {
 	got := send(handler(&fakeAgent{}), "GET", "/api/v1/report").Body.String()
 	if !strings.Contains(got, `"mounts":[],"integrations":[]`) {
 		t.Errorf("got %s", got)
+	}
+}
+
+func TestReportShowsFailingNotifications(t *testing.T) {
+	t.Parallel()
+	since := time.Date(2026, 11, 23, 9, 0, 0, 5, time.FixedZone("CET", 3600))
+	snapshot := estate.Snapshot{Notifications: &estate.Notifications{
+		Receivers: []estate.Receiver{{Name: "mail", Waiting: 2, FailingSince: since, Fault: "refused"}, {Name: "pager"}}, StateFault: "disk full",
+	}}
+	want := `"notifications":{"receivers":[{"name":"mail","waiting":2,"failing_since":"2026-11-23T08:00:00Z","fault":"refused"},` +
+		`{"name":"pager","waiting":0}],"state_fault":"disk full"}}`
+	if got := send(handler(&fakeAgent{snapshot: snapshot}), "GET", "/api/v1/report").Body.String(); !strings.HasSuffix(got, want) {
+		t.Errorf("got %s, want it to end with %s", got, want)
 	}
 }
 

@@ -22,6 +22,8 @@ type reportBody struct {
 	Generated    time.Time       `json:"generated_time"`
 	Mounts       []reportedMount `json:"mounts"`
 	Integrations []row           `json:"integrations"`
+
+	Notifications estate.Notifications `json:"notifications"`
 }
 
 // reportedMount is one mount in the report. Unknown values are omitted.
@@ -59,6 +61,7 @@ func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 func encode(snapshot estate.Snapshot) ([]byte, error) {
 	body := reportBody{
 		Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}, Integrations: []row{},
+		Notifications: reportedNotifications(snapshot.Notifications),
 	}
 	for _, mount := range snapshot.Mounts {
 		m := reportedMount{
@@ -73,13 +76,16 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			if err != nil {
 				return nil, err
 			}
+			fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
 			m.Directories = append(m.Directories, fields)
 		}
+		severities := mount.SignerSeverities(snapshot.Taken)
 		for _, signer := range mount.Signers {
 			fields, err := newRow(mount.Path, signer.Name, signer.Raw)
 			if err != nil {
 				return nil, err
 			}
+			fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
 			m.Signers = append(m.Signers, fields)
 		}
 		for _, status := range mount.Statuses {
@@ -90,11 +96,28 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			if status.Expiry != nil { // the cached number of days may be stale, because the engine resends only statuses that changed
 				fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, snapshot.Taken)))
 			}
+			if status.Held {
+				fields["held"] = json.RawMessage(strconv.FormatBool(status.HeldAt(snapshot.Taken)))
+			}
 			body.Integrations = append(body.Integrations, fields)
 		}
 		body.Mounts = append(body.Mounts, m)
 	}
 	return json.Marshal(body)
+}
+
+// reportedNotifications returns a copy of n whose list is never nil, and whose times have the form of the report's other times.
+func reportedNotifications(n *estate.Notifications) estate.Notifications {
+	reported := estate.Notifications{Receivers: []estate.Receiver{}}
+	if n == nil {
+		return reported
+	}
+	reported.StateFault = n.StateFault
+	for _, receiver := range n.Receivers {
+		receiver.FailingSince = receiver.FailingSince.UTC().Truncate(time.Second)
+		reported.Receivers = append(reported.Receivers, receiver)
+	}
+	return reported
 }
 
 // newRow builds a row from the engine's raw JSON. This preserves fields that a newer engine sends and this agent does not know.

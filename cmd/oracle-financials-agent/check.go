@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
@@ -38,6 +39,8 @@ integration is critical.
 ` + selectionHelp + `
 
 --all checks every integration, even if its check is not due. To run only due checks, use sweep.
+Unless you give exact names, it also shows each directory and signer in trouble, which does not
+change the exit code.
 The command stops after 15m, or after the time in --timeout.` + statusCodeHelp,
 		Example: `  oracle-financials-agent check gl-prod
   oracle-financials-agent check gl-prod ap-prod --timeout 90s
@@ -100,7 +103,12 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	if selection.OnlyNames() {
-		shown = c.detailed(ctx, shown)
+		return c.show(c.detailed(ctx, shown))
+	}
+	// The checks have asked the directories and signers, so their states from before are outdated.
+	shown.Services = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts)).Services
+	if !selection.All {
+		shown.Services = usedBy(selected.Statuses, shown.Services)
 	}
 	return c.show(shown)
 }

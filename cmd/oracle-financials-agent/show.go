@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -15,7 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// estateOfMounts returns the statuses of all mounts, and a fault for each mount that is down.
+// estateOfMounts returns the statuses of all mounts, their directories and signers in trouble, and a fault for each mount that is down.
 func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, mount := range mounts {
@@ -23,21 +24,29 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.Fault})
 		}
 		shown.Statuses = append(shown.Statuses, mount.Statuses...)
+		shown.Services = append(shown.Services, mount.ServicesInTrouble(shown.Now)...)
 	}
+	slices.SortStableFunc(shown.Services, func(a, z estate.Service) int { return estate.CompareSeverities(z.Severity, a.Severity) })
 	return shown
 }
 
 // readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
-// result may be empty.
+// result may be empty. Without it, the result has only the directories and signers that the selected integrations use.
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
 	shown = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
 	if !selection.All {
 		shown.Statuses, err = selection.Select(shown.Statuses)
+		shown.Services = usedBy(shown.Statuses, shown.Services)
 	}
 	if errors.Is(err, fleet.ErrEmpty) && len(shown.Faults) > 0 {
 		return shown, nil // the faults explain why nothing matched
 	}
 	return shown, err
+}
+
+// usedBy removes the services that none of the integrations uses.
+func usedBy(statuses []estate.Status, services []estate.Service) []estate.Service {
+	return slices.DeleteFunc(services, func(s estate.Service) bool { return !slices.ContainsFunc(statuses, s.Serves) })
 }
 
 // estateOfAnswers splits the answers into statuses and failed requests, for printing.

@@ -34,6 +34,9 @@ Without a selection, it prints a table of all integrations in the configured mou
 If you give names, it prints about ten lines for each: the user, the pod, the state and its cause,
 what to do, the expiry, the last and the next check, and any warnings. --output json has all fields.
 
+Unless you give names, it also explains each directory and signer in trouble, and counts it like an
+integration for the exit code. A selection limits them to those that its integrations use.
+
 ` + selectionHelp + `
 
 The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
@@ -58,6 +61,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 				if err != nil {
 					return err
 				}
+				shown.CountServices = len(args) == 0
 				return c.show(shown)
 			}
 			names, err := c.names(ctx, args)

@@ -32,7 +32,8 @@ like, because it skips everything that is not due. The engine also starts sweeps
 one is running, the command waits for it.
 
 The output lists the rotations, the skipped integrations, and the checks that found a problem. The
-exit code describes all integrations after the sweep, including those that were not due.
+exit code describes all integrations after the sweep, including those that were not due. A
+directory or signer in trouble is shown, but does not change the exit code; status counts it.
 
 The command stops waiting after 15m, or after the time in --timeout. Checks and rotations that have
 started then continue in Vault.` + statusCodeHelp,

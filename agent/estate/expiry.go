@@ -1,0 +1,59 @@
+package estate
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
+func (s Status) OutlivesMaxAge() bool {
+	return s.Reason == account.ReasonPastMaxAge || s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
+}
+
+// PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
+func (s Status) PastMaxAge(now time.Time) bool {
+	return s.OutlivesMaxAge() && s.Expiry != nil && !now.Before(*s.Expiry)
+}
+
+// A PasswordFault is the reason why a password does not last until its expiry date.
+type PasswordFault int
+
+// The results of Status.PasswordFault.
+const (
+	NoPasswordFault    PasswordFault = iota
+	PasswordExpired                  // Oracle expired it early
+	PasswordMustChange               // Oracle requires a new one
+	PasswordUnusable                 // it was replaced, its user is gone, or password logins have ended
+	PasswordUnknown                  // it is not known which password is current
+)
+
+// PasswordFault returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
+// expired, replaced or turned off early. A date in the past always applies.
+func (s Status) PasswordFault(now time.Time) PasswordFault {
+	if s.Access == account.AccessToken || s.Expiry != nil && !now.Before(*s.Expiry) {
+		return NoPasswordFault
+	}
+	if s.State == account.StateExpired && s.Reason != account.ReasonCertificateExpired {
+		return PasswordExpired
+	}
+	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
+	case account.ReasonMustChange:
+		return PasswordMustChange
+	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser, account.ReasonPasswordsEnded,
+		account.ReasonPasswordTrouble:
+		return PasswordUnusable
+	case account.ReasonUnresolved, account.ReasonUnsettled:
+		return PasswordUnknown
+	case account.ReasonLocked, account.ReasonInactive: // these hide an expiry that the directory shows too
+		if s.View.Expired {
+			return PasswordExpired
+		}
+	}
+	return NoPasswordFault
+}
+
+// ExpiryMisleads reports whether Expiry lies ahead although the status shows that the password is already out of use.
+func (s Status) ExpiryMisleads(now time.Time) bool {
+	return s.Expiry != nil && s.PasswordFault(now) != NoPasswordFault
+}

@@ -1,0 +1,65 @@
+package estate
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// ServiceKind says whether a Service is a directory or a signer.
+type ServiceKind string
+
+// The kinds of services.
+const (
+	KindDirectory ServiceKind = "directory"
+	KindSigner    ServiceKind = "signer"
+)
+
+// Service is the verdict on a directory or a signer.
+type Service struct {
+	Mount    string           `json:"mount"`
+	Kind     ServiceKind      `json:"kind"`
+	Name     string           `json:"name"`
+	State    string           `json:"state"` // the result of Standing
+	Severity account.Severity `json:"severity"`
+	Message  string           `json:"message"`
+	Action   string           `json:"action,omitempty"` // the repair as a shell command
+}
+
+// Path returns the service's path within its mount, such as directories/domain.
+func (s Service) Path() string {
+	if s.Kind == KindSigner {
+		return "signers/" + s.Name
+	}
+	return "directories/" + s.Name
+}
+
+// Serves reports whether the integration uses the service.
+func (s Service) Serves(status Status) bool {
+	if s.Kind == KindSigner {
+		return status.Mount == s.Mount && status.Token != nil && status.Token.Signer == s.Name
+	}
+	return status.Mount == s.Mount && status.Directory == s.Name
+}
+
+// ServicesInTrouble returns the mount's signers and directories that need attention.
+func (m Mount) ServicesInTrouble(now time.Time) []Service {
+	var services []Service
+	severities := m.SignerSeverities(now)
+	for _, s := range m.Signers {
+		if severity := severities[s.Name]; Trouble(severity) {
+			services = append(services, Service{
+				Mount: m.Path, Kind: KindSigner, Name: s.Name, State: string(s.Standing(now)), Severity: severity, Message: s.Message, Action: s.Action,
+			})
+		}
+	}
+	for _, d := range m.Directories {
+		if severity := d.Severity(); Trouble(severity) {
+			message, action := d.Advice()
+			services = append(services, Service{
+				Mount: m.Path, Kind: KindDirectory, Name: d.Name, State: string(d.Standing()), Severity: severity, Message: message, Action: action,
+			})
+		}
+	}
+	return services
+}
