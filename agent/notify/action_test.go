@@ -67,7 +67,7 @@ func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 		"never rotated":        {func(s *estate.Status) { s.Directory = "idm" }, store},
 		"rotated before":       {func(s *estate.Status) { s.Directory, s.LastRotation = "idm", new(start) }, rotate},
 		"copies are in use":    {func(s *estate.Status) { s.Directory, s.LastRotation, s.AutoRotate = "idm", new(start), new(false) }, store},
-		"a rotation in time":   {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(day)) }, ""},
+		"a rotation in time":   {func(s *estate.Status) { s.Expiry, s.NextRotation = new(start.Add(day)), new(start.Add(time.Hour)) }, ""},
 		"a rotation too late":  {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
 		"the engine has a say": {func(s *estate.Status) { s.State, s.Action = expiring, "the engine's" }, "the engine's"},
 	} {

@@ -14,10 +14,12 @@ import (
 // announce adds the message for a new or changed incident.
 func (p *planner) announce(i Incident) {
 	i.Text = p.givesWay(i) + i.Text
-	e := p.openEntry(i, baseID(i, p.now))
-	e.Affected = affectedBy(i, p.ledger.Entries[i.Key])
+	before, e := p.ledger.Entries[i.Key], p.openEntry(i, p.baseID(i))
+	e.Affected = affectedBy(i, before)
 	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
+	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)
+	m.Was = e.replacedAlert(before)
+	p.messages = append(p.messages, m)
 }
 
 // openEntry returns the ledger entry for an incident that is being announced.
@@ -41,16 +43,11 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 		e.Since = p.now
 	}
 	e.Resolved = false
-	e.Repeats = 0
 	e.Group = ""
 	e.Own = false
 	e.Members = nil
 	e.Day = ""
-	// Alertmanager treats each severity as a separate alert. If the severity has changed, end the alert with the old severity.
-	if was := before.alert(); before.hasOwnAlert() && was.Kind == receiver.Trouble && was != e.alert() {
-		e.Ended = before.withEnding(was, p.now)
-	}
-	e.Ended = e.recentlyEnded(p.now, e.alert())
+	e.Ended = e.endedAfter(before, p.now)
 	return e
 }
 
@@ -83,7 +80,7 @@ func (p *planner) announceGroup(all []Incident) {
 func (p *planner) join(group string, all []Incident) {
 	for _, i := range all {
 		own := p.ledger.Entries[i.Key].hasOwnAlert()
-		member := p.openEntry(i, baseID(i, p.now))
+		member := p.openEntry(i, p.baseID(i))
 		member.Group, member.Own = group, own
 		if !own {
 			member.Thread = p.ledger.Entries[group].thread()
@@ -114,18 +111,19 @@ func mergeIncidents(all []Incident) Incident {
 // repeat adds a reminder for an open incident.
 func (p *planner) repeat(i Incident) {
 	e := p.ledger.Entries[i.Key]
-	e.Repeats++
+	if e.continuedBy(i) {
+		i.Title = e.Title
+	}
 	e.At, e.Title = p.now, i.Title
 	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Reminder, e.reminderID(), e.thread(), p.now))
+	p.messages = append(p.messages, messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now))
 }
 
 // repeatGroup adds a reminder for the remaining members of a group.
 func (p *planner) repeatGroup(key string, e Entry, left []string) {
-	e.Repeats++
 	e.At = p.now
 	p.ledger.Entries[key] = e
-	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, e.reminderID(), e.thread(), p.now))
+	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, p.reminderID(e), e.thread(), p.now))
 }
 
 // groupIncident rebuilds a group's incident from its ledger entry. The keys in left name the members that still have the problem.
@@ -167,15 +165,21 @@ func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	return m
 }
 
-func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
+// reminderID returns the ID of a reminder. It holds the time instead of a count, which would start over if the ledger is lost, because
+// mail servers drop a message whose ID they know. The time is rounded down to the repeat interval, so that two agents mostly agree.
+func (p *planner) reminderID(e Entry) string {
+	return fmt.Sprintf("%s/r%d", e.ID, p.now.Truncate(p.to.RepeatInterval).Unix())
+}
 
 // baseID returns the prefix of an incident's message IDs. For an integration, the prefix contains the sequence number of the engine's
 // event, so that two agents give the same incident the same ID. The prefix also contains the incident's start time, because sequence
 // numbers start over when an integration is deleted and created again.
-func baseID(i Incident, now time.Time) string {
+func (p *planner) baseID(i Incident) string {
+	before := p.ledger.Entries[i.Key]
+	maybeAgain := before.Day != "" && before.Severity == account.SeverityCritical && i.Severity != account.SeverityCritical
 	switch {
-	case i.Event == "":
-		return fmt.Sprintf("%s/%d", i.Key, now.Unix())
+	case i.Event == "", maybeAgain: // a critical reminder may have replaced an earlier announcement of the same event
+		return fmt.Sprintf("%s/%d", i.Key, p.now.Unix())
 	case i.Since.IsZero():
 		return strings.Join([]string{i.Mount, i.Name, i.Event}, "/")
 	}
@@ -240,7 +244,12 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 		}
 		i, active := p.current[key]
 		switch {
-		case e.Resolved, e.Group != "", e.Day != "": // e.Day marks an expiry reminder, which is never resent
+		case e.Resolved, e.Group != "":
+			continue
+		case e.Day != "": // an expiry reminder is resent only if it is critical
+			if m, found := p.openReminderOf(key, e); found && e.Severity == account.SeverityCritical {
+				open = append(open, m)
+			}
 			continue
 		case len(e.Members) > 0:
 			i = p.groupIncident(key, e, p.remaining(key, e))

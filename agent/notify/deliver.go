@@ -155,12 +155,15 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 	if _, partial := errors.AsType[*receiver.PartialError](err); partial {
 		n.count(name, Failed, 1)
 		log.Error("notification not delivered to all recipients, and not tried again", "id", m.ID, "error", err)
-		n.dequeue(name, m.ID)
-		return q.afterSuccess(m.ID)
+		q = q.afterSuccess(m.ID)
+		n.dequeue(name, m.ID, q)
+		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()} // shown until a message reaches every recipient
+		return q
 	}
 	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
+		n.failures[name] = n.failures[name].after(err, time.Now())
 		if shouldLog {
 			log.Warn("notification not delivered, the agent tries again", "id", m.ID, "error", err)
 		}
@@ -170,12 +173,16 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 	if shouldLog {
 		log.Info("notifications are delivered again")
 	}
-	n.dequeue(name, m.ID)
+	n.dequeue(name, m.ID, q)
 	return q
 }
 
-// dequeue removes a message from the pending messages of a receiver. The caller must hold n.mu.
-func (n *Notifier) dequeue(name, id string) {
+// dequeue removes a delivered message from the pending messages of a receiver. The receiver works again if no other message in q has
+// failed. The caller must hold n.mu.
+func (n *Notifier) dequeue(name, id string, q queue) {
+	if len(q.retries) == 0 {
+		delete(n.failures, name)
+	}
 	if box, known := n.state.Receivers[name]; known {
 		n.state.Receivers = maps.Clone(n.state.Receivers)
 		n.state.Receivers[name] = box.without(id)

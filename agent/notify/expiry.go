@@ -9,51 +9,43 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
-// expiryAdvice returns the text and the command of an expiry reminder. Reminders begin before the engine's status mentions the expiry.
-func expiryAdvice(s estate.Status) (text, action string) {
-	text = "The password expires on " + stamp(*s.Expiry) + ". "
-	mount := shell.Mount(s.Mount)
-	switch {
-	case s.State == account.StateExpiring && s.Message != "":
-		return s.Message, s.Action
-	case s.NextRotation != nil && s.NextRotation.Before(*s.Expiry) && s.RotationError == "":
-		return text + "Vault is due to rotate it on " + stamp(*s.NextRotation) + ".", ""
-	case s.Managed() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
-		return text + s.Message, s.Action
-	case s.Managed() && (s.Directory != "" || s.NextRotation != nil):
-		return text + "Rotate it before that date.", mount.Write("rotate/" + s.Name)
+// expiring returns the upcoming expiry of the integration with this key, and reports whether there is one.
+func (f *Findings) expiring(key string) (Expiring, bool) {
+	at, found := slices.BinarySearchFunc(f.Expiries, key, func(e Expiring, key string) int { return strings.Compare(e.Key, key) })
+	if !found {
+		return Expiring{}, false
 	}
-	return text + "Before that date, set a new one in Fusion, enter it in programs that keep a copy, and then store it in Vault.",
-		shell.WithSecret("New password", mount.Patch("integrations/"+s.Name, "password=-"))
+	return f.Expiries[at], true
 }
 
 // stillDue reports whether the password with this key still expires on the given day, and has not expired yet.
 func (p *planner) stillDue(key, day string) bool {
-	at, found := slices.BinarySearchFunc(p.seen.Expiries, key, func(e Expiring, key string) int { return strings.Compare(e.Key, key) })
-	return found && p.seen.Expiries[at].day() == day
+	due, found := p.seen.expiring(key)
+	return found && due.day() == day
 }
 
 // expiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
 // that has passed several thresholds at once gets only one reminder.
 func (p *planner) expiries() {
-	if p.quiet || severityRank(account.SeverityWarning) < severityRank(p.to.MinSeverity) {
-		return
-	}
 	var due []Expiring
 	for _, e := range p.seen.Expiries {
-		last := p.ledger.Expiries[e.Key]
-		if last.Day == e.day() && last.Threshold <= e.Threshold || p.postponed(e) {
-			continue
-		}
-		p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
-		if !p.announcedToday(e.Key) {
-			due = append(due, e)
+		critical, last := e.Severity == account.SeverityCritical, p.ledger.Expiries[e.Key]
+		switch {
+		case e.Silent, !p.wants(e.Severity), p.quiet && !critical:
+		case last.Day == e.day() && last.Threshold <= e.Threshold, p.postponed(e):
+		default:
+			p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
+			if critical || !p.announcedToday(e.Key) {
+				due = append(due, e)
+			}
 		}
 	}
-	for _, batch := range batches(due, func(e Expiring) string { return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold) }) {
+	similarity := func(e Expiring) string {
+		return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
+	}
+	for _, batch := range batches(due, similarity) {
 		if len(batch) > 1 {
 			p.remindExpiryGroup(batch)
 		} else {
@@ -66,84 +58,102 @@ func (p *planner) expiries() {
 // incident. It also waits while the pod is unreachable or the signer is failing, unless the password expires within urgentDays.
 func (p *planner) postponed(due Expiring) bool {
 	_, covered := p.seen.Covered[due.Key]
-	i, troubled := p.current[due.Key]
 	critical := func(severity account.Severity, state string) bool {
 		return severity == account.SeverityCritical && state != string(account.StateExpiring)
 	}
+	i := p.current[due.Key]
 	e := p.ledger.Entries[due.Key] // a critical incident also counts if it has ended but the receiver has not been told yet
-	return troubled && critical(i.Severity, i.State) || !e.Resolved && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
+	return critical(i.Severity, i.State) || !e.Resolved && e.Day == "" && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
 }
 
-// urgentDays is the number of days left at which an expiry becomes urgent. Its reminder is then sent even if the pod is unreachable.
-const urgentDays = 3
-
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
-// date, so an expiry reminder would be redundant.
+// date, so a reminder that is only a warning would be redundant.
 func (p *planner) announcedToday(key string) bool {
 	e, known := p.ledger.Entries[key]
 	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day
 }
 
-// remindExpiry adds the expiry reminder for one password. Unless the integration has an open incident, the reminder is recorded in the
-// ledger as a new incident. That incident is resolved when the expiry date changes or passes.
+// remindExpiry adds the expiry reminder for one password, and records it in the ledger as an incident that is resolved when the expiry
+// date changes or passes. If the integration has an open incident, a warning joins that instead, and a critical reminder replaces it.
 func (p *planner) remindExpiry(due Expiring) {
-	m := receiver.Message{
-		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
-		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", due.Name, inDays(due.Threshold)),
-		Text: due.Text, Action: due.Action,
-		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At, About: due.About,
-	}
+	m := p.reminderOf(due)
 	e, known := p.ledger.Entries[due.Key]
-	if i, troubled := p.current[due.Key]; troubled {
-		m.State = i.State
-		m.Reason = i.Reason
-		m.Severity = i.Severity
-		m.Since = i.Since
-	}
 	m.Thread = e.openThread()
-	if !known || e.Resolved || e.Day != "" {
-		e = expiryEntry(e, m, due.day(), p.now)
-		p.ledger.Entries[due.Key], m.ID = e, e.ID
-	} else if e.Group != "" {
+	if !known || e.Resolved || e.Day != "" || m.Severity == account.SeverityCritical {
+		p.openReminder(m, due.day(), nil)
+		return
+	}
+	if e.Group != "" {
 		e.Own = true
 		p.ledger.Entries[due.Key] = e
 	}
 	p.messages = append(p.messages, m)
 }
 
+// reminderOf returns the reminder for one password.
+func (p *planner) reminderOf(due Expiring) receiver.Message {
+	verb := "expires"
+	if due.OnlyMaxAge {
+		verb = "reaches its maximum age"
+	}
+	m := receiver.Message{
+		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
+		Severity: due.Severity, State: StateExpiry, Title: fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
+		Text: due.Text, Action: due.Action, Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL,
+		Expiry: &due.At, ExpiryMisleads: due.OnlyMaxAge, About: due.About,
+	}
+	if i, troubled := p.current[due.Key]; troubled {
+		m.State, m.Reason, m.Since = i.State, i.Reason, i.Since
+		if estate.CompareSeverities(i.Severity, m.Severity) > 0 {
+			m.Severity = i.Severity
+		}
+	}
+	return m
+}
+
 // remindExpiryGroup adds one reminder for many passwords of a pod that expire on the same day.
 func (p *planner) remindExpiryGroup(all []Expiring) {
-	first := all[0]
-	m := receiver.Message{
-		Key:  keyOf("expiry", first.Mount, hostOf(first.URL), first.day()),
-		Kind: receiver.Expiry, Severity: account.SeverityWarning, State: StateExpiry,
-		Title: fmt.Sprintf("%s: %d passwords expire %s", hostOf(first.URL), len(all), inDays(first.Threshold)),
-		Text:  "The passwords expire on " + first.day() + ". Before that date, replace them, also in programs that keep a copy.",
-		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, MemberCount: len(all),
+	m := p.groupReminderOf(all)
+	m.Thread = p.ledger.Entries[m.Key].openThread()
+	var keys []string
+	for _, e := range all {
+		keys = append(keys, e.Key)
 	}
-	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
+	p.openReminder(m, all[0].day(), keys)
+}
+
+// groupReminderOf returns the reminder for a group of passwords.
+func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
+	first, verb := all[0], "expire"
+	key := keyOf("expiry", first.Mount, hostOf(first.URL), first.day())
+	if first.OnlyMaxAge {
+		key, verb = key+"/max-age", "reach their maximum age"
+	}
+	m := receiver.Message{
+		ID: fmt.Sprintf("%s/%d/%d", key, first.Threshold, p.now.Unix()), Key: key, Kind: receiver.Expiry, Severity: first.Severity, State: StateExpiry,
+		Title: fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(all), verb, inDays(first.Threshold)),
+		Text:  fmt.Sprintf("The passwords %s on %s. Before that date, replace them, also in programs that keep a copy.", verb, first.day()),
+		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, ExpiryMisleads: first.OnlyMaxAge, MemberCount: len(all),
+	}
 	var members []Member
 	for _, e := range all {
 		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], Action: e.Action, About: e.About}
 		members, m.Members = append(members, Member{Key: e.Key, Member: member}), append(m.Members, member)
 	}
 	m.About, m.Action = sharedAbout(members), sharedAction(members)
-	m.Thread = p.ledger.Entries[m.Key].openThread()
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
-	e := expiryEntry(p.ledger.Entries[m.Key], m, first.day(), p.now)
-	e.Members = keysOf(members)
-	p.ledger.Entries[m.Key], m.ID = e, e.ID
-	p.messages = append(p.messages, m)
+	return m
 }
 
-// expiryEntry returns the ledger entry that records the expiry reminder m as an open incident.
-func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) Entry {
-	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
+// openReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
+func (p *planner) openReminder(m receiver.Message, day string, members []string) {
+	before := p.ledger.Entries[m.Key]
+	e := before.markSent(StateExpiry+"/"+day, p.now).withNewID(m.ID)
 	e.Thread = m.Thread
 	e.Resolved = false
-	e.Repeats = 0
 	e.Group = ""
 	e.Own = false
+	e.Members = members
 	e.Fingerprint = StateExpiry + "/" + day
 	e.Day = day
 	e.State, e.Reason = m.State, m.Reason
@@ -152,9 +162,32 @@ func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) En
 	e.Mount = m.Mount
 	e.Name = m.Name
 	e.URL = m.ServerURL
-	e.Since = now
+	e.Since = p.now
 	e.About = m.About
-	return e
+	e.Ended = e.endedAfter(before, p.now)
+	m.ID, m.Was = e.ID, e.replacedAlert(before)
+	p.ledger.Entries[m.Key] = e
+	p.messages = append(p.messages, m)
+}
+
+// openReminderOf rebuilds the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
+func (p *planner) openReminderOf(key string, e Entry) (m receiver.Message, found bool) {
+	var left []Expiring
+	for _, subject := range e.subjects(key) {
+		if due, _ := p.seen.expiring(subject); due.day() == e.Day {
+			left = append(left, due)
+		}
+	}
+	switch {
+	case len(left) == 0:
+		return m, false
+	case len(e.Members) > 0:
+		m = p.groupReminderOf(left)
+	default:
+		m = p.reminderOf(left[0])
+	}
+	m.ID, m.Key, m.Thread, m.Severity, m.Time = e.ID, key, e.Thread, e.Severity, e.Since
+	return m, true
 }
 
 func inDays(days int) string {

@@ -20,15 +20,9 @@ const (
 	// SourceDownAfter is how long a mount may be unreadable before that becomes an incident. A failover of Vault takes less time.
 	SourceDownAfter = 5 * time.Minute
 
-	// SweepLateAfter is the delay at which an overdue check or rotation becomes an incident. The Prometheus rules use the same value.
-	SweepLateAfter = 15 * time.Minute
-
 	// unconfirmedAfter is how long a password change may be unconfirmed before that becomes an incident. A slow directory takes less time.
 	unconfirmedAfter = 2 * time.Minute
 )
-
-// Thresholds returns the days before an expiry on which reminders are sent, in descending order.
-func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 
 // Outages maps each unreadable mount to the time at which the agent first found it unreadable.
 type Outages map[string]time.Time
@@ -73,6 +67,11 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 			seen.addHost(mount.Path, host, hosts[host])
 		}
 	}
+	if snapshot.Notifications != nil {
+		for _, r := range snapshot.Notifications.Receivers {
+			seen.addReceiver(r, now)
+		}
+	}
 	slices.SortFunc(seen.Incidents, func(a, z Incident) int { return strings.Compare(a.Key, z.Key) })
 	slices.SortFunc(seen.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
 	return seen
@@ -91,7 +90,7 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 			Title: mount.Path + ": cannot be read", Since: since,
 			Text: "The agent has no current data about its integrations. " + mount.Fault,
 		})
-	case mount.Up && mount.Revision != "" && lag > SweepLateAfter:
+	case mount.Up && mount.Revision != "" && lag > estate.LateAfter:
 		text := fmt.Sprintf("The longest overdue check or rotation has been waiting for %s.", lag)
 		if mount.SweepFault != "" {
 			text += " The agent cannot start a sweep: " + mount.SweepFault
@@ -127,15 +126,12 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	if status.State == account.StatePaused {
 		f.Pauses[key] = status.Message
 	}
-	if threshold, near := reachedThreshold(status.Expiry, now); near && status.State != account.StatePaused {
-		text, action := expiryAdvice(status)
-		f.Expiries = append(f.Expiries, Expiring{
-			Key: key, At: *status.Expiry, Threshold: threshold, Text: text, Action: action,
-			Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
-		})
-	}
+	critical := f.addExpiry(key, status, now)
 	if status.Severity == account.SeverityOK {
 		return
+	}
+	if status.Reason == account.ReasonExpiring && (critical || status.RotatesInTime(now)) {
+		return // a critical reminder takes the warning's place, or nobody needs to act
 	}
 	if status.Reason == account.ReasonStorageFailing {
 		f.Covered[key] = keyOf("storage", status.Mount)
@@ -155,8 +151,9 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
 		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
-		Text: status.Message, Action: status.Action, ExpiryMisleads: status.ExpiryMisleads(now),
-		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
+		Text: status.Message, Action: status.Action,
+		ExpiryMisleads: status.ExpiryMisleads(now) || status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge,
+		Mount:          status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
@@ -175,25 +172,19 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
 	f.States[key] = string(directory.State)
+	if !estate.Trouble(directory.Severity()) {
+		return
+	}
 	standing := directory.Standing()
 	incident := Incident{
-		Key: key, State: string(standing), Severity: account.SeverityWarning, Title: titleOf(name, string(standing)),
-		Text: directory.Message, Action: directory.Action, Mount: directory.Mount, Name: name, URL: directory.URL,
+		Key: key, State: string(standing), Severity: directory.Severity(), Title: titleOf(name, string(standing)),
+		Mount: directory.Mount, Name: name, URL: directory.URL,
 	}
+	incident.Text, incident.Action = directory.Advice()
 	if directory.HeldSince != nil {
 		incident.Since = *directory.HeldSince
 	}
-	switch standing {
-	case estate.DirectoryUnresolved:
-		incident.Severity = account.SeverityCritical
-	case estate.DirectoryRotationFailed: // directory.Message does not mention rotations
-		_, why := estate.ParseRotationError(directory.RotationError)
-		incident.Text = "The directory works, but its own password was not rotated: " + why + ". Solve that, then rotate it again."
-		incident.Action = shell.Mount(directory.Mount).Write(name + "/rotate")
-	case account.DirectoryOK, account.DirectoryUnchecked:
-		return
-	case account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden:
-	case account.DirectoryUnreachable:
+	if standing == account.DirectoryUnreachable {
 		host := hostOf(directory.URL)
 		hosts[host] = append(hosts[host], incident)
 		return
@@ -214,7 +205,7 @@ func (f *Findings) addHost(mount, host string, troubled []Incident) {
 		if member.Reason != group.Reason {
 			group.Reason = ""
 		}
-		if severityRank(member.Severity) > severityRank(group.Severity) {
+		if estate.CompareSeverities(member.Severity, group.Severity) > 0 {
 			group.Severity = member.Severity
 		}
 		if group.Since.IsZero() || !member.Since.IsZero() && member.Since.Before(group.Since) {
@@ -266,19 +257,6 @@ func problemName(state, reason string) string {
 		return withSpaces(reason)
 	}
 	return withSpaces(state)
-}
-
-// reachedThreshold returns the days until expiry, rounded up to one of Thresholds. It reports false if expiry is nil, past or too far off.
-func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
-	if expiry == nil || !now.Before(*expiry) {
-		return 0, false
-	}
-	for _, threshold := range Thresholds() {
-		if expiry.Sub(now) <= time.Duration(threshold)*account.Day {
-			days, near = threshold, true
-		}
-	}
-	return days, near
 }
 
 // keyOf builds an incident key. Keys are unique because names contain no slashes.

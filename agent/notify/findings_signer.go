@@ -27,8 +27,11 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
 		severity := severities[signer.Name]
-		if severity == account.SeverityOK || standing == account.SignerUnproven && severity != account.SeverityCritical {
+		if !estate.Trouble(severity) {
 			continue
+		}
+		if days, near := reachedThreshold(signer.CertificateEnds(), now); near && days <= urgentDays && standing == estate.SignerCertificateExpiring {
+			severity = account.SeverityCritical // like the reminders of a password
 		}
 		troubled[signer.Name] = true
 		incident := Incident{

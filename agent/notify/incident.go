@@ -9,10 +9,11 @@ import (
 
 // States that the agent itself reports in messages. All other states come from integrations, directories and signers.
 const (
-	StateSourceDown   = receiver.StateSourceDown // a mount cannot be read
-	StateSweepLate    = "sweep_late"             // a mount's scheduled work is overdue
-	StateExpiry       = "expiry"                 // a password expires soon, and nothing else is wrong
-	StateRolesChanged = "roles_changed"          // a user gained or lost roles in Oracle
+	StateSourceDown      = receiver.StateSourceDown // a mount cannot be read
+	StateSweepLate       = "sweep_late"             // a mount's scheduled work is overdue
+	StateExpiry          = "expiry"                 // a password expires soon, and nothing else is wrong
+	StateRolesChanged    = "roles_changed"          // a user gained or lost roles in Oracle
+	StateReceiverFailing = "receiver_failing"       // notifications do not reach another receiver
 )
 
 // Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
@@ -34,7 +35,7 @@ type Incident struct {
 	Members  []Member // set for a group, sorted by name
 	// Groupable means that the incident may share one message with similar incidents that begin at the same time.
 	Groupable bool
-	// ExpiryMisleads means that the password is out of use before Expiry; see estate.Status.ExpiryMisleads.
+	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
 	ExpiryMisleads bool
 }
 
@@ -64,15 +65,18 @@ func (i Incident) hasExpiryReminders() bool {
 
 // Expiring is a password that expires soon.
 type Expiring struct {
-	Key       string
-	At        time.Time
-	Threshold int // days until the expiry, rounded up to one of Thresholds
-	Text      string
-	Action    string // the shell command that renews the password, or empty
-	Mount     string
-	Name      string
-	URL       string
-	About     receiver.About
+	Key        string
+	At         time.Time
+	Threshold  int // days until the expiry, rounded up to one of Thresholds
+	Severity   account.Severity
+	OnlyMaxAge bool // Oracle does not expire the password, so At comes from the policy alone
+	Silent     bool // no reminder is needed, because a rotation will replace the password or it is out of use
+	Text       string
+	Action     string // the shell command that renews the password, or empty
+	Mount      string
+	Name       string
+	URL        string
+	About      receiver.About
 }
 
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
@@ -96,18 +100,4 @@ type Findings struct {
 	States map[string]string
 	// Pauses holds the engine's message about each paused integration, by key. It says until when and why.
 	Pauses map[string]string
-}
-
-// severityRank orders severities. An unrecognized severity ranks as SeverityUnknown.
-func severityRank(severity account.Severity) int {
-	switch severity {
-	case account.SeverityOK:
-		return 0
-	case account.SeverityWarning:
-		return 2
-	case account.SeverityCritical:
-		return 3
-	case account.SeverityUnknown:
-	}
-	return 1
 }

@@ -38,7 +38,6 @@ type Entry struct {
 	Since       time.Time        `json:"since,omitzero"`
 	At          time.Time        `json:"at"`      // time of the last message, including reminders
 	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
-	Repeats     int              `json:"repeats,omitempty"`
 	Resolved    bool             `json:"over,omitempty"`
 	// About keeps the user, owner and description for the message that resolves the incident. The integration may be deleted by then.
 	About receiver.About `json:"about,omitzero"`
@@ -80,6 +79,34 @@ func (e Entry) alert() receiver.AlertClass {
 // withEnding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
 func (e Entry) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
 	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
+}
+
+// replacedAlert returns the receiver's open alert that e replaces, or zero if there is none or e continues it.
+func (e Entry) replacedAlert(before Entry) receiver.AlertClass {
+	if !before.hasOwnAlert() || before.alert() == e.alert() {
+		return receiver.AlertClass{}
+	}
+	return before.alert()
+}
+
+// endedAfter returns the value of Ended for an entry that follows before. Alertmanager treats each kind and severity as a separate alert,
+// so the replaced one must be ended. A reminder that is only a warning ends by itself.
+func (e Entry) endedAfter(before Entry, now time.Time) []Ending {
+	if was := e.replacedAlert(before); was.Kind == receiver.Trouble || was.Severity == account.SeverityCritical {
+		e.Ended = before.withEnding(was, now)
+	}
+	return e.recentlyEnded(now, e.alert())
+}
+
+// continuedBy reports whether i is the wait after an unlock, and e the lock or refusal that led to it. Both are one problem.
+func (e Entry) continuedBy(i Incident) bool {
+	return i.Reason == string(account.ReasonUnlockedWaiting) && e.Severity == account.SeverityCritical && e.Day == ""
+}
+
+// remindedDuring reports whether e is an open critical reminder that has taken the place of the warning i.
+func (e Entry) remindedDuring(i Incident) bool {
+	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
+	return !e.Resolved && e.Day != "" && e.Severity == account.SeverityCritical && sameProblem
 }
 
 // recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.

@@ -120,10 +120,6 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, expires(start.Add(90*day)))), day,
 			"The expiry date 2026-03-09 no longer applies.",
 		},
-		"an expiry during a pause": {
-			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", account.StatePaused, 2, soon, untilMay)), day,
-			"Paused until",
-		},
 	} {
 		_, told := notify.Next(notify.Ledger{}, notify.Look(row.before, nil, start), defaultReceiver(), start)
 		now := start.Add(row.at)

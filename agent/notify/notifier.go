@@ -69,7 +69,8 @@ type Notifier struct {
 	counts          map[string]map[Result]int64
 	open            map[string][]receiver.Message // messages that must be resent regularly, by receiver
 	full            map[string]bool               // receivers whose queue has overflowed
-	refreshFailures map[string]refreshFailures    // failures to resend those messages, by receiver
+	failures        map[string]failure            // failures to send pending messages, by receiver
+	refreshFailures map[string]refreshFailures    // failures to resend open messages, by receiver
 }
 
 // generation is the list of receivers from one configuration.
@@ -103,7 +104,7 @@ func New(options Options, to []To) (*Notifier, error) {
 	n := &Notifier{
 		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{},
 		open: map[string][]receiver.Message{}, full: map[string]bool{}, refreshFailures: map[string]refreshFailures{},
-		down: Outages{}, store: newStore(),
+		failures: map[string]failure{}, down: Outages{}, store: newStore(),
 	}
 	state, warning, mustRename := load(options.Disk)
 	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
@@ -124,6 +125,8 @@ func (n *Notifier) Use(to []To) {
 	defer n.mu.Unlock()
 	close(n.generation.replaced)
 	n.generation = newGeneration(to, n.generation.wake)
+	maps.DeleteFunc(n.failures, func(name string, _ failure) bool { return n.generation.wake[name] == nil })
+	maps.DeleteFunc(n.refreshFailures, func(name string, _ refreshFailures) bool { return n.generation.wake[name] == nil })
 }
 
 // Counts returns the message counts for every receiver and result, including zeros.
@@ -167,7 +170,7 @@ func (n *Notifier) Look(now time.Time) {
 	n.mu.Lock()
 	g, state := n.generation, n.state
 	n.mu.Unlock()
-	snapshot := n.options.Source()
+	snapshot := n.Snapshot()
 	n.down = n.down.After(snapshot, now)
 	seen := Look(snapshot, n.down, now)
 	var all []update

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"slices"
 	"strings"
@@ -286,16 +287,17 @@ func TestReceiverOutageDelaysNoOtherAndLosesNothing(t *testing.T) {
 		advance(5 * time.Minute)
 		// Each message has its own backoff, so the order may change. But a resolution never comes before its incident.
 		late := ids(bad.messages())
+		want = append(want, fmt.Sprintf("receiver/hangs/%d", bad.began.Add(5*time.Minute+40*time.Second).Unix()))
 		if slices.Index(late, want[2]) < slices.Index(late, want[0]) {
 			t.Errorf("an end overtook its trouble: %v", late)
 		}
 		if diff := cmp.Diff(slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(late))); diff != "" {
 			t.Errorf("the bad one when it is back (-want +got):\n%s", diff)
 		}
-		if got := s.counts("bad"); got[notify.Delivered] != 3 || got[notify.Failed] != int64(tries) || got[notify.Dropped] != 0 {
+		if got := s.counts("bad"); got[notify.Delivered] != 4 || got[notify.Failed] != int64(tries) || got[notify.Dropped] != 0 {
 			t.Errorf("counted %v for %d tries", got, tries)
 		}
-		if got := s.counts("good"); got[notify.Delivered] != 3 || len(got) != 1 {
+		if got := s.counts("good"); got[notify.Delivered] != 3+3 || len(got) != 1 { // two receivers failed, and one is back
 			t.Errorf("counted %v for the good one", got)
 		}
 		if n := strings.Count(s.log.String(), "not delivered"); n != 2 { // one line for each failing receiver
@@ -522,23 +524,23 @@ func TestReloadDoesNotDisturbUnchangedReceivers(t *testing.T) {
 		if len(asks.asked) != 1 {
 			t.Errorf("one that asks to be left alone for 20 minutes was asked at %v", asks.asked)
 		}
-		if len(slow.asked) != 1 || len(slow.messages()) != 1 {
+		if len(slow.asked) != 2 || len(slow.messages()) != 2 { // the lock, and that asks is failing
 			t.Errorf("one that is slow was sent %d times, and took %d", len(slow.asked), len(slow.messages()))
 		}
-		if stale := stands.stale(2*time.Minute + time.Second); len(stale) > 0 || len(stands.heard) != 1 {
+		if stale := stands.stale(2*time.Minute + time.Second); len(stale) > 0 || len(stands.heard) != 2 {
 			t.Errorf("what stands lapses: %v", stale)
 		}
 		from.set(integration("a", locked, 2), integration("b", locked, 2))
 		advance(12 * time.Second)
-		if len(stands.heard) != 2 || len(other.messages()) != 2 {
+		if len(stands.heard) != 3 || len(other.messages()) != 3 {
 			t.Errorf("after the reloads %d and %d are told", len(stands.heard), len(other.messages()))
 		}
 		changed := to("asks", other)
 		changed.Settings.RepeatInterval++
 		s.Use([]notify.To{changed})
 		advance(time.Minute)
-		if len(other.messages()) != 4 {
-			t.Errorf("one that is changed was told %v", ids(other.messages()[2:]))
+		if len(other.messages()) != 5 {
+			t.Errorf("one that is changed was told %v", ids(other.messages()[3:]))
 		}
 		s.stop()
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -32,10 +33,10 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	switch {
 	case !exists:
 		return receiver.Deleted
-	case state == string(account.StatePaused):
-		return receiver.Paused
 	case e.Day != "", provesOver(e.State, state):
 		return ""
+	case state == string(account.StatePaused):
+		return receiver.Paused
 	case state == string(account.StateUnchecked):
 		return receiver.Unchecked
 	}
@@ -58,6 +59,10 @@ func (p *planner) rearmed(key string, e Entry) Entry {
 // outcome returns the outcome and the text of the message that ends an incident.
 func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 	switch {
+	case e.State == StateReceiverFailing && p.seen.States[key] == "":
+		return receiver.Closed, "The receiver was removed from the agent's configuration."
+	case e.State == StateReceiverFailing:
+		return "", "Notifications reach the receiver again."
 	case !p.seen.Mounts[e.Mount]:
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
 	case e.Day != "" && e.Day <= p.now.UTC().Format(time.DateOnly):
@@ -135,7 +140,7 @@ func (p *planner) givesWay(i Incident) string {
 	before, known := p.ledger.Entries[i.Key]
 	problem := problemName(before.State, before.Reason)
 	switch {
-	case !known, before.Resolved, before.Day != "", severityRank(before.Severity) <= severityRank(i.Severity):
+	case !known, before.Resolved, before.Day != "", estate.CompareSeverities(before.Severity, i.Severity) <= 0:
 		return ""
 	case problem == problemName(i.State, i.Reason):
 		return "The problem is less severe than before. "

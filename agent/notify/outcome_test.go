@@ -51,7 +51,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		"group paused":      {many(12, limited, 1), many(12, paused, 2), receiver.Paused, "not known"},
 		"group got worse":   {many(12, rejected, 1), many(12, locked, 2), receiver.Changed, "12 locked"},
 		"group logs in":     {many(12, rejected, 1), many(12, limited, 2), "", "all of them"},
-		"expiry paused":     {many(1, ok, 1, soon), many(1, paused, 2, soon, untilMay), receiver.Paused, "2026-05-01"},
+		"renewed, paused":   {many(1, ok, 1, soon), many(1, paused, 2, untilMay), "", "no longer applies"},
 		"expiries deleted":  {many(12, ok, 1, soon), nil, receiver.Deleted, "12 deleted"},
 		"expiry renewed":    {many(1, ok, 1, soon), many(1, ok, 2), "", "no longer applies"},
 	} {

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -21,9 +22,6 @@ const (
 
 	// FlapCooldown is how long a problem that keeps coming back must stay away before its incident is resolved.
 	FlapCooldown = 4 * time.Hour
-
-	// GroupAbove is the threshold for grouping: if a host has more similar new incidents than this, they share one message.
-	GroupAbove = 10
 )
 
 // planner holds the state of one call of Next.
@@ -43,7 +41,7 @@ type planner struct {
 func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
 	p := &planner{seen: seen, to: to, now: now, quiet: Quiet(to.QuietHours, now), ledger: ledger.clone(), current: map[string]Incident{}}
 	for _, incident := range seen.Incidents {
-		if severityRank(incident.Severity) >= severityRank(to.MinSeverity) {
+		if p.wants(incident.Severity) && incident.Key != receiverKey(to.Name) {
 			p.current[incident.Key] = incident
 			p.consider(incident)
 		}
@@ -57,6 +55,11 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 	return p.messages, p.ledger
 }
 
+// wants reports whether the receiver takes messages of this severity.
+func (p *planner) wants(severity account.Severity) bool {
+	return estate.CompareSeverities(severity, p.to.MinSeverity) >= 0
+}
+
 // consider decides whether a current incident needs an announcement, a reminder or no message.
 func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
@@ -65,7 +68,8 @@ func (p *planner) consider(i Incident) {
 		p.ledger.Entries[i.Key] = e
 	}
 	switch {
-	case known && !e.Resolved && e.Fingerprint == i.fingerprint():
+	case e.remindedDuring(i) && p.stillDue(i.Key, e.Day): // the warning is announced again if it outlasts the password
+	case known && !e.Resolved && (e.Fingerprint == i.fingerprint() || e.continuedBy(i)):
 		if e.Group == "" && !i.hasExpiryReminders() && p.reminderDue(e) {
 			p.repeat(i)
 		}
@@ -97,7 +101,7 @@ func (p *planner) announceNew() {
 	}
 }
 
-// batches splits items into batches, each of which becomes one message. If more than GroupAbove items have the same key, they share a
+// batches splits items into batches, each of which becomes one message. If more than estate.GroupAbove items have the same key, they share a
 // batch. Every other item gets its own batch.
 func batches[T any](items []T, key func(T) string) [][]T {
 	groups := map[string][]T{}
@@ -111,7 +115,7 @@ func batches[T any](items []T, key func(T) string) [][]T {
 	}
 	var all [][]T
 	for _, k := range order {
-		if group := groups[k]; len(group) > GroupAbove {
+		if group := groups[k]; len(group) > estate.GroupAbove {
 			all = append(all, group)
 		} else {
 			all = slices.AppendSeq(all, slices.Chunk(group, 1))
@@ -127,7 +131,7 @@ func (p *planner) endings() {
 		_, active := p.current[key]
 		_, covered := p.seen.Covered[key]
 		switch {
-		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], e.Day != "" && p.stillDue(key, e.Day):
+		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], p.stillExpires(key, e):
 		case !e.hasOwnAlert():
 			e.Resolved, e.At = true, p.now
 			p.ledger.Entries[key] = p.rearmed(key, e)
@@ -135,6 +139,15 @@ func (p *planner) endings() {
 			p.end(key, e)
 		}
 	}
+}
+
+// stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation
+// is scheduled, until that has replaced the password.
+func (p *planner) stillExpires(key string, e Entry) bool {
+	if e.Day != "" {
+		return p.stillDue(key, e.Day)
+	}
+	return e.Reason == string(account.ReasonExpiring) && e.Severity != account.SeverityCritical && p.seen.States[key] == e.State
 }
 
 // end resolves an incident whose problem has disappeared. It leaves the incident open for now if the problem keeps coming back, or was last

@@ -54,14 +54,14 @@ func TestNextPlansMessages(t *testing.T) {
 			{0, gl(expiring, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(expiring, 2, func(s *estate.Status) { s.Severity = account.SeverityCritical }), []string{"trouble m/gl/2/t1"}},
 		}},
-		"numbered reminders follow the repeat interval": {steps: []step{
+		"reminders follow the repeat interval": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{day - minute, gl(locked, 2), nil},
-			{day, gl(locked, 2), []string{"reminder m/gl/2/r1"}},
+			{day, gl(locked, 2), []string{"reminder m/gl/2/r03-03"}},
 			{day + minute, gl(locked, 2), nil},
-			{2 * day, gl(locked, 2), []string{"reminder m/gl/2/r2"}},
+			{2 * day, gl(locked, 2), []string{"reminder m/gl/2/r03-04"}},
 			{2*day + minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
-			{3*day + minute, gl(rejected, 3), []string{"reminder m/gl/3/r1"}},
+			{3*day + minute, gl(rejected, 3), []string{"reminder m/gl/3/r03-05"}},
 		}},
 		"an interval of zero repeats nothing": {change: func(r *config.Receiver) { r.RepeatInterval = 0 }, steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
@@ -122,7 +122,7 @@ func TestNextPlansMessages(t *testing.T) {
 			{7 * time.Hour, gl(ok, 9), nil},
 			{8 * time.Hour, gl(limited, 10), nil},
 			{9 * time.Hour, gl(ok, 11), nil},
-			{30 * time.Hour, gl(limited, 12), []string{"reminder m/gl/6/r1"}},
+			{30 * time.Hour, gl(limited, 12), []string{"reminder m/gl/6/r03-03"}},
 			{31 * time.Hour, gl(ok, 13), nil},
 			{35*time.Hour - 1, gl(ok, 13), nil},
 			{35 * time.Hour, gl(ok, 13), []string{"resolved m/gl/6/resolved"}},
@@ -153,7 +153,7 @@ func TestNextPlansMessages(t *testing.T) {
 			change: func(r *config.Receiver) { r.QuietHours, r.RepeatInterval = night, 11*time.Hour }, steps: []step{
 				{0, snapshotOf(integration("a", limited, 2), integration("c", locked, 2)), []string{"trouble m/a/2", "trouble m/c/2"}},
 				{12 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), nil},
-				{20 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), []string{"reminder m/c/2/r1", "resolved m/a/2/resolved"}},
+				{20 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), []string{"reminder m/c/2/r03-03", "resolved m/a/2/resolved"}},
 			},
 		},
 		"expiry reminders follow the date, not the repeat interval": {steps: []step{
@@ -167,7 +167,7 @@ func TestNextPlansMessages(t *testing.T) {
 			{
 				7 * day,
 				gl(expiring, 3, expires(start.Add(6*day)), func(s *estate.Status) { s.Severity = account.SeverityCritical }),
-				[]string{"reminder m/gl/3/r1"},
+				[]string{"reminder m/gl/3/r03-09"},
 			},
 			{7*day + minute, gl(ok, 4, expires(start.Add(90*day))), []string{"resolved m/gl/3/resolved"}},
 		}},
@@ -187,10 +187,11 @@ func TestNextPlansMessages(t *testing.T) {
 			{0, gl(locked, 2, expires(start.Add(5*day))), []string{"trouble m/gl/2"}},
 			{minute, gl(ok, 3, expires(start.Add(5*day))), []string{"resolved m/gl/2/resolved", "expiry m/gl/expiry/2026-03-07/7"}},
 		}},
-		"a pause resolves an expiry reminder, which is not repeated": {steps: []step{
+		"a pause neither ends nor stops the reminders of an expiry": {steps: []step{
 			{0, gl(ok, 2, expires(start.Add(5*day))), []string{"expiry m/gl/expiry/2026-03-07/7"}},
-			{minute, gl(paused, 3, expires(start.Add(5*day))), []string{"resolved m/gl/expiry/2026-03-07/7/resolved"}},
-			{time.Hour, gl(ok, 4, expires(start.Add(5*day))), nil},
+			{minute, gl(paused, 3, expires(start.Add(5*day))), nil},
+			{2 * day, gl(paused, 3, expires(start.Add(5*day))), []string{"expiry m/gl/expiry/2026-03-07/3"}},
+			{2*day + time.Hour, gl(ok, 4, expires(start.Add(5*day))), nil},
 		}},
 		"a pod's outage is one incident from the start": {steps: []step{
 			{
@@ -207,7 +208,7 @@ func TestNextPlansMessages(t *testing.T) {
 			{3 * minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), nil},
 			{
 				day, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
-				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r1", start.Unix())},
+				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r03-03", start.Unix())},
 			},
 			{
 				day + minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
@@ -233,7 +234,7 @@ func TestNextPlansMessages(t *testing.T) {
 		}},
 		"a clock that was years ahead suppresses nothing": {steps: []step{
 			{900 * day, gl(locked, 2), []string{"trouble m/gl/2"}},
-			{0, gl(locked, 2), []string{"reminder m/gl/2/r1"}},
+			{0, gl(locked, 2), []string{"reminder m/gl/2/r03-02"}},
 			{minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
 		}},
 	} {
@@ -257,7 +258,7 @@ func TestSimilarIncidentsOfOneServerAreGrouped(t *testing.T) {
 	messages, told := runSteps(t, defaultReceiver(), []step{
 		{0, snapshotOf(many(200, locked, 3)...), []string{"trouble " + id("locked/account_locked/critical")}},
 		{time.Minute, snapshotOf(mixed...), []string{"trouble m/i000/4", "trouble m/i001/4"}},
-		{day, snapshotOf(mixed...), []string{"reminder " + id("locked/account_locked/critical") + "/r1"}},
+		{day, snapshotOf(mixed...), []string{"reminder " + id("locked/account_locked/critical") + "/r03-03"}},
 		{
 			day + 2*time.Minute, snapshotOf(many(200, ok, 5)...),
 			[]string{

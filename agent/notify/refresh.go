@@ -24,6 +24,7 @@ type refresh struct {
 	round  []string  // keys of the incidents still to be resent in this round
 	single int       // number of keys to send one by one, because their batch was refused
 	failed int       // number of messages that failed in this round
+	err    error     // the last error
 	misses int       // consecutive failed requests
 	logged bool      // a failure has been logged since the last successful round
 }
@@ -81,7 +82,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 		}
 	}
 	if len(r.round) == 0 {
-		n.setRefreshFailures(r.name, 0, time.Now())
+		n.setRefreshFailures(r.name, 0, nil)
 		return
 	}
 	keys := r.take()
@@ -146,7 +147,7 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		n.mu.Lock()
 		n.count(r.name, Failed, 1)
 		n.mu.Unlock()
-		r.failed += failed
+		r.failed, r.err = r.failed+failed, err
 		if !r.logged {
 			r.logged = true
 			log.Warn("open problems could not be sent again, the agent tries again: "+
@@ -154,7 +155,7 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		}
 	}
 	if len(r.round) == 0 {
-		n.setRefreshFailures(r.name, r.failed, time.Now())
+		n.setRefreshFailures(r.name, r.failed, r.err)
 	}
 	if len(r.round) == 0 && r.logged && r.failed == 0 {
 		r.logged = false

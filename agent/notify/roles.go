@@ -47,7 +47,7 @@ func (p *planner) roleChanges() {
 	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool { return p.now.Sub(at) > roleChangeMaxAge+account.Day })
 	var fresh []Incident
 	for _, i := range p.seen.RoleChanges {
-		if _, sent := p.ledger.Roles[i.Key]; !sent && severityRank(i.Severity) >= severityRank(p.to.MinSeverity) {
+		if _, sent := p.ledger.Roles[i.Key]; !sent && p.wants(i.Severity) {
 			if p.ledger.Roles == nil {
 				p.ledger.Roles = map[string]time.Time{}
 			}

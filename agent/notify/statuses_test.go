@@ -2,6 +2,8 @@ package notify_test
 
 import (
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -23,8 +25,14 @@ const day = 24 * time.Hour
 // pod is the default server of an integration.
 const pod = "https://pod.example.com"
 
-// short removes the incident's start time from a message ID. That time is the same in all tests.
+var reminderTime = regexp.MustCompile(`/r[0-9]+$`)
+
+// short removes the incident's start time from a message ID, which is the same in all tests, and writes a reminder's time as a date.
 func short(id string) string {
+	id = reminderTime.ReplaceAllStringFunc(id, func(suffix string) string {
+		seconds, _ := strconv.ParseInt(suffix[2:], 10, 64)
+		return time.Unix(seconds, 0).UTC().Format("/r01-02")
+	})
 	return strings.ReplaceAll(id, fmt.Sprintf("/%d", start.Add(-time.Minute).Unix()), "")
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -62,4 +63,43 @@ func TestLockoutAfterExpiryReminderStartsAThread(t *testing.T) {
 	expect := newRestartingPlanner(t, defaultReceiver())
 	expect(1, 0, integration("gl", ok, 1, soon))
 	wantThread(t, expect(1, day, integration("gl", locked, 2, soon)))
+}
+
+func waitsAfterUnlock(s *estate.Status) { s.Reason = account.ReasonUnlockedWaiting }
+
+func TestWaitAfterUnlockBelongsToTheLock(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1, 12} {
+		expect := newRestartingPlanner(t, defaultReceiver())
+		lock := expect(1, 0, many(n, locked, 1)...)
+		expect(0, time.Hour, many(n, rejected, 2, waitsAfterUnlock)...)
+		reminder := expect(1, day, many(n, rejected, 2, waitsAfterUnlock)...)
+		end := expect(1, day+time.Hour, many(n, ok, 3)...)
+		wantThread(t, lock, reminder, end)
+		if end[0].Title != lock[0].Title || end[0].Outcome != "" {
+			t.Errorf("%q ended with %+v", lock[0].Title, end[0])
+		}
+	}
+}
+
+func TestWaitAfterUnlockIsAnnouncedIfTheLockWasNot(t *testing.T) {
+	t.Parallel()
+	expect := newRestartingPlanner(t, defaultReceiver())
+	expect(1, 0, integration("gl", limited, 1))
+	expect(1, time.Hour, integration("gl", rejected, 2, waitsAfterUnlock))
+}
+
+func TestRemindersHaveNewIDsAfterLossOfState(t *testing.T) {
+	t.Parallel()
+	seen := map[string]bool{}
+	for _, began := range []time.Duration{0, 3 * day} {
+		expect := newRestartingPlanner(t, defaultReceiver())
+		expect(1, began, integration("gl", locked, 1))
+		for _, after := range []time.Duration{day, 2 * day, 3 * day} {
+			seen[expect(1, began+after, integration("gl", locked, 1))[0].ID] = true
+		}
+	}
+	if len(seen) != 6 {
+		t.Errorf("six reminders have the IDs %v", seen)
+	}
 }

@@ -2,6 +2,8 @@ package notify
 
 import (
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // Waiting describes the pending messages of one receiver.
@@ -11,10 +13,25 @@ type Waiting struct {
 	Since    time.Time // time of the oldest message or failure, or zero if Count is 0
 }
 
+// failure describes the failed deliveries to a receiver since it last worked. It is zero if there are none.
+type failure struct {
+	since time.Time
+	fault string // the last error
+}
+
+// after returns f with one more failed delivery.
+func (f failure) after(err error, now time.Time) failure {
+	if f.since.IsZero() {
+		f.since = now
+	}
+	f.fault = err.Error()
+	return f
+}
+
 // refreshFailures counts the open incidents that could not be resent to a receiver.
 type refreshFailures struct {
+	failure
 	count int
-	since time.Time
 }
 
 // Waiting returns the backlog of every configured receiver, including empty ones.
@@ -23,30 +40,48 @@ func (n *Notifier) Waiting() []Waiting {
 	defer n.mu.Unlock()
 	var all []Waiting
 	for _, to := range n.generation.to {
-		name := to.Settings.Name
-		pending, failures := n.state.Receivers[name].Pending, n.refreshFailures[name]
-		backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
-		for _, m := range pending {
-			if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
-				backlog.Since = m.Time
-			}
-		}
-		all = append(all, backlog)
+		all = append(all, n.backlog(to.Settings.Name))
 	}
 	return all
 }
 
-// setRefreshFailures records how many incidents could not be resent in the last round, and since when resending has been failing.
-func (n *Notifier) setRefreshFailures(name string, count int, now time.Time) {
+// backlog returns what waits for one receiver. The caller must hold n.mu.
+func (n *Notifier) backlog(name string) Waiting {
+	pending, failures := n.state.Receivers[name].Pending, n.refreshFailures[name]
+	backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
+	for _, m := range pending {
+		if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
+			backlog.Since = m.Time
+		}
+	}
+	return backlog
+}
+
+// Snapshot returns the snapshot of Options.Source, with the state of the notifications added.
+func (n *Notifier) Snapshot() estate.Snapshot {
+	snapshot := n.options.Source()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	state := estate.Notifications{StateFault: n.store.fault}
+	for _, to := range n.generation.to {
+		name := to.Settings.Name
+		f := n.failures[name]
+		if resent := n.refreshFailures[name]; resent.count > 0 && (f.since.IsZero() || resent.since.Before(f.since)) {
+			f = resent.failure
+		}
+		state.Receivers = append(state.Receivers, estate.Receiver{Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault})
+	}
+	snapshot.Notifications = &state
+	return snapshot
+}
+
+// setRefreshFailures records how many incidents could not be resent in the last round, and the last error.
+func (n *Notifier) setRefreshFailures(name string, count int, err error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if count == 0 {
 		delete(n.refreshFailures, name)
 		return
 	}
-	since := n.refreshFailures[name].since
-	if since.IsZero() {
-		since = now
-	}
-	n.refreshFailures[name] = refreshFailures{count: count, since: since}
+	n.refreshFailures[name] = refreshFailures{failure: n.refreshFailures[name].after(err, time.Now()), count: count}
 }

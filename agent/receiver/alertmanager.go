@@ -106,7 +106,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for _, m := range messages {
-		if m.Kind != Resolved {
+		if m.Kind == Trouble {
 			a.firing[m.Key] = m.Severity
 		}
 	}

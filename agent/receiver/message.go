@@ -66,16 +66,16 @@ type Message struct {
 	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
 
 	Expiry         *time.Time `json:"expiry,omitempty"`          // when the password expires
-	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // the password is out of use already, so people are not shown Expiry
+	ExpiryMisleads bool       `json:"expiry_misleads,omitempty"` // Oracle will not expire the password then, so people are not shown Expiry
 	Link           string     `json:"link,omitempty"`            // URL of the status page; empty without external_url
 
-	// Was is set in a Resolved message to the kind and severity of the alert that has ended. It is zero if they are unknown.
+	// Was is the kind and severity of the alert that the message ends or replaces. It is zero if there is none, or they are unknown.
 	Was AlertClass `json:"was,omitzero"`
 	// Outcome is empty in a Resolved message only if the problem is known to be over.
 	Outcome Outcome `json:"outcome,omitempty"`
 }
 
-// AlertClass distinguishes Alertmanager alerts that have the same Message.Key.
+// AlertClass distinguishes the alerts in Alertmanager and PagerDuty that have the same Message.Key.
 type AlertClass struct {
 	Kind     Kind             `json:"kind"` // Trouble or Expiry
 	Severity account.Severity `json:"severity"`
@@ -112,8 +112,8 @@ type Receiver interface {
 // message if it restarts or its clock is slow.
 const EndsFor = 15 * time.Minute
 
-// Refresher is a receiver, such as Alertmanager, that keeps a problem open only while the agent resends it regularly. Only Trouble,
-// Reminder and Resolved messages are resent.
+// Refresher is a receiver, such as Alertmanager, that keeps a problem open only while the agent resends it regularly. Messages of
+// the kinds Roles and Test are not resent, and those of the kind Expiry only if they are critical.
 type Refresher interface {
 	Every() time.Duration
 	// Refresh resends messages in one request, and returns the same errors as Send. One bad message can fail the whole request.

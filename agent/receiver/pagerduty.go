@@ -1,6 +1,7 @@
 package receiver
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -36,14 +37,61 @@ type pagerDutyPayload struct {
 	Details   map[string]any `json:"custom_details"`
 }
 
-// encodePagerDuty returns a PagerDuty "resolve" event for a Resolved message, and a "trigger" event for any other message.
-func encodePagerDuty(m Message, key secret.Value, _ time.Time) (payload, error) {
+// pagerDuty sends events to PagerDuty. It calls nobody for an event that joins an acknowledged alert, so a problem has up to three
+// alerts: one while it is not critical, one for the critical reminders of an expiry, and one while it is critical otherwise.
+type pagerDuty struct{ *sender }
+
+// Send implements Receiver. It triggers the message's alert, and resolves the one that this replaces. The end of a problem resolves all
+// three, because an earlier message may have been dropped, and PagerDuty ignores the end of an alert that is not open.
+func (p pagerDuty) Send(ctx context.Context, m Message) error {
+	if m.Kind == Resolved {
+		return p.resolve(ctx, m, alertKey(m.Key, AlertClass{Trouble, account.SeverityCritical}),
+			alertKey(m.Key, AlertClass{Expiry, account.SeverityCritical}), alertKey(m.Key, AlertClass{Trouble, account.SeverityWarning}))
+	}
+	own := alertKey(m.Key, AlertClass{m.Kind, m.Severity})
+	if err := p.sendEvent(ctx, m, own); err != nil {
+		return err
+	}
+	if replaced := alertKey(m.Key, m.Was); m.Was != (AlertClass{}) && replaced != own {
+		return p.resolve(ctx, m, replaced)
+	}
+	return nil
+}
+
+func (p pagerDuty) resolve(ctx context.Context, m Message, alerts ...string) error {
+	m.Kind = Resolved
+	for _, alert := range alerts {
+		if err := p.sendEvent(ctx, m, alert); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p pagerDuty) sendEvent(ctx context.Context, m Message, alert string) error {
+	return p.sendWith(ctx, m, func(m Message, key secret.Value, _ time.Time) (payload, error) { return encodePagerDuty(m, key, alert) })
+}
+
+// alertKey returns the dedup_key of the alert for a problem's messages of the given class.
+func alertKey(problem string, class AlertClass) string {
+	switch {
+	case class.Kind == Roles, class.Kind == Test: // each has a problem key of its own
+	case class.Severity != account.SeverityCritical:
+		problem += "\nwarning"
+	case class.Kind == Expiry:
+		problem += "\nexpiry"
+	}
+	return dedupKey(problem)
+}
+
+// encodePagerDuty returns a "resolve" event for a Resolved message, and a "trigger" event for any other message.
+func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error) {
 	routing := key.Reveal()
 	if len(routing) > maxRoutingKey || strings.ContainsAny(routing, " \t\r\n") {
 		return payload{}, fmt.Errorf("the content of routing_key_file is not an integration key: " +
 			"write only the 32 characters from the integration's page into it")
 	}
-	out := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: dedupKey(m.Key)}
+	out := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: alert}
 	if m.Kind != Resolved {
 		out.Action = "trigger"
 		out.Client = "oracle-financials-agent"

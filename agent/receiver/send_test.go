@@ -30,7 +30,11 @@ func TestEveryMessageMatchesReceiverSchema(t *testing.T) {
 					if err := to.Send(t.Context(), m); err != nil {
 						t.Fatalf("%v: %.500s", err, fake.Problems())
 					}
-					if got := fake.Delivered(); len(got) != 1 || got[0].Resolved != (why == receiver.Resolved) {
+					events := 1
+					if kind == config.ReceiverPagerDuty && why == receiver.Resolved {
+						events = 3 // one for each alert that a problem can have
+					}
+					if got := fake.Delivered(); len(got) != events || got[0].Resolved != (why == receiver.Resolved) {
 						t.Errorf("delivered %d, resolved %v", len(got), got[0].Resolved)
 					}
 				})

@@ -41,8 +41,8 @@ func formatOf(cfg config.Receiver) (format, error) {
 		return format{encode: encodeTeams, advice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
 	case config.ReceiverPagerDuty:
 		return format{
-			keyFile: cfg.RoutingKeyFile, encode: encodePagerDuty,
-			advice: "check that routing_key_file has the integration key of an Events API v2 integration",
+			keyFile: cfg.RoutingKeyFile,
+			advice:  "check that routing_key_file has the integration key of an Events API v2 integration",
 		}, nil
 	case config.ReceiverAlertmanager:
 		return format{
@@ -79,6 +79,9 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 	to := &sender{cfg: cfg, format: f, client: restrictClient(client)}
 	if cfg.Type == config.ReceiverAlertmanager {
 		return newAlertmanager(to), nil
+	}
+	if cfg.Type == config.ReceiverPagerDuty {
+		return pagerDuty{to}, nil
 	}
 	return to, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent"
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -107,6 +108,9 @@ func (a *notifyingAgent) run(ctx context.Context) error {
 	a.notifier.Run(ctx)
 	return nil
 }
+
+// Snapshot returns the daemon's snapshot with the state of the notifications.
+func (a *notifyingAgent) Snapshot() estate.Snapshot { return a.notifier.Snapshot() }
 
 // Waiting implements metrics.Source.
 func (a *notifyingAgent) Waiting() []metrics.Waiting {

@@ -1,0 +1,162 @@
+package notify_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+func onlyCritical() config.Receiver {
+	to := defaultReceiver()
+	to.MinSeverity = account.SeverityCritical
+	return to
+}
+
+// countDown returns a receiver's messages during the last 31 days of n passwords, which the engine calls expiring for 14 days.
+func countDown(to config.Receiver, n int, change func(s *estate.Status, left time.Duration)) (all []receiver.Message) {
+	expiry := start.Add(31 * day)
+	var ledger notify.Ledger
+	for now := start; now.Before(expiry); now = now.Add(time.Hour) {
+		state, seq := ok, int64(1)
+		if expiry.Sub(now) <= 14*day {
+			state, seq = expiring, 2
+		}
+		statuses := many(n, state, seq, expires(expiry), func(s *estate.Status) { change(s, expiry.Sub(now)) })
+		var messages []receiver.Message
+		messages, ledger = notify.Next(ledger, notify.Look(snapshotOf(statuses...), nil, now), to, now)
+		all = append(all, messages...)
+	}
+	return all
+}
+
+// timeline describes each message of countDown by the days that were left, its kind and its severity.
+func timeline(messages []receiver.Message) string {
+	var all []string
+	for _, m := range messages {
+		all = append(all, fmt.Sprintf("%d %s %s", start.Add(31*day).Sub(m.Time)/day, m.Kind, m.Severity))
+	}
+	return strings.Join(all, ", ")
+}
+
+func rotatesAt(left time.Duration) func(*estate.Status, time.Duration) {
+	return func(s *estate.Status, _ time.Duration) { s.NextRotation = new(s.Expiry.Add(-left)) }
+}
+
+func TestRemindersOfAnExpiry(t *testing.T) {
+	t.Parallel()
+	const critical = "3 expiry critical, 1 expiry critical"
+	for name, row := range map[string]struct {
+		change     func(s *estate.Status, left time.Duration)
+		all, pager string
+	}{
+		"nothing prevents it": {
+			func(*estate.Status, time.Duration) {}, "30 expiry warning, 14 trouble warning, 7 expiry warning, " + critical, critical,
+		},
+		"checks are paused": {
+			func(s *estate.Status, _ time.Duration) {
+				s.State, s.Reason, s.Severity = paused, account.ReasonPaused, account.SeverityOK
+			},
+			"30 expiry warning, 14 expiry warning, 7 expiry warning, " + critical, critical,
+		},
+		"Oracle sets no expiry": {
+			func(s *estate.Status, _ time.Duration) { s.Rules.MaxAgeEnforced = new(false) },
+			"30 expiry warning, 14 trouble warning, 7 expiry warning, 3 expiry warning, 1 expiry warning", "",
+		},
+		"a rotation on the last day":  {rotatesAt(time.Hour), "1 expiry critical", "1 expiry critical"},
+		"a rotation after the expiry": {rotatesAt(-time.Hour), "30 expiry warning, 14 trouble warning, 7 expiry warning, " + critical, critical},
+		"the rotation does not run":   {rotatesAt(5*day + time.Hour), "5 trouble warning, " + critical, critical},
+		"the rotation fails": {
+			func(s *estate.Status, left time.Duration) {
+				rotatesAt(time.Hour)(s, left)
+				if left <= 2*day {
+					s.RotationError = "throttled: later"
+				}
+			}, "2 expiry critical, 1 expiry critical", "2 expiry critical, 1 expiry critical",
+		},
+		"a schedule is added": {
+			func(s *estate.Status, left time.Duration) {
+				if left < 10*day {
+					rotatesAt(time.Hour)(s, left)
+				}
+			}, "30 expiry warning, 14 trouble warning, 1 expiry critical", "1 expiry critical",
+		},
+		"the password is out of use": {
+			func(s *estate.Status, _ time.Duration) {
+				s.State, s.Reason, s.Severity = ok, account.ReasonPasswordTrouble, account.SeverityOK
+			}, "", "",
+		},
+	} {
+		got := []string{timeline(countDown(defaultReceiver(), 1, row.change)), timeline(countDown(onlyCritical(), 1, row.change))}
+		if diff := cmp.Diff([]string{row.all, row.pager}, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", name, diff)
+		}
+		if got := timeline(countDown(onlyCritical(), 12, row.change)); got != row.pager {
+			t.Errorf("%s, 12 passwords: the pager got %q", name, got)
+		}
+	}
+}
+
+func TestCriticalRemindersIgnoreQuietHours(t *testing.T) {
+	t.Parallel()
+	to := defaultReceiver()
+	to.QuietHours = []config.QuietHours{{From: 0, To: 24 * 60, TimeZone: "UTC"}}
+	if got := timeline(countDown(to, 1, func(*estate.Status, time.Duration) {})); got != "3 expiry critical, 1 expiry critical" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestMaximumAgeIsNotCalledAnExpiry(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1, 12} {
+		for _, m := range countDown(defaultReceiver(), n, func(s *estate.Status, _ time.Duration) { s.Rules.MaxAgeEnforced = new(false) }) {
+			if m.Kind == receiver.Expiry && !strings.Contains(m.Title, "maximum age") || m.Expiry != nil && !m.ExpiryMisleads {
+				t.Errorf("%d passwords: %s shows an expiry: %s", n, m.ID, m.Title)
+			}
+		}
+	}
+}
+
+func TestCriticalReminderReplacesWarningUntilRenewal(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(3*day + time.Hour))
+	expect := newRestartingPlanner(t, defaultReceiver())
+	warning := expect(1, 0, integration("gl", limited, 2, soon))
+	reminder := expect(1, time.Hour, integration("gl", limited, 2, soon))
+	expect(0, 2*time.Hour, integration("gl", limited, 2, soon))
+	again := expect(1, 3*time.Hour, integration("gl", limited, 2, expires(start.Add(90*day))))
+	if reminder[0].Severity != account.SeverityCritical || again[0].Severity != account.SeverityWarning || again[0].ID == warning[0].ID {
+		t.Errorf("got %+v", slices.Concat(warning, reminder, again))
+	}
+}
+
+func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
+	t.Parallel()
+	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {
+		if got, _ := notify.Next(notify.Ledger{}, notify.Look(withSigner(account.SignerOK, left), nil, start), onlyCritical(), start); len(got) != want {
+			t.Errorf("with %s left, the pager got %+v", left, got)
+		}
+	}
+}
+
+func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1, 12} {
+		seen := notify.Look(snapshotOf(many(n, expiring, 2, expires(start.Add(2*day)))...), nil, start)
+		sent, ledger := notify.Next(notify.Ledger{}, seen, defaultReceiver(), start)
+		if diff := cmp.Diff(sent, notify.Open(ledger, seen, start.Add(5*time.Hour)), cmp.FilterPath(isSince, cmp.Ignore())); diff != "" || len(sent) != 1 {
+			t.Errorf("%d passwords (-sent +resent):\n%s", n, diff)
+		}
+	}
+}
+
+func isSince(path cmp.Path) bool { return path.Last().String() == ".Since" }

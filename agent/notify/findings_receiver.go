@@ -1,0 +1,28 @@
+package notify
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// receiverKey returns the key of the incident of a failing receiver.
+func receiverKey(name string) string { return "receiver/" + name }
+
+// addReceiver adds an incident if the receiver has been failing for some time. It is critical, so that every other receiver is told.
+func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
+	key := receiverKey(r.Name)
+	f.States[key] = string(account.StateOK)
+	switch {
+	case r.Down(now):
+		f.Incidents = append(f.Incidents, Incident{
+			Key: key, State: StateReceiverFailing, Severity: account.SeverityCritical, Since: r.FailingSince,
+			Title: "receiver " + r.Name + ": gets no notifications",
+			Text:  fmt.Sprintf("Notifications do not reach the receiver %s, and %d are waiting. The last error was: %s", r.Name, r.Waiting, r.Fault),
+		})
+	case r.Waiting > 0: // after a restart, only a delivery shows whether the receiver works again
+		f.Covered[key] = key
+	}
+}
