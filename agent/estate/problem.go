@@ -40,6 +40,14 @@ func GroupProblems(statuses []Status) []Problem {
 	return problems
 }
 
+// GroupAbove is the most problems with separate causes that are reported one by one. More are reported as one.
+const GroupAbove = 10
+
+// OneCause reports whether one repair ends the problem for all affected integrations, as for a pod that is down.
+func (p Problem) OneCause() bool {
+	return p[0].Unreachable() || p[0].Reason == account.ReasonStorageFailing || p[0].Reason == account.ReasonPasswordsEnded
+}
+
 // Owners returns the distinct owners of the affected integrations, sorted.
 func (p Problem) Owners() []string {
 	var owners []string

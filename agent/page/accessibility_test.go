@@ -80,6 +80,7 @@ func everyPage(t *testing.T) map[string]*html.Node {
 		"without a mount":      fixture{}.page(t, "/"),
 		"not read yet":         fixture{pagetest.Unread(t)}.page(t, "/"),
 		"healthy":              healthy(t).page(t, "/"),
+		"failing receiver":     fixture{pagetest.FailingReceiver(t)}.page(t, "/"),
 		"moving":               moving(t).page(t, "/"),
 		"open steps":           moving(t).page(t, "/?step=open"),
 		"one moving to tokens": moving(t).page(t, "/integrations/oracle-financials/c-readers"),

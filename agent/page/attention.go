@@ -1,6 +1,7 @@
 package page
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -28,9 +29,37 @@ type item struct {
 // maxNamed is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamed = 8
 
+// problem is the integrations that share a row of the Problems section.
+type problem struct {
+	estate.Problem
+	hint string
+}
+
+// separate gives each integration a row of its own, unless its problem has one cause or more than estate.GroupAbove members. The first
+// row of a problem keeps the hint about repairing all of them. Within a severity, shared rows come first.
+func separate(groups []estate.Problem) []problem {
+	var problems []problem
+	for _, group := range groups {
+		size, hint := 1, group.Hint()
+		if group.OneCause() || len(group) > estate.GroupAbove {
+			size = len(group)
+		}
+		for members := range slices.Chunk(group, size) {
+			problems = append(problems, problem{members, hint})
+			hint = ""
+		}
+	}
+	slices.SortStableFunc(problems, func(a, z problem) int {
+		first, other := &a.Problem[0], &z.Problem[0]
+		return cmp.Or(estate.CompareSeverities(other.Severity, first.Severity), min(len(z.Problem), 2)-min(len(a.Problem), 2),
+			estate.CompareTimes(first.Expiry, other.Expiry))
+	})
+	return problems
+}
+
 // problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
 // mounts and names of these signers, which the page reports instead.
-func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
+func problemsOf(rows []row, signers []signerLine) (problems []problem, blamed map[[2]string]bool) {
 	failing, blamed := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, signer := range signers {
 		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble
@@ -45,15 +74,16 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 			statuses = append(statuses, *r.Status)
 		}
 	}
-	return estate.GroupProblems(statuses), blamed
+	return separate(estate.GroupProblems(statuses)), blamed
 }
 
-func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
+func itemOf(s estate.Snapshot, shared problem, q query, now time.Time) item {
+	p := shared.Problem
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first, owners := row{&p[0], mount}, p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) })
 	it := item{
-		line: lineOf(first, now), diagnosis: diagnosisOf(first.Message, first.Action, first.Warnings), Hint: p.Hint(),
+		line: lineOf(first, now), diagnosis: diagnosisOf(first.Message, first.Action, rowWarnings(first)), Hint: shared.hint,
 		Example: !p.SameMessage() || slices.ContainsFunc(p, func(s estate.Status) bool { return s.Action != first.Action }),
 		Since:   momentOf(badgeSince(row{&oldest, mount}), now),
 		Owners:  owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
@@ -66,6 +96,12 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 		it.Others = append(it.Others, lineOf(row{&p[i], mount}, now))
 	}
 	return it
+}
+
+// rowWarnings returns r's warnings without the one that offers to turn rotation on. After an import, nearly every row would repeat it, and
+// the summary counts these integrations. Warnings have no codes, so it is recognized by its command.
+func rowWarnings(r row) []string {
+	return slices.DeleteFunc(slices.Clone(r.Warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
 }
 
 // Count returns the number of affected integrations.
@@ -100,12 +136,12 @@ func (t trouble) tone() tone {
 func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Time) (all []trouble, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
-		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble && q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word) {
+		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble && q.matchesSigner(l) {
 			all = append(all, trouble{Signer: &l})
 		}
 	}
 	for _, l := range v.Directories {
-		if l.Trouble && q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word) {
+		if l.Trouble && q.matchesDirectory(l) {
 			all = append(all, trouble{Directory: &l})
 		}
 	}
@@ -113,7 +149,7 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 		if i < maxItems {
 			all = append(all, trouble{Item: new(itemOf(s, p, q, now))})
 		} else {
-			more += len(p)
+			more += len(p.Problem)
 		}
 	}
 	slices.SortStableFunc(all, func(a, z trouble) int { return toneRank(a.tone()) - toneRank(z.tone()) })

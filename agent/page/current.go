@@ -1,6 +1,7 @@
 package page
 
 import (
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -87,7 +88,7 @@ func stepOf(r row, now time.Time) estate.Step {
 // badgeSince returns when the condition in the badge began. That is known only if the badge names the state, because a state can be much
 // older than its present reason.
 func badgeSince(r row) *time.Time {
-	if badgeOf(r).Word != stateWord(r.State) {
+	if !strings.HasPrefix(badgeOf(r).Word, stateWord(r.State)) {
 		return nil
 	}
 	return r.Since

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // expiries is a histogram of password expiries by week.
@@ -12,6 +13,7 @@ type expiries struct {
 	Past         int // passwords that have expired
 	Later        int // passwords that expire after the last week
 	NoDate       int
+	Unenforced   int    // passwords that Oracle does not expire
 	Last, ByDate string // the histogram's end date, and a link to the list sorted by expiry
 }
 
@@ -36,10 +38,12 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 	highest, dated := 1, false
 	for _, r := range all {
 		end := passwordEnd(r, now)
-		dated = dated || end != nil && !end.IsZero()
+		dated = dated || end != nil && !end.IsZero() && !r.OutlivesMaxAge()
 		switch {
 		case r.Access == account.AccessToken: // no password
-		case end == nil || end.IsZero() || r.PastMaxAge(now):
+		case r.OutlivesMaxAge():
+			h.Unenforced++
+		case end == nil || end.IsZero() || r.PasswordFault(now) == estate.PasswordMustChange:
 			h.NoDate++
 		case !now.Before(*end):
 			h.Past++

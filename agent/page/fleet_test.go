@@ -104,7 +104,7 @@ func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
 	if len(problems) != 2 {
 		t.Fatalf("got %d problems, want the signer and gl", len(problems))
 	}
-	wantText(t, problems[0], "Disabled (critical) Signer fin")
+	wantText(t, problems[0], "Disabled in Vault (critical) Signer fin")
 	wantText(t, f.page(t, "/integrations/m/ap"), "signer is disabled in Vault")
 	wantText(t, f.page(t, "/integrations/m/gl"), "disabled in Vault", "vault patch m/integrations/gl disabled=false")
 	wantText(t, f.page(t, "/integrations/m/new"), "is disabled")

@@ -2,6 +2,8 @@ package page
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -28,6 +30,8 @@ type indexView struct {
 	Mounts      []mountLine
 	Example     bool // show an example of how to add the first integration
 	Now         moment
+
+	Notifications notifications
 }
 
 type mountLine struct {
@@ -69,7 +73,7 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
-	v := indexView{Frame: f, Mounts: mountLines(s, now), Now: momentAt(now, now)}
+	v := indexView{Frame: f, Mounts: mountLines(s, now), Now: momentAt(now, now), Notifications: notificationsOf(s.Notifications, now)}
 	for _, m := range v.Mounts {
 		if !m.Up {
 			v.Unread = append(v.Unread, m)
@@ -79,6 +83,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.Directories, directories = directoriesOf(v.Mounts, now)
 	v.Signers, signers = signersOf(v.Mounts, now)
 	v.Troubles, v.More = troublesOf(s, v, all, q, now)
+	v.Directories = slices.DeleteFunc(v.Directories, func(l directoryLine) bool { return !q.matchesDirectory(l) })
+	v.Signers = slices.DeleteFunc(v.Signers, func(l signerLine) bool { return !q.matchesSigner(l) })
 	more := q.at(1)
 	more.Severity = cmp.Or(q.Severity, severityAttention)
 	v.MoreLink = more.link()
@@ -91,6 +97,10 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.List = listOf(s, all, q, now)
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
 	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), signers, directories)
+	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.headline())
+	if v.Headline == "" {
+		v.Headline = allClear(all)
+	}
 	v.Next = nextExpiry(all, now)
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
@@ -99,7 +109,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	return v
 }
 
-// headline returns the page's heading. If there are no integrations to show, it also returns a hint.
+// headline returns the page's heading, or "" if the mounts have no problem. If there are no integrations to show, it also returns a hint.
 func headline(s estate.Snapshot, all []row, affected, signers, directories int) (first, then string) {
 	down := 0
 	for _, m := range s.Mounts {
@@ -132,14 +142,19 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 		first = count(directories, "directory has a problem.", "directories have problems.")
 	case down > 0:
 		first = count(down, "mount cannot", "mounts cannot") + " be read."
-	case countRows(all, func(r row) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
-		first = "No integration has a problem."
-	case len(all) == 1:
-		first = "The only integration is OK."
-	default:
-		first = "All " + formatInt(len(all)) + " integrations are OK."
 	}
 	return first, ""
+}
+
+// allClear returns the heading of a page without problems.
+func allClear(all []row) string {
+	switch {
+	case countRows(all, func(r row) bool { return !r.OK() || r.State == account.StatePaused }) > 0:
+		return "No integration has a problem."
+	case len(all) == 1:
+		return "The only integration is OK."
+	}
+	return "All " + formatInt(len(all)) + " integrations are OK."
 }
 
 // countRows returns the number of rows for which match returns true.

@@ -149,9 +149,12 @@ func TestListRowCells(t *testing.T) {
 	for _, cell := range elements(rows[1], "td") {
 		cells[attr(cell, "data-label")] = text(cell)
 	}
+	if len(cells) != 6 {
+		t.Errorf("the cells are %q", cells)
+	}
 	for label, want := range map[string]string{
-		"State": "Rejected (critical)", "Account and pod": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com", "Modules": "CM",
-		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today", "Next check": "in 21 hours 24 Nov, 06:41",
+		"State": "Rejected (critical)", "Account and pod": "svc_cm_treasury fa-eqxz-prod.fa.ocs.oraclecloud.com",
+		"Password expiry": "in 36 days 30 Dec", "Last check": "22 minutes ago 09:19 today",
 		"Lockout guard": guardStops + " until 24 Nov, 06:41 1 failed login", "Rotation": "scheduled 15 Dec",
 	} {
 		if cells[label] != want {

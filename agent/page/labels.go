@@ -60,9 +60,16 @@ func badgeOf(r row) mark {
 	return m
 }
 
-// reasonWord returns a label for a problem in the state ok, or for one that is not what its state suggests. Otherwise it returns "".
+// disabledInVault is the badge of an integration or signer that an operator has disabled.
+const disabledInVault = "Disabled in Vault"
+
+// reasonWord returns a label for a problem in the state ok, or for one that its state does not describe well. Otherwise it returns "".
 func reasonWord(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state names the others
+	case account.ReasonDisabled:
+		return disabledInVault
+	case account.ReasonInactive:
+		return "Disabled in Oracle"
 	case account.ReasonForeignFailures:
 		return "Failed logins"
 	case account.ReasonLoginsHeld:

@@ -23,6 +23,7 @@ type list struct {
 	Sort       string
 	Refresh    bool
 	Filtered   bool
+	MenuChosen bool   // a drop-down list filters the page, so a phone shows the lists unfolded
 	Everything string // a link to the unfiltered list
 	Urgent     string // a link that sorts by urgency; empty if the list is already sorted that way
 	From, To   string
@@ -55,7 +56,7 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	chosen := choose(all, q, now)
 	l := list{
 		Steps: q.Step != "", Headings: headings(q), StepNames: stepOptions(all, q), Text: q.Text, Sort: q.sortText(),
-		Refresh: q.Refresh, Filtered: q.filtered(), Everything: q.unfiltered().top(),
+		Refresh: q.Refresh, Filtered: q.filtered(), MenuChosen: q.menuChosen(), Everything: q.unfiltered().top(),
 		Total: formatInt(chosen.total), All: formatInt(len(all)), Page: chosen.page, Last: chosen.pages,
 		From: "0", To: "0", States: stateOptions(q), Severities: severityOptions(q), MountNames: mountOptions(s, q),
 	}
@@ -120,10 +121,8 @@ func headings(q query) []heading {
 		{"State", byState},
 		{"Integration", byName},
 		{"Account and pod", byAccount},
-		{"Modules", ""},
 		{"Password expiry", byExpiry},
 		{"Last check", byLastCheck},
-		{"Next check", byNextCheck},
 		{"Lockout guard", byGuard},
 		{"Rotation", byRotation},
 	}

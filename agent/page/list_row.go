@@ -1,7 +1,6 @@
 package page
 
 import (
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -15,21 +14,13 @@ type line struct {
 	Username, Host     string
 	Owner, Description string
 	RolesChanged       bool
-	Modules            []chip
 	Expiry             expiry
 	LastCheck          moment
-	NextCheck          moment
 	Overdue            bool // the next check is late
 	Guard              guard
 	Rotation           rotationView
 	Stale              string // the age of the data, if the mount cannot be read
 	Step               advice // set only if the list shows migration steps
-}
-
-// chip is the badge of a finance module that the integration uses.
-type chip struct {
-	Code string
-	Word string // the module's problem, or empty
 }
 
 type rotationView struct {
@@ -44,9 +35,9 @@ const overdueAfter = 10 * time.Minute
 func lineOf(r row, now time.Time) line {
 	return line{
 		Mark: badgeOf(r), Name: r.Name, Link: pathOf(r.mount.Path, r.Name), Mount: r.mount.Path,
-		Username: r.Username, Host: hostOf(r.ServerURL), Modules: chipsOf(r),
+		Username: r.Username, Host: hostOf(r.ServerURL),
 		Owner: r.Owner, Description: r.Description, RolesChanged: r.RolesChange != nil,
-		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now), NextCheck: momentOf(r.NextCheck, now),
+		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now),
 		Overdue: r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
 		Guard:   guardOf(r, now), Rotation: rotationOf(r, now), Stale: staleness(r, now),
 	}
@@ -58,18 +49,6 @@ func staleness(r row, now time.Time) string {
 		return ""
 	}
 	return "as of " + relative(r.mount.Generated, now)
-}
-
-func chipsOf(r row) []chip {
-	var chips []chip
-	for _, code := range r.Selected {
-		c := chip{Code: code}
-		if module, asked := r.Modules[code]; asked && !module.Accessible() {
-			c.Word = strings.ReplaceAll(module.Result, "_", " ")
-		}
-		chips = append(chips, c)
-	}
-	return chips
 }
 
 // rotating reports whether a rotation has begun and not ended.

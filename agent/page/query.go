@@ -159,8 +159,11 @@ func (q query) at(page int) query {
 	return q
 }
 
-func (q query) filtered() bool {
-	return q.Text != "" || q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
+func (q query) filtered() bool { return q.Text != "" || q.menuChosen() }
+
+// menuChosen reports whether q has a filter other than the search.
+func (q query) menuChosen() bool {
+	return q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
 }
 
 // unfiltered returns a copy of q that has no filters and asks for the first page.

@@ -114,11 +114,21 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
 }
 
-// matchesService reports whether a directory or a signer that has a problem passes the filters, and whether its texts contain all search
-// words. The filters for states and steps select only integrations.
+func (q query) matchesSigner(l signerLine) bool {
+	return q.matchesService(l.Mount, l.Mark.Tone, "signer", l.Name, l.Host, l.Mark.Word)
+}
+
+func (q query) matchesDirectory(l directoryLine) bool {
+	return q.matchesService(l.Mount, l.Mark.Tone, "directory", l.Name, l.Host, l.Mark.Word)
+}
+
+// matchesService reports whether a directory or a signer passes the filters, and whether its texts contain all search words.
+// The filters for states and steps select only integrations.
 func (q query) matchesService(mount string, severity tone, texts ...string) bool {
 	switch {
 	case q.State != "", q.Step != "", q.Mount != "" && mount != q.Mount:
+		return false
+	case q.Severity == severityAttention && !estate.Trouble(account.Severity(severity)):
 		return false
 	case q.Severity != "" && q.Severity != severityAttention && string(severity) != q.Severity:
 		return false

@@ -60,6 +60,8 @@ func signerWord(s account.SignerState) string {
 		return "OK"
 	case account.SignerUnproven:
 		return "Not trusted yet"
+	case estate.SignerDisabled:
+		return disabledInVault
 	case account.SignerRefused, account.SignerUnreachable:
 	}
 	return humanize(string(s))

@@ -52,10 +52,39 @@ func TestFirstScreenShowsSearchAndSixProblems(t *testing.T) {
 	}
 }
 
+func TestPhoneShowsWholeProblemAndOneLinePerIntegration(t *testing.T) {
+	t.Parallel()
+	root, show := startServer(t)
+	b := newTab(t, root)
+	for name, agent := range map[string]pagetest.Agent{"a bad day": fleet(t), "long messages": refusedOnSixPods(t)} {
+		show(agent)
+		b.visit(t, "/", phone)
+		if onFirstScreen(t, b, ".trouble") < 1 {
+			t.Errorf("%s: no whole problem is on the first screen", name)
+		}
+		tallest := evaluate[float64](t, b, "Math.max(...[...document.querySelectorAll('.integrations tbody tr')].slice(30).map(e => e.offsetHeight))")
+		t.Logf("%s: the page is %d pixels long", name, evaluate[int](t, b, "document.documentElement.scrollHeight"))
+		if tallest > 44 {
+			t.Errorf("%s: the row of an integration without problems is %.0f pixels high", name, tallest)
+		}
+	}
+	menusVisible := func() bool {
+		return evaluate[bool](t, b, "document.querySelector('select[name=state]').checkVisibility()")
+	}
+	if menusVisible() {
+		t.Error("the menus are not folded")
+	}
+	b.do(t, chromedp.Click(chromedp.CSS(".menus summary")))
+	b.follow(t, chromedp.SetValue(chromedp.CSS("select[name=state]"), "rejected"), chromedp.Click(chromedp.CSS(".filter button")))
+	if !menusVisible() || len(names(t, b)) != 6 {
+		t.Errorf("after a choice, the menus are visible: %t, and the list has %q", menusVisible(), names(t, b))
+	}
+}
+
 // brokenBadges returns the words in badges that take more than one line, and the badges whose text is cut off.
 func brokenBadges(t testing.TB, b *tab) []string {
 	t.Helper()
-	found := evaluate[[]string](t, b, `[...document.querySelectorAll('.mark, .chip')].flatMap(badge => {
+	found := evaluate[[]string](t, b, `[...document.querySelectorAll('.mark')].flatMap(badge => {
 		const broken = [], walk = document.createTreeWalker(badge, NodeFilter.SHOW_TEXT), range = document.createRange()
 		for (let n; n = walk.nextNode();) {
 			if (n.parentElement.closest('.unseen')) continue

@@ -33,6 +33,7 @@ func kinds() []kind {
 		{"empty", empty, "/", []display{desktop}},
 		{"unread", pagetest.Unread, "/", nil},
 		{"healthy", pagetest.Healthy, "/", nil},
+		{"failing-receiver", pagetest.FailingReceiver, "/", []display{phone.withDark(true)}},
 		{"mixed", pagetest.Mixed, "/", nil},
 		{"mixed-last-page", pagetest.Mixed, "/?size=25&sort=-state&page=2", []display{desktop}},
 		{"nothing-found", pagetest.Mixed, "/?q=nobody&severity=critical", nil},

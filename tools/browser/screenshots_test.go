@@ -14,6 +14,7 @@ import (
 // screenshotPages are the kinds of pages that TestPictures takes screenshots of.
 var screenshotPages = []string{
 	"empty", "healthy", "mixed", "fleet", "fleet-one", "fleet-locked", "fleet-expired", "many", "moving", "moving-steps", "moving-one",
+	"failing-receiver",
 }
 
 // TestPictures takes screenshots of pages on a desktop, a phone and paper, in both colour schemes. If SCREENSHOTS names a folder,

@@ -15,6 +15,8 @@ type Agent struct {
 	Mounts     []estate.Mount
 	Events     []estate.Event // the history of every integration
 	HistoryErr error
+
+	Notifications *estate.Notifications
 }
 
 // ErrTimeout is a typical value for Agent.HistoryErr.
@@ -23,7 +25,9 @@ type Agent struct {
 var ErrTimeout = errors.New("Vault did not answer in time: check whether it is overloaded, and whether this machine can reach it")
 
 // Snapshot returns a.Mounts, as read at Now.
-func (a Agent) Snapshot() estate.Snapshot { return estate.Snapshot{Mounts: a.Mounts, Taken: Now()} }
+func (a Agent) Snapshot() estate.Snapshot {
+	return estate.Snapshot{Mounts: a.Mounts, Taken: Now(), Notifications: a.Notifications}
+}
 
 // History returns a.Events and a.HistoryErr.
 func (a Agent) History(context.Context, string, string) ([]estate.Event, error) {

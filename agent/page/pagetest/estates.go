@@ -26,6 +26,19 @@ func Healthy(t testing.TB) Agent {
 	return Agent{Mounts: []estate.Mount{Mount(t, "oracle-financials", []Fields{Directory("domain-prod")}, all...)}, Events: History()[:3]}
 }
 
+// FailingReceiver returns Healthy with a mail server that refuses every message, and a state folder that is full.
+func FailingReceiver(t testing.TB) Agent {
+	agent := Healthy(t)
+	agent.Notifications = &estate.Notifications{
+		Receivers: []estate.Receiver{{Name: "pager"}, {
+			Name: "finance-mail", Waiting: 3, FailingSince: Now().Add(-12 * time.Minute),
+			Fault: "smtp.example.com:587 refused the login (535): check username and password_file.",
+		}},
+		StateFault: "write /var/lib/oracle-financials-agent/state.json: no space left on device",
+	}
+	return agent
+}
+
 // LongName is the name of an integration in Mixed. It has the maximum length.
 const LongName = "intercompany-eliminations-and-consolidation-ledger-emea-and-middle-east-production-environment-for-the-shared-service-centre.v2"
 
@@ -263,5 +276,6 @@ func Hostile(t testing.TB, text string) Agent {
 		e.Account = text
 		e.RolesAdded = []string{text}
 	}
-	return Agent{Mounts: []estate.Mount{m, Mount(t, "other", nil)}, Events: events}
+	notifications := &estate.Notifications{Receivers: []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text}}, StateFault: text}
+	return Agent{Mounts: []estate.Mount{m, Mount(t, "other", nil)}, Events: events, Notifications: notifications}
 }

@@ -1,0 +1,45 @@
+package page
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// notifications is the template data for the daemon's own notifications.
+type notifications struct {
+	Failing    []receiverLine
+	StateFault string
+	NoReceiver bool
+}
+
+// receiverLine is a receiver that fails.
+type receiverLine struct {
+	Name, Fault string
+	Since       moment
+	Waiting     int
+}
+
+func notificationsOf(n *estate.Notifications, now time.Time) notifications {
+	if n == nil {
+		return notifications{}
+	}
+	v := notifications{StateFault: n.StateFault, NoReceiver: len(n.Receivers) == 0}
+	for _, r := range n.Receivers {
+		if r.Failing() {
+			v.Failing = append(v.Failing, receiverLine{Name: r.Name, Fault: r.Fault, Since: momentAt(r.FailingSince, now), Waiting: r.Waiting})
+		}
+	}
+	return v
+}
+
+// headline returns a sentence for the page's heading, or "" if notifications work.
+func (n notifications) headline() string {
+	switch {
+	case len(n.Failing) > 0:
+		return count(len(n.Failing), "receiver is failing.", "receivers are failing.")
+	case n.StateFault != "":
+		return "Notifications cannot be recorded."
+	}
+	return ""
+}
