@@ -1,0 +1,269 @@
+package estate_test
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+	statuspage "vault-plugin-secrets-oracle-financials/agent/page"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/agent/web"
+)
+
+type fields = pagetest.Fields
+
+const (
+	ok       = account.SeverityOK
+	warning  = account.SeverityWarning
+	critical = account.SeverityCritical
+)
+
+// daemon is a fake agent that also provides metrics.
+type daemon struct{ pagetest.Agent }
+
+func (daemon) ReloadedOK() bool                      { return true }
+func (daemon) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
+func (daemon) Notifications() []metrics.Notification { return nil }
+func (daemon) Waiting() []metrics.Waiting            { return nil }
+func (daemon) Stored() bool                          { return true }
+
+// outputs holds what each output says about the mount m, whose only integration is gl.
+type outputs struct {
+	table, view, json, nagios      string
+	exitCode                       int
+	index, detail, report, metrics string // the pages are reduced to their text
+	messages                       []receiver.Message
+}
+
+func outputsOf(t *testing.T, mount estate.Mount) outputs {
+	t.Helper()
+	now, log, agent := pagetest.Now(), hclog.NewNullLogger(), daemon{pagetest.Agent{Mounts: []estate.Mount{mount}}}
+	write := func(e output.Estate, format output.Format) string {
+		var text strings.Builder
+		if err := e.Write(&text, format, output.Style{}); err != nil {
+			t.Fatal(err)
+		}
+		return text.String()
+	}
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(metrics.New(agent, metrics.Version{}))
+	handler := web.New(agent, statuspage.New(agent, agent, log), registry, log)
+	get := func(path string) string {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+		if w.Code != http.StatusOK {
+			t.Fatalf("%s answers %d", path, w.Code)
+		}
+		return w.Body.String()
+	}
+	all := output.Estate{Statuses: mount.Statuses, Services: mount.ServicesInTrouble(now), CountServices: true, Now: now}
+	messages, _ := notify.Next(notify.Ledger{}, notify.Look(agent.Snapshot(), nil, now), config.Receiver{MinSeverity: warning}, now)
+	return outputs{
+		table: write(all, output.Text), view: write(output.Estate{Statuses: mount.Statuses, Now: now, Detailed: true}, output.Text),
+		json: strings.Join(strings.Fields(write(all, output.JSON)), ""), nagios: write(all, output.Nagios), exitCode: all.ExitCode(),
+		index: withoutTags(get("/")), detail: withoutTags(get("/integrations/m/gl")), report: get("/api/v1/report"), metrics: get("/metrics"),
+		messages: messages,
+	}
+}
+
+var tag = regexp.MustCompile(`<[^>]*>`)
+
+func withoutTags(html string) string {
+	return strings.Join(strings.Fields(tag.ReplaceAllString(html, " ")), " ")
+}
+
+func matches(text, pattern string) bool { return regexp.MustCompile(pattern).MatchString(text) }
+
+// severityIn returns the severity that stands in text where the pattern has SEVERITY, or ok if the pattern does not match.
+func severityIn(text, pattern string) account.Severity {
+	found := regexp.MustCompile(strings.Replace(pattern, "SEVERITY", "(?i:(critical|warning|unknown|ok))", 1)).FindStringSubmatch(text)
+	if found == nil {
+		return ok
+	}
+	return account.Severity(strings.ToLower(found[1]))
+}
+
+func (o outputs) notified() account.Severity {
+	if len(o.messages) == 0 {
+		return ok
+	}
+	return o.messages[0].Severity
+}
+
+func (o outputs) exited() account.Severity {
+	return []account.Severity{ok, warning, critical, account.SeverityUnknown}[o.exitCode]
+}
+
+// agree fails the test for each output whose answer is not want.
+func agree[T comparable](t *testing.T, question string, want T, answers map[string]T) {
+	t.Helper()
+	for name, got := range answers {
+		if got != want {
+			t.Errorf("%s: the %s says %v, want %v", question, name, got, want)
+		}
+	}
+}
+
+// A statusCase is an integration whose password is due to expire in 77 days, and what the outputs must say about it.
+type statusCase struct {
+	reason  account.Reason
+	more    fields
+	expires bool // the date is shown as the password's expiry
+	maxAge  bool // the date is shown as the policy's limit, which Oracle does not enforce
+	held    bool
+}
+
+func statusCases() map[string]statusCase {
+	unenforced := fields{"rules": fields{"password_max_age": 90 * 86400, "expiry_warning": 80 * 86400, "max_age_enforced": false}}
+	holdUntil := func(d time.Duration) fields { return fields{"held": true, "held_until": pagetest.In(d)} }
+	return map[string]statusCase{
+		"ok":                    {reason: account.ReasonLoggedIn, expires: true},
+		"expiring":              {reason: account.ReasonExpiring, expires: true},
+		"limited":               {reason: account.ReasonModuleForbidden, expires: true},
+		"locked":                {reason: account.ReasonLocked, more: fields{"held": true}, expires: true, held: true},
+		"held for a day":        {reason: account.ReasonRefused, more: holdUntil(account.Day), expires: true, held: true},
+		"hold has ended":        {reason: account.ReasonRefused, more: holdUntil(-time.Minute), expires: true},
+		"locked and expired":    {reason: account.ReasonLocked, more: fields{"directory_view": fields{"expired": true}}},
+		"inactive and expired":  {reason: account.ReasonInactive, more: fields{"directory_view": fields{"expired": true}}},
+		"expired early":         {reason: account.ReasonExpired},
+		"must change":           {reason: account.ReasonMustChange},
+		"set elsewhere":         {reason: account.ReasonSetElsewhere},
+		"wrong password":        {reason: account.ReasonWrongPassword},
+		"missing user":          {reason: account.ReasonNoSuchUser},
+		"unresolved":            {reason: account.ReasonUnresolved},
+		"unsettled":             {reason: account.ReasonUnsettled},
+		"logins ended":          {reason: account.ReasonPasswordsEnded},
+		"only tokens work":      {reason: account.ReasonPasswordTrouble},
+		"no expiry in Oracle":   {reason: account.ReasonLoggedIn, more: unenforced, maxAge: true},
+		"near its maximum age":  {reason: account.ReasonExpiring, more: unenforced, maxAge: true},
+		"locked without expiry": {reason: account.ReasonLocked, more: unenforced, maxAge: true},
+	}
+}
+
+func (c statusCase) check(t *testing.T) {
+	gl := pagetest.OK("gl").With(pagetest.Because(c.reason)).With(fields{"password_expiry_time": pagetest.In(77 * account.Day), "directory": "d"})
+	o := outputsOf(t, pagetest.Mount(t, "m", nil, gl.With(c.more)))
+	_, severity := c.reason.ShownAs()
+	agree(t, "severity", severity, map[string]account.Severity{
+		"table": severityIn(o.table, `\ngl +\S+ +SEVERITY `), "view": severityIn(o.view, `State +\w+, (?:with a )?SEVERITY`),
+		"JSON": severityIn(o.json, `"severity":"SEVERITY"`), "Nagios line": severityIn(o.nagios, `^ORACLE-FINANCIALS SEVERITY`),
+		"exit code": o.exited(), "index": severityIn(o.index, `\(SEVERITY\) gl `), "page": severityIn(o.detail, `\(SEVERITY\)`),
+		"report": severityIn(o.report, `"severity":"SEVERITY"`), "metric": severityIn(o.metrics, `credential_severity\{.*severity="SEVERITY"`),
+		"notification": o.notified(),
+	})
+	expires := map[string]bool{
+		"table": matches(o.table, `2027-02-08, in 77d`), "view": matches(o.view, `expires on 2027-02-08`),
+		"summary": matches(o.index, `next password to expire`), "list": matches(o.index, `\.com in 77 days`),
+		"chart": matches(o.index, `See them by date`) && !matches(o.index, `already past|without a known date|does not expire`),
+		"page":  matches(o.detail, `Expiry 8 Feb 2027|expires soon|life are left`),
+	}
+	if len(o.messages) > 0 && !c.maxAge { // a message has no field for an expiry that Oracle does not enforce
+		expires["notification"] = o.messages[0].Expiry != nil && !o.messages[0].ExpiryMisleads
+	}
+	agree(t, "Oracle expires the password on that date", c.expires, expires)
+	agree(t, "the date is only the policy's", c.maxAge, map[string]bool{
+		"table": matches(o.table, `never \(max age in 77d\)`), "view": matches(o.view, `none in Oracle`),
+		"list": matches(o.index, `none; maximum age in 77 days`), "page": matches(o.detail, `Maximum age 8 Feb 2027`),
+		"JSON": matches(o.json, `"max_age_enforced":false`), "report": matches(o.report, `"max_age_enforced":false`),
+		"metric": matches(o.metrics, `max_age_unenforced\{.*\} 1`),
+	})
+	agree(t, "logins are held", c.held, map[string]bool{ // the JSON of a command is the engine's own fresh answer
+		"view": matches(o.view, `guard holds logins`), "index": matches(o.index, `stops the engine`), "page": matches(o.detail, `stops the engine`),
+		"report": matches(o.report, `"held":true`), "metric": matches(o.metrics, `credential_held\{.*\} 1`),
+	})
+}
+
+// A serviceCase is a directory or signer named x, and the severity that the outputs must give it. One that is not in trouble counts as ok.
+type serviceCase struct {
+	kind     estate.ServiceKind
+	more     fields
+	state    string
+	severity account.Severity
+}
+
+func serviceCases() []serviceCase {
+	const directory, signer = estate.KindDirectory, estate.KindSigner
+	ends := func(d time.Duration) fields {
+		return fields{"certificates": []fields{{"phase": "current", "not_after": pagetest.In(d)}}}
+	}
+	return []serviceCase{
+		{directory, nil, "ok", ok},
+		{directory, fields{"state": "unchecked"}, "unchecked", ok},
+		{directory, fields{"state": "held"}, "held", warning},
+		{directory, fields{"state": "rejected"}, "rejected", warning},
+		{directory, fields{"state": "forbidden"}, "forbidden", warning},
+		{directory, fields{"state": "unreachable"}, "unreachable", warning},
+		{directory, fields{"state": "of_a_newer_engine"}, "of_a_newer_engine", warning},
+		{directory, fields{"last_rotation_error": "refused_by_policy: too short"}, "rotation_failed", warning},
+		{directory, fields{"state": "held", "rotation_phase": "unresolved"}, "unresolved", critical},
+		{signer, nil, "ok", ok},
+		{signer, fields{"state": "unproven"}, "unproven", ok},
+		{signer, fields{"state": "unreachable"}, "unreachable", warning},
+		{signer, fields{"state": "refused"}, "refused", critical},
+		{signer, fields{"state": "refused", "disabled": true}, "disabled", warning},
+		{signer, ends(account.Day), "certificate_expiring", warning},
+		{signer, ends(-account.Day), "certificate_expired", critical},
+	}
+}
+
+func (c serviceCase) check(t *testing.T) {
+	list, row := "directories", pagetest.Directory("x")
+	if c.kind == estate.KindSigner {
+		list, row = "signers", pagetest.Signer("x")
+	}
+	gl := pagetest.OK("gl").With(fields{"password_expiry_time": pagetest.In(77 * account.Day)})
+	o := outputsOf(t, pagetest.MountWith(t, "m", fields{list: []fields{row.With(c.more)}}, gl))
+	answers := map[string]account.Severity{
+		"table":       severityIn(o.table, list+"/x: "+c.state+", SEVERITY"),
+		"JSON":        severityIn(o.json, `"name":"x","state":"`+c.state+`","severity":"SEVERITY"`),
+		"Nagios line": severityIn(o.nagios, `^ORACLE-FINANCIALS SEVERITY`), "Nagios text": severityIn(o.nagios, list+"/x is "+c.state+` \(SEVERITY`),
+		"exit code": o.exited(), "index": severityIn(o.index, `\(SEVERITY\) (?:Directory|Signer) x `), "notification": o.notified(),
+		"report": severityIn(o.report, `"name":"x",[^}]*?"severity":"SEVERITY"`),
+	}
+	if c.kind == estate.KindSigner {
+		answers["metric"] = severityIn(o.metrics, `signer_severity\{.*severity="SEVERITY"`)
+	} else if c.state != "of_a_newer_engine" && !matches(o.metrics, `directory_state\{.*state="`+c.state+`"\} 1`) {
+		t.Errorf("the metric lacks the state %s, from which the alerts take their severity", c.state)
+	}
+	for _, name := range []string{"report", "metric"} { // these also list what has not been used yet
+		if answers[name] == account.SeverityUnknown && c.severity == ok && c.state != "ok" {
+			delete(answers, name)
+		}
+	}
+	agree(t, "severity", c.severity, answers)
+}
+
+// Every output gets the same mount, and must say the same about it.
+func TestOutputsAgree(t *testing.T) {
+	t.Parallel()
+	checks := map[string]func(*testing.T){}
+	for name, c := range statusCases() {
+		checks[name] = c.check
+	}
+	for _, c := range serviceCases() {
+		checks[fmt.Sprint(c.kind, " ", c.state)] = c.check
+	}
+	for name, check := range checks {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				time.Sleep(time.Until(pagetest.Now())) // the page and the metrics read the clock
+				check(t)
+			})
+		})
+	}
+}
