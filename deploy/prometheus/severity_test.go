@@ -99,6 +99,59 @@ tests:
       - expr: count by (alertname, mount) (ALERTS{alertname=~"OracleFinancialsPasswordExpire.*",alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{alertname="OracleFinancialsPasswordExpiresSoon",mount="last-day"}', value: 1}]
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: OracleFinancialsPasswordExpiresSoon
+        exp_alerts:
+          - exp_labels: {mount: last-day, name: ap, severity: warning}
+            exp_annotations:
+              summary: "last-day/ap: the password reaches its maximum age in 23h 40m 0s"
+              description: >-
+                The password of ap reaches its maximum age in 23h 40m 0s. Replace it as its status says, also in programs that keep a copy.
+                If the engine should have rotated it on schedule, find out why it did not. Start with: vault read last-day/status/ap
+              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+`
+
+// Each directory and signer has a mount of its own. If it is in trouble, it has one alert, with the severity of the agent's other outputs.
+func TestAlertsAgreeWithDirectoriesAndSigners(t *testing.T) {
+	t.Parallel()
+	var all mounts
+	for _, state := range estate.DirectoryStates() {
+		d := estate.Directory{Name: "d", State: state}
+		if state == estate.DirectoryUnresolved {
+			d.Phase = account.PhaseUnresolved
+		}
+		all = append(all, estate.Mount{Path: "directory/" + string(state), Up: true, Directories: []estate.Directory{d}})
+	}
+	for _, state := range account.SignerStates() {
+		for _, disabled := range []bool{false, true} {
+			s := estate.Signer{Name: "fin", State: state, Disabled: disabled}
+			all = append(all, estate.Mount{Path: fmt.Sprint("signer/", state, "/", disabled), Up: true, Signers: []estate.Signer{s}})
+			s.Certificates = []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: new(time.Unix(1, 0))}}
+			all = append(all, estate.Mount{Path: fmt.Sprint("expired/", state, "/", disabled), Up: true, Signers: []estate.Signer{s}})
+		}
+	}
+	var input, want strings.Builder
+	for series, value := range scrape(t, all) {
+		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
+	}
+	for _, mount := range all {
+		for _, service := range mount.ServicesInTrouble(time.Now()) {
+			fmt.Fprintf(&want, `{labels: '{mount=%q,severity=%q}', value: 1},`, mount.Path, service.Severity)
+		}
+	}
+	testRules(t, fmt.Sprintf(servicesTest, &input, &want))
+}
+
+const servicesTest = `
+evaluation_interval: 5m
+tests:
+  - interval: 5m
+    input_series: [%s]
+    promql_expr_test:
+      - expr: count by (mount, severity) (ALERTS{alertstate="firing",mount!=""})
+        eval_time: 20m
+        exp_samples: [%s]
 `
 
 // Each verdict lasts for two hours in a mount of its own, and is then repaired.

@@ -167,9 +167,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
+          summary: >-
+            {{ $labels.mount }}/{{ $labels.name }}: the password
+            {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
+            in {{ $value | humanizeDuration }}
           description: >-
-            The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. Replace it as its status says, also in
+            The password of {{ $labels.name }}
+            {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
+            in {{ $value | humanizeDuration }}. Replace it as its status says, also in
             programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
@@ -498,11 +503,16 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryRotationFailed.md
 
       # Access by tokens. Why a signer gets none is told once, and not for each integration that uses it.
+      # A refused signer has the severity warning only if it is disabled, and no integration is critical because of that.
       - alert: OracleFinancialsSignerRefused
         expr: |-
-          max without (state, instance, pod) (oracle_financials_signer_state{state="refused"}) == 1
-          or
-          0 * (max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) <= time())
+          (
+            max without (state, instance, pod) (oracle_financials_signer_state{state="refused"}) == 1
+            or
+            0 * (max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) <= time())
+          )
+          unless
+          max without (severity, instance, pod) (oracle_financials_signer_severity{severity="warning"}) == 1
         for: 5m
         labels:
           severity: critical
@@ -530,6 +540,30 @@ groups:
           description: >-
             The identity domain is unreachable, or does not trust the signer {{ $labels.signer }} yet, or the signer is disabled. Applications lose access when
             their current tokens expire.
+            Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
+
+      # A disabled signer is the only one with a warning that the next two alerts do not cover.
+      - alert: OracleFinancialsSignerFailing
+        expr: |-
+          max without (severity, instance, pod) (oracle_financials_signer_severity{severity="warning"}) == 1
+          unless
+          (
+            (
+              max without (state, instance, pod) (oracle_financials_signer_state{state="unreachable"}) == 1
+              or
+              max without (instance, pod) (oracle_financials_signer_certificate_due_timestamp_seconds) <= time()
+            )
+            unless
+            max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) <= time()
+          )
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the signer {{ $labels.signer }} is disabled"
+          description: >-
+            The signer {{ $labels.signer }} is disabled in Vault, so it gets no tokens. Enable it again, or delete it.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
 
