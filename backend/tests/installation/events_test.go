@@ -26,7 +26,8 @@ func (w *world) events() []func() {
 		all = append(all, w.disable)
 	}
 	if w.access != "token" {
-		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry, w.maintenance, w.scriptLocks, w.shutOutVault, w.colleagueResets)
+		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry, w.maintenance, w.scriptLocks, w.shutOutVault, w.colleagueResets,
+			w.ignoreExpiryWarnings)
 	}
 	if w.access != "token" && w.directory != "none" && w.application != "copy" {
 		all = append(all, w.restoreAfterRotations, w.failRotation, w.crashInRotation, w.obeyTTL, w.drill)
@@ -46,8 +47,11 @@ func (w *world) events() []func() {
 	if w.renewal == "automatic" {
 		all = append(all, w.loseTrust)
 	}
+	if w.access != "password" && w.renewal == "hand" {
+		all = append(all, w.ignoreCertificateWarnings)
+	}
 	if w.directory == "domain" {
-		all = append(all, w.hidePolicy)
+		all = append(all, w.hidePolicy, w.shortLock)
 	}
 	if w.directory == "domain" || w.renewal == "automatic" {
 		all = append(all, w.replaceSecret)
@@ -133,7 +137,7 @@ func (w *world) outage() {
 	} else {
 		w.must(w.pod.Inject(fault))
 	}
-	w.advance(time.Hour)
+	w.withDefaultLookups(func() { w.advance(time.Hour) })
 	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
 	w.advance(length - 7*time.Hour)
 	w.pod.ClearFaults()
@@ -158,7 +162,7 @@ func (w *world) userTrouble() {
 		w.must(w.pod.Disable(user))
 	case "locked":
 		w.otherLocks[user]++
-		w.must(w.pod.Lock(user))
+		w.wantLockTold(name, func() { w.must(w.pod.Lock(user)) })
 	case "reset":
 		w.setByStranger(user)
 	case "expired":
@@ -210,6 +214,9 @@ func (w *world) retireUser() {
 	}
 	w.retired = "ap"
 	w.configure(write, "signers/fin/rotate", nil)
+	if w.renewal == "hand" {
+		w.importCertificate()
+	}
 	w.runNormally(10 * day)
 	if certificate, err := w.asPerson(read, "signers/fin/certificate", nil); err != nil || certificate.Data["phase"] != "current" {
 		w.fail("guarantee 4: a disabled user blocks the renewal: %s", w.readStatus("signers/fin").Message)

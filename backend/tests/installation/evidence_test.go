@@ -116,16 +116,15 @@ func (w *world) refuseWrites() {
 	w.wantRepair()
 }
 
-// lockTokenUser locks a user whose token the engine has cached. A check must learn of the lock from the directory.
+// lockTokenUser locks a user whose token the engine has cached. The engine must learn of the lock from the directory.
 func (w *world) lockTokenUser() {
 	w.wantAccess(1, "")
 	user := w.readStatus("integrations/gl").Username
 	w.note("%s is locked", user)
 	w.otherLocks[user]++
-	w.must(w.pod.Lock(user))
-	w.run(write, "check/gl", nil)
+	w.wantLockTold("gl", func() { w.must(w.pod.Lock(user)) })
 	if s := w.readStatus("status/gl"); s.Severity != "critical" {
-		w.fail("guarantee 8: the domain shows a lock, and gl is %s after a check: %s", s.Severity, s.Message)
+		w.fail("guarantee 8: the domain shows a lock, and gl is %s: %s", s.Severity, s.Message)
 	}
 	w.wantRepair()
 }

@@ -78,8 +78,14 @@ func (w *world) play(atLeast time.Duration) {
 	if w.unattended {
 		quiet = 170 * day // twice the lifetime of a password
 	}
-	snapshot := w.copyOf(w.storage)
+	if w.unattended && atLeast > 0 {
+		quiet = 365 * day
+	}
+	snapshot, healthy := w.copyOf(w.storage), time.Now()
 	w.runNormally(quiet)
+	if w.unattended {
+		w.wantSilence(healthy)
+	}
 	if quiet > 100*day && w.rotates() && w.onlyEvents == "" {
 		w.runCopy(snapshot)
 	}
@@ -111,7 +117,7 @@ func (w *world) play(atLeast time.Duration) {
 	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action", time.Since(w.began)/day, played, w.commandsRun, w.actionsRun)
 }
 
-// runNormally lets time pass while Oracle works. Operators look at Vault every few days, but leave to the engine what it is
+// runNormally lets time pass while Oracle works. Operators read their mail every few days, but leave to the engine what it is
 // configured to do (guarantee 1).
 func (w *world) runNormally(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
@@ -127,14 +133,15 @@ func (w *world) runNormally(d time.Duration) {
 	}
 }
 
-// attendAll follows all advice. If routine is set, it skips a signer with a directory, and integrations that run unattended.
+// attendAll follows the advice for everything that a message has named. If routine is set, it skips a signer with a directory, and
+// integrations that run unattended.
 func (w *world) attendAll(routine bool) {
 	for _, path := range w.directories() {
-		if s := w.readStatus(path); s.State != "ok" {
-			w.follow("", s)
+		if w.mail.tellsOf(path) && w.readStatus(path).State != "ok" {
+			w.follow("", w.readStatus(path))
 		}
 	}
-	if w.access != "password" && (!routine || w.renewal != "automatic") {
+	if w.access != "password" && w.mail.tellsOf("signers/fin") && !w.ignoresSigner && (!routine || w.renewal != "automatic") {
 		w.follow("", w.readStatus("signers/fin"))
 	}
 	for _, name := range names {
@@ -207,6 +214,7 @@ func (w *world) wantTrueStatus(checks int) {
 // wantRepair asserts that following the advice a few times restores access (guarantee 3).
 func (w *world) wantRepair() {
 	clear(w.tried)
+	w.advance(2 * agentDelay)
 	for range 5 {
 		w.attendAll(false)
 		w.advance(3 * time.Hour)

@@ -87,6 +87,7 @@ func (w *world) shutOutVault() {
 	w.note("the pod answers 401 to Vault only")
 	w.locked(func() { w.shutOut = true })
 	w.run(write, "check/gl", nil)
+	w.advance(2 * agentDelay)
 	for range 2 {
 		clear(w.tried)
 		w.attend("gl")

@@ -57,6 +57,10 @@ type status struct {
 	Version                                                                int       `json:"credential_version"`
 	Warnings                                                               []string
 	Standby                                                                *status
+	Certificates                                                           []struct {
+		Phase    string
+		NotAfter time.Time `json:"not_after"`
+	}
 }
 
 func (w *world) readStatus(path string) (s status) {
@@ -79,8 +83,11 @@ func (w *world) decode(secret *api.Secret, into any) {
 	w.must(json.Unmarshal(text, into))
 }
 
-// attend does what the status of an integration advises.
+// attend does what the status of an integration advises, if a message has named the integration.
 func (w *world) attend(name string) {
+	if !w.mail.tellsOf(name) {
+		return
+	}
 	if s := w.readStatus("status/" + name); s.Severity != "ok" {
 		w.follow(name, s)
 	}

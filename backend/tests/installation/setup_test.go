@@ -109,6 +109,7 @@ func (w *world) install() {
 	w.must(w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword}))
 	w.must(w.pod.Domain.AddApplication(oraclesim.Application{ID: "app"}))
 	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.began.Add(330 * day).Format(time.DateOnly)})
+	w.configure(write, "config", fields{"lookup_period": quietLookups.String()})
 	w.configure(write, "policies/p", mounttest.Merge(fields{"check_period": "1d", "expiry_warning": expiryWarning.String()}, schedules[w.schedule]))
 	if w.directory == "domain" || w.renewal == "automatic" {
 		w.configure(write, "directories/domain", fields{

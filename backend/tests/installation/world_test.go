@@ -78,6 +78,10 @@ type world struct {
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
 
+	mail, pager   inbox         // the receivers for everything and for critical messages
+	written       chan struct{} // signals that the engine has tried to write
+	ignoresSigner bool          // operators do not act on messages about the signer
+
 	mu       sync.Mutex
 	backend  logical.Backend
 	storage  *mounttest.Storage
@@ -91,7 +95,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 	w := &world{
 		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
 		podURL: podURL, period: day, tried: map[string]int{}, otherLocks: map[string]int{},
-		known: map[string]string{}, unguardedFailure: map[string]bool{},
+		known: map[string]string{}, unguardedFailure: map[string]bool{}, written: make(chan struct{}, 1),
 	}
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{
@@ -109,6 +113,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	w.start(mounttest.NewStorage(nil, nil))
+	w.startAgent()
 	t.Cleanup(func() {
 		w.backend.Cleanup(context.Background())
 		for _, server := range w.servers {
@@ -153,7 +158,7 @@ func (w *world) record(response http.ResponseWriter, r *http.Request) {
 
 func (w *world) newBackend(s *mounttest.Storage) logical.Backend {
 	config := logical.TestBackendConfig()
-	config.StorageView, config.Logger = s, hclog.NewNullLogger()
+	config.StorageView, config.Logger = watchedStorage{s, w.written}, hclog.NewNullLogger()
 	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dialAsVault), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
 	w.must(err)
 	return b
