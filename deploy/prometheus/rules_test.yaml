@@ -732,7 +732,7 @@ tests:
           - labels: '{alertname="OracleFinancialsAccountLocked",name="locked-past"}'
             value: 1
 
-  - name: "a pause silences every warning"
+  - name: "a pause silences every warning, but not the last days before an expiry"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -759,7 +759,16 @@ tests:
         exp_alerts: []
       - eval_time: 30m
         alertname: OracleFinancialsPasswordExpiresNow
-        exp_alerts: []
+        exp_alerts:
+          - exp_labels:
+              job: agent
+              mount: oracle-financials
+              name: gl-prod
+              severity: critical
+            exp_annotations:
+              summary: "oracle-financials/gl-prod: the password expires in 30m 0s"
+              description: "The password of gl-prod expires in 30m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
       - eval_time: 7h
         alertname: OracleFinancialsLoginsHeld
         exp_alerts: []

@@ -5,7 +5,7 @@
 # - An integration that is critical in status has a critical alert: its own, its signer's, or one for its mount. A problem that
 #   can have either severity has two rules with the same name.
 # - A paused integration has no warnings, because the engine shows paused instead of every state that is not critical.
-#   A pause also hides an unreachable pod.
+#   A pause also hides an unreachable pod, but not the last three days before an expiry.
 # - While a mount cannot be read, its states are the last known ones, and alerts that measure time since them do not fire.
 # - The labels instance and pod are removed, so that two agents, or one that moved, cause one alert.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
@@ -123,7 +123,7 @@ groups:
           max without (instance, pod) (
             (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 0 < 3 * 86400
             and
-            max without (state) (oracle_financials_credential_state{state=~"expiring|limited|unreachable|unverified"}) == 1
+            max without (state) (oracle_financials_credential_state{state=~"expiring|limited|unreachable|unverified|paused"}) == 1
             unless
             oracle_financials_credential_max_age_unenforced == 1
           )
