@@ -16,7 +16,7 @@ type Receiver struct {
 	Name         string    `json:"name"`
 	Waiting      int       `json:"waiting"`                // messages that it has not accepted yet
 	FailingSince time.Time `json:"failing_since,omitzero"` // zero unless it is failing
-	Fault        string    `json:"fault,omitempty"`        // why the last delivery failed, and what to do
+	Fault        string    `json:"fault,omitempty"`        // the last error; also set if only some recipients were missed
 }
 
 // Failing reports whether messages do not reach the receiver.

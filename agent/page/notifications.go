@@ -9,6 +9,7 @@ import (
 // notifications is the template data for the daemon's own notifications.
 type notifications struct {
 	Failing    []receiverLine
+	Incomplete []receiverLine // their last message reached only some of its recipients
 	StateFault string
 	NoReceiver bool
 }
@@ -28,6 +29,8 @@ func notificationsOf(n *estate.Notifications, now time.Time) notifications {
 	for _, r := range n.Receivers {
 		if r.Failing() {
 			v.Failing = append(v.Failing, receiverLine{Name: r.Name, Fault: r.Fault, Since: momentAt(r.FailingSince, now), Waiting: r.Waiting})
+		} else if r.Fault != "" {
+			v.Incomplete = append(v.Incomplete, receiverLine{Name: r.Name, Fault: r.Fault})
 		}
 	}
 	return v

@@ -116,6 +116,12 @@ func TestFailingNotificationsShowWhateverTheFilter(t *testing.T) {
 	}
 }
 
+func TestMissedRecipientShows(t *testing.T) {
+	agent := pagetest.FailingReceiver(t)
+	agent.Notifications = &estate.Notifications{Receivers: []estate.Receiver{{Name: "mail", Fault: "<b>@example.com is suppressed"}}}
+	wantText(t, byClass(fixture{agent}.page(t, "/"), "notice")[0], "every recipient of mail", "<b>@example.com is suppressed")
+}
+
 func TestTitleTellsOfNotifications(t *testing.T) {
 	working, failing := estate.Receiver{Name: "a"}, estate.Receiver{Name: "b", FailingSince: now}
 	well, unwell := alike(t, 2, account.ReasonLoggedIn), alike(t, 2, account.ReasonLocked)
