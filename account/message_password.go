@@ -190,6 +190,11 @@ func (s Snapshot) keptNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
+	if t.outlivesMaxAge() {
+		return t.renewedInTime(because(fmt.Sprintf(
+			"The login works, and the identity domain sets no expiry, but the password reaches the policy's password_max_age on %s.",
+			clock.Stamp(t.verdict.Expiry))))
+	}
 	return t.renewedInTime(because(fmt.Sprintf("The login works, but by its age the password expires on %s.", clock.Stamp(t.verdict.Expiry))))
 }
 

@@ -156,7 +156,9 @@ func statusCases() map[string]statusCase {
 }
 
 func (c statusCase) check(t *testing.T) {
-	gl := pagetest.OK("gl").With(pagetest.Because(c.reason)).With(fields{"password_expiry_time": pagetest.In(77 * account.Day), "directory": "d"})
+	gl := pagetest.OK("gl").With(pagetest.Because(c.reason)).With(fields{
+		"password_expiry_time": pagetest.In(77 * account.Day), "directory": "d", "next_rotation_time": pagetest.In(78 * account.Day),
+	})
 	o := outputsOf(t, pagetest.Mount(t, "m", nil, gl.With(c.more)))
 	_, severity := c.reason.ShownAs()
 	agree(t, "severity", severity, map[string]account.Severity{
@@ -172,7 +174,7 @@ func (c statusCase) check(t *testing.T) {
 		"chart": matches(o.index, `See them by date`) && !matches(o.index, `already past|without a known date|does not expire`),
 		"page":  matches(o.detail, `Expiry 8 Feb 2027|expires soon|life are left`),
 	}
-	if len(o.messages) > 0 && !c.maxAge { // a message has no field for an expiry that Oracle does not enforce
+	if len(o.messages) > 0 {
 		expires["notification"] = o.messages[0].Expiry != nil && !o.messages[0].ExpiryMisleads
 	}
 	agree(t, "Oracle expires the password on that date", c.expires, expires)
@@ -216,7 +218,7 @@ func serviceCases() []serviceCase {
 		{signer, fields{"state": "unreachable"}, "unreachable", warning},
 		{signer, fields{"state": "refused"}, "refused", critical},
 		{signer, fields{"state": "refused", "disabled": true}, "disabled", warning},
-		{signer, ends(account.Day), "certificate_expiring", warning},
+		{signer, ends(4 * account.Day), "certificate_expiring", warning},
 		{signer, ends(-account.Day), "certificate_expired", critical},
 	}
 }
