@@ -93,7 +93,8 @@ func severities(root string) (string, error) {
 	all := []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
 	text, err := table(root, reasonFile, all, "## Severities and exit codes\n\nThe agent's `status`, `check`, `sweep` and `plan` exit with the code of "+
 		"the worst severity,\nin the order of this table. If a mount cannot be read, the code is "+fmt.Sprint(output.ExitUnknown)+
-		", unless another integration is critical. Wrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+".",
+		", unless another integration is critical. Wrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+
+		".\n`status` without a name also counts directories and signers.",
 		"| severity | exit code | meaning |", func(s account.Severity, meaning string) string {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
