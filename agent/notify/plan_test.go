@@ -153,7 +153,10 @@ func TestNextPlansMessages(t *testing.T) {
 			change: func(r *config.Receiver) { r.QuietHours, r.RepeatInterval = night, 11*time.Hour }, steps: []step{
 				{0, snapshotOf(integration("a", limited, 2), integration("c", locked, 2)), []string{"trouble m/a/2", "trouble m/c/2"}},
 				{12 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), nil},
-				{20 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)), []string{"reminder m/c/2/r03-03", "resolved m/a/2/resolved"}},
+				{
+					20 * time.Hour, snapshotOf(integration("a", ok, 3), integration("c", locked, 2)),
+					[]string{"reminder m/c/2/r03-03", "resolved m/a/2/resolved"},
+				},
 			},
 		},
 		"expiry reminders follow the date, not the repeat interval": {steps: []step{
