@@ -35,9 +35,7 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
-	sim, err := oraclesim.Start(oraclesim.Config{
-		Domain: true, Clients: []oraclesim.Client{{ID: "vault", Secret: passwordOf(0)}}, Applications: []oraclesim.Application{{ID: "app"}},
-	})
+	sim, err := startDomain()
 	if err != nil {
 		return err
 	}
@@ -66,6 +64,13 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 		return err
 	}
 	return poll(ctx, time.Second, func() error { return wantCount("notifications of a lock", int(notifications.Load()-before), 1) })
+}
+
+// startDomain starts a simulator with the client and the application that fillDomain needs.
+func startDomain() (*oraclesim.Server, error) {
+	return oraclesim.Start(oraclesim.Config{
+		Domain: true, Clients: []oraclesim.Client{{ID: "vault", Secret: passwordOf(0)}}, Applications: []oraclesim.Application{{ID: "app"}},
+	})
 }
 
 // fillDomain writes verified integrations with the simulator's domain as their directory. Those that timed reads use also have a signer.

@@ -29,6 +29,8 @@ func parts() []part {
 		{"import", (*bench).measureImport},
 		{"audit", (*bench).measureAudit},
 		{"lookups", (*bench).measureLookUps},
+		{"locks", (*bench).measureLocks},
+		{"rounds", (*bench).measureRounds},
 		{"fill", (*bench).fillFleets}, // before coldstart, so that the sweep's checks become due meanwhile
 		{"coldstart", (*bench).measureColdStart},
 		{"sweep", (*bench).measureSweep},

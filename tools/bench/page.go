@@ -27,19 +27,25 @@ func newPage(log io.Writer) *page {
 }
 
 // set records a figure that the template refers to by name.
-func (p *page) set(name string, value float64) {
-	p.Figures[name] = format(value)
+func (p *page) set(name string, rounds ...float64) {
+	p.Figures[name] = summarize(rounds)
 	fmt.Fprintf(p.log, "%s = %s\n", name, p.Figures[name])
 }
 
-// row adds the median of rounds to the table of a part. If there are several rounds, their quartiles follow in parentheses.
+// row adds a figure to the table of a part.
 func (p *page) row(part, label string, rounds ...float64) {
-	measured := format(median(rounds))
-	if len(rounds) > 1 {
-		measured += fmt.Sprintf(" (%s–%s)", format(quantile(rounds, 0.25)), format(quantile(rounds, 0.75)))
-	}
+	measured := summarize(rounds)
 	p.Tables[part] = cmp.Or(p.Tables[part], tableHeader) + fmt.Sprintf("\n| %s | %s |", label, measured)
 	fmt.Fprintf(p.log, "%s = %s\n", label, measured)
+}
+
+// summarize formats the median of rounds. If there are several rounds, their quartiles follow in parentheses.
+func summarize(rounds []float64) string {
+	text := format(median(rounds))
+	if len(rounds) > 1 {
+		text += fmt.Sprintf(" (%s–%s)", format(quantile(rounds, 0.25)), format(quantile(rounds, 0.75)))
+	}
+	return text
 }
 
 // render returns the page as Markdown. It fails if the template refers to a figure that was not measured.
