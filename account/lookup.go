@@ -10,8 +10,8 @@ import (
 // This file decides which accounts a round of lookups asks about, and which answers make a check due.
 
 // AccountsToLookUp returns the integration's accounts that a round should look up in their identity domain. It omits an account that was
-// looked up since the round began, or that a rotation has taken over. It returns none if a check or rotation is about to ask the domain.
-func (s Snapshot) AccountsToLookUp(began, now time.Time) []Snapshot {
+// looked up since the given time, or that a rotation has taken over. It returns none if a check or rotation is about to ask the domain.
+func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	i := s.Integration
 	if i.DirectoryKind != oracle.IdentityDomain || i.NotServed != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
 		return nil
@@ -25,7 +25,7 @@ func (s Snapshot) AccountsToLookUp(began, now time.Time) []Snapshot {
 	}
 	return slices.DeleteFunc(accounts, func(one Snapshot) bool {
 		_, observed, _ := one.UserStatus()
-		return one.Barred() || !observed.Before(began) && !observed.After(now) // a later time comes from a clock that was ahead
+		return one.Barred() || !observed.Before(since) && !observed.After(now) // a later time comes from a clock that was ahead
 	})
 }
 

@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"cmp"
 	"context"
 	"sync"
 	"time"
@@ -24,8 +25,9 @@ const (
 // round is one pass over the accounts of an identity domain.
 type round struct {
 	*domainWatch
-	began      time.Time // an account that a check has looked up since then is skipped
-	afterStart bool      // the stored data may come from a restored snapshot
+	// started is set for the round after a start, when the stored data may come from a restored snapshot. That round skips an account that a
+	// check has looked up since. Other rounds do not, because a lock just after that check would then wait for a whole further round.
+	started time.Time
 
 	mu         sync.Mutex
 	logins     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
@@ -33,8 +35,8 @@ type round struct {
 }
 
 // round looks up the accounts of the named integrations, and returns the names for which the domain did not answer.
-func (w *domainWatch) round(ctx context.Context, names []string, began time.Time, afterStart bool) (unanswered []string) {
-	r := &round{domainWatch: w, began: began, afterStart: afterStart, logins: map[string]chan struct{}{}}
+func (w *domainWatch) round(ctx context.Context, names []string, started time.Time) (unanswered []string) {
+	r := &round{domainWatch: w, started: started, logins: map[string]chan struct{}{}}
 	var group errgroup.Group
 	group.SetLimit(maxLookups)
 	for _, name := range names {
@@ -55,14 +57,15 @@ func (w *domainWatch) round(ctx context.Context, names []string, began time.Time
 // lookUpAccounts looks up an integration's accounts, and makes a check due if one has changed. It reports whether it is done.
 func (r *round) lookUpAccounts(ctx context.Context, name string) (done bool) {
 	done = true
-	accounts := r.accountsOf(name)
+	since := cmp.Or(r.started, time.Now())
+	accounts := r.accountsOf(name, since)
 	for _, before := range accounts {
 		look := r.pacedLookUp(ctx, before.Integration)
 		if !look.Answered() {
 			done = false
 			continue
 		}
-		for _, s := range r.accountsOf(name) { // a check or write may have ended during the lookup
+		for _, s := range r.accountsOf(name, since) { // a check or write may have ended during the lookup
 			if s.Integration.Account() == before.Integration.Account() && r.isNewChange(s, look.Status) {
 				r.pace.reserve(checkRequests * len(accounts))
 				return r.makeCheckDue(ctx, s)
@@ -72,20 +75,20 @@ func (r *round) lookUpAccounts(ctx context.Context, name string) (done bool) {
 	return done
 }
 
-// accountsOf returns those accounts of an integration that this round should look up.
-func (r *round) accountsOf(name string) []account.Snapshot {
+// accountsOf returns those accounts of an integration that this round should look up, unless a check has done so since the given time.
+func (r *round) accountsOf(name string, since time.Time) []account.Snapshot {
 	settings := r.engine.cache.Settings()
 	s, found := r.engine.cache.Snapshot(name)
-	if !found || settings.DisableSweep || settings.LookupEvery() == 0 && !r.afterStart {
+	if !found || settings.DisableSweep || settings.LookupEvery() == 0 && r.started.IsZero() {
 		return nil
 	}
-	return s.AccountsToLookUp(r.began, time.Now())
+	return s.AccountsToLookUp(since, time.Now())
 }
 
 // isNewChange reports whether status shows a change that has not made a check due yet. A check normally stores what the domain shows,
 // which ends the change. One that leaves an account out, as a check of only the token does, must not be repeated in every round.
 func (r *round) isNewChange(s account.Snapshot, status oracle.UserStatus) bool {
-	change, changed := s.ChangeSinceCheck(status, r.afterStart)
+	change, changed := s.ChangeSinceCheck(status, !r.started.IsZero())
 	if !changed {
 		r.triggers.Delete(s.Integration.Account())
 		return false
@@ -189,12 +192,14 @@ func singleRequest(target oracle.Directory) oracle.Directory {
 	return target
 }
 
-// notePoll stores what a round's lookup shows about the directory: that its login was refused, or that it works again. Other failures are
-// left to the checks, so that a short outage of the domain alerts nobody.
+// notePoll stores what a round's lookup shows about the directory: that its login was refused, or that it answers again. Other failures
+// are left to the checks, so that a short outage of the domain alerts nobody. A missing right may be one that a lookup does not need.
 func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, i account.Integration, look oracle.LookUp) {
 	c.store.NoteLookup(ctx, i, look.Status)
 	known, _ := c.store.Cache().Directory(d.Name)
-	if look.Login == oracle.LoginRefused || look.Answered() && known.Health.StateOf(d) != account.DirectoryOK {
+	state := known.Health.StateOf(d)
+	recovered := look.Answered() && state != account.DirectoryOK && state != account.DirectoryForbidden
+	if recovered || look.Login == oracle.LoginRefused {
 		c.saveHealth(ctx, d, look)
 	}
 }

@@ -92,14 +92,14 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	var retries sync.WaitGroup
 	defer retries.Wait()
 	started := time.Now()
-	unanswered := w.round(ctx, first, started, true)
+	unanswered := w.round(ctx, first, started)
 	retries.Go(func() {
 		for delay := firstLookupRetry; len(unanswered) > 0 && jobs.Sleep(ctx, delay); delay = min(2*delay, maxLookupRetry) {
-			unanswered = w.round(ctx, unanswered, started, true)
+			unanswered = w.round(ctx, unanswered, started)
 		}
 	})
 	for w.awaitRound(ctx, time.Now()) {
-		w.round(ctx, w.integrations(), time.Now(), false)
+		w.round(ctx, w.integrations(), time.Time{})
 	}
 }
 

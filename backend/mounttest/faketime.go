@@ -15,12 +15,12 @@ import (
 )
 
 // InFakeTime runs body in a synctest bubble, on a mount that has the integration gl and whose sweep is running. The pod has an
-// identity domain.
+// identity domain. Checks and rounds of lookups are far apart, so that months pass quickly.
 func InFakeTime(t *testing.T, switches oraclesim.Switches, body func(*Mount)) {
 	t.Helper()
 	pod := NewSharedPod(t, "")
 	pod.Run(t, pod.Start, switches, &logical.InmemStorage{}, func(m *Mount) {
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
+		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1", "lookup_period": "13h"})
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1d"})
 		m.Write()
 		body(m)

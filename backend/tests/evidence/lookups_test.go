@@ -22,6 +22,7 @@ func withDomain(t *testing.T, switches oraclesim.Switches, body func(*mounttest.
 	t.Helper()
 	mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
 		m.Ok(write, "policies/default", fields{"check_period": "7d"})
+		m.Ok(write, "config", fields{"lookup_period": "5m"})
 		withDirectory(m, "identity_domain")
 		m.Advance(time.Minute)
 		m.Sim.Pod().ResetLogs()
@@ -119,6 +120,21 @@ func TestRoundFindsLockedStandby(t *testing.T) {
 	})
 }
 
+func TestRoundLooksUpAccountThatWasCheckedEarlierInIt(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addUsers(m, 30)
+		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Advance(10 * time.Minute)
+		m.Ok(write, "config", fields{"lookup_period": "5m"})
+		m.Advance(time.Second)
+		m.Check()
+		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
+		m.Advance(5 * time.Second)
+		wantStatus(m, "after the same round", fields{"state": "locked"})
+	})
+}
+
 func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
@@ -179,8 +195,8 @@ func TestRoundLeavesUnverifiedWriteAlone(t *testing.T) {
 
 func TestLookupPeriodAppliesAtOnce(t *testing.T) {
 	t.Parallel()
+	mounttest.AssertFields(t, "by default", mounttest.NewMount(t).Read("config"), fields{"lookup_period": 300})
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		mounttest.AssertFields(t, "by default", m.Read("config"), fields{"lookup_period": 300})
 		for _, bad := range []string{"59s", "5", "-1m"} {
 			m.Refused(http.StatusBadRequest, write, "config", fields{"lookup_period": bad})
 		}
@@ -248,6 +264,19 @@ func TestLostAnswersDoNotHoldDirectory(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		m.Advance(round)
 		wantStatus(m, "after the outage", fields{"state": "locked"})
+	})
+}
+
+func TestRoundDoesNotClearRefusedPasswordChange(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		reader := oraclesim.Client{ID: "reader", Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}}
+		mounttest.Must(t, m.Sim.Pod().Domain.AddClient(reader))
+		m.Ok(write, "directories/reader", m.DomainFields(fields{"client_id": reader.ID}))
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "reader"})
+		m.StatusOf(write, "rotate/gl", nil)
+		m.Advance(round)
+		mounttest.AssertFields(t, "after a round", m.Read("directories/reader"), fields{"state": "forbidden"})
 	})
 }
 
