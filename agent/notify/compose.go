@@ -26,6 +26,12 @@ func (p *planner) announce(i Incident) {
 func (p *planner) openEntry(i Incident, base string) Entry {
 	before := p.ledger.Entries[i.Key]
 	e := before.countFlap(i.fingerprint(), p.now).markSent(i.fingerprint(), p.now).withNewID(base)
+	if before.isCritical() && i.Severity != account.SeverityCritical {
+		e = e.markSent(easedFingerprint, p.now)
+	}
+	if before.isCriticalReminder() {
+		delete(p.ledger.Expiries, i.Key) // the reminder loses its alert, so it is sent again
+	}
 	e.Thread = before.openThread()
 	if before.Day != "" && i.State != string(account.StateExpiring) && i.State != string(account.StateExpired) {
 		e.Thread = "" // an expiry reminder stays open for weeks, and has nothing to do with a lockout during that time
@@ -56,7 +62,7 @@ func (p *planner) announceGroup(all []Incident) {
 	group := mergeIncidents(all)
 	before, known := p.ledger.Entries[group.Key]
 	switch open := known && !before.Resolved; {
-	case before.inCooldown(group.fingerprint(), group.Severity, p.now):
+	case before.delays(group, p.now):
 		return // the same group was announced a moment ago
 	case open && len(p.remaining(group.Key, before)) == 0: // the problem is back before the group was resolved, so reuse the group
 		before.Members, before.Gone = keysOf(group.Members), time.Time{}

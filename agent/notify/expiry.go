@@ -79,6 +79,9 @@ func (p *planner) remindExpiry(due Expiring) {
 	m := p.reminderOf(due)
 	e, known := p.ledger.Entries[due.Key]
 	m.Thread = e.openThread()
+	if m.Severity == account.SeverityCritical && e.At.Equal(p.now) { // another incident may have replaced a reminder with this ID
+		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
+	}
 	if !known || e.Resolved || e.Day != "" || m.Severity == account.SeverityCritical {
 		p.openReminder(m, due.day(), nil)
 		return

@@ -139,6 +139,22 @@ func TestCriticalReminderReplacesWarningUntilRenewal(t *testing.T) {
 	}
 }
 
+func TestCriticalReminderReturnsAfterAnotherProblem(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(2 * day))
+	expect := newRestartingPlanner(t, defaultReceiver())
+	first := expect(1, 0, integration("gl", expiring, 1, soon))[0]
+	expect(1, time.Minute, integration("gl", locked, 2, soon))
+	afterLock := expect(2, 2*time.Minute, integration("gl", expiring, 3, soon))[1]
+	afterWarning := expect(2, 3*time.Minute, integration("gl", limited, 4, soon))[1]
+	expect(0, 4*time.Minute, integration("gl", limited, 4, soon))
+	for _, m := range []receiver.Message{afterLock, afterWarning} {
+		if m.Kind != receiver.Expiry || m.Severity != account.SeverityCritical || m.ID == first.ID || afterLock.ID == afterWarning.ID {
+			t.Errorf("got %+v", m)
+		}
+	}
+}
+
 func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {

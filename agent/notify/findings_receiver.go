@@ -20,7 +20,7 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 		f.Incidents = append(f.Incidents, Incident{
 			Key: key, State: StateReceiverFailing, Severity: account.SeverityCritical, Since: r.FailingSince,
 			Title: "receiver " + r.Name + ": gets no notifications",
-			Text:  fmt.Sprintf("Notifications do not reach the receiver %s, and %d are waiting. The last error was: %s", r.Name, r.Waiting, r.Fault),
+			Text:  fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
 		})
 	case r.Waiting > 0: // after a restart, only a delivery shows whether the receiver works again
 		f.Covered[key] = key

@@ -98,15 +98,25 @@ func (e Entry) endedAfter(before Entry, now time.Time) []Ending {
 	return e.recentlyEnded(now, e.alert())
 }
 
+// isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
+func (e Entry) isCritical() bool {
+	return !e.Resolved && e.Day == "" && e.Severity == account.SeverityCritical
+}
+
+// isCriticalReminder reports whether e is an open critical reminder of an expiry.
+func (e Entry) isCriticalReminder() bool {
+	return !e.Resolved && e.Day != "" && e.Severity == account.SeverityCritical
+}
+
 // continuedBy reports whether i is the wait after an unlock, and e the lock or refusal that led to it. Both are one problem.
 func (e Entry) continuedBy(i Incident) bool {
-	return i.Reason == string(account.ReasonUnlockedWaiting) && e.Severity == account.SeverityCritical && e.Day == ""
+	return i.Reason == string(account.ReasonUnlockedWaiting) && e.isCritical()
 }
 
 // remindedDuring reports whether e is an open critical reminder that has taken the place of the warning i.
 func (e Entry) remindedDuring(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
-	return !e.Resolved && e.Day != "" && e.Severity == account.SeverityCritical && sameProblem
+	return e.isCriticalReminder() && sameProblem
 }
 
 // recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.
@@ -127,8 +137,11 @@ type Reminded struct {
 	Mount     string `json:"mount"`
 }
 
-// resolvedFingerprint is the key under which Entry.Recent records when the incident was last reported as resolved.
-const resolvedFingerprint = "over"
+// Besides fingerprints, Entry.Recent has these keys.
+const (
+	resolvedFingerprint = "over"   // the incident was reported as resolved
+	easedFingerprint    = "easier" // the incident was reported as no longer critical
+)
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l Ledger) clone() Ledger {
@@ -184,6 +197,19 @@ func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
 
 // flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
 func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
+
+// delays reports whether the announcement of i must wait because of recent messages. The start of a critical problem never waits. Its end
+// does if the last end was recent, which limits the messages about a problem that comes and goes.
+func (e Entry) delays(i Incident, now time.Time) bool {
+	critical, repeated := i.Severity == account.SeverityCritical, e.inCooldown(i.fingerprint(), i.Severity, now)
+	switch {
+	case critical && !e.isCritical():
+		return false
+	case !critical && e.isCritical():
+		return e.inCooldown(easedFingerprint, account.SeverityCritical, now) || e.flapping() && repeated
+	}
+	return repeated
+}
 
 // inCooldown reports whether a message with the same fingerprint (state, reason and severity) was sent too recently to be repeated.
 func (e Entry) inCooldown(fingerprint string, severity account.Severity, now time.Time) bool {

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// Cooldown is the minimum time between identical messages about one incident. If a non-critical incident keeps coming back (flapping),
-	// the longer FlapCooldown applies instead.
+	// Cooldown is the minimum time between identical messages about one incident, except for the start of a critical one. If a non-critical
+	// incident keeps coming back (flapping), the longer FlapCooldown applies instead.
 	Cooldown = 15 * time.Minute
 
 	// FlapThreshold is how often an incident must come back to count as flapping. Each return must be within a day of the last.
@@ -73,7 +73,7 @@ func (p *planner) consider(i Incident) {
 		if e.Group == "" && !i.hasExpiryReminders() && p.reminderDue(e) {
 			p.repeat(i)
 		}
-	case p.quiet && i.Severity != account.SeverityCritical, e.inCooldown(i.fingerprint(), i.Severity, p.now):
+	case p.quiet && i.Severity != account.SeverityCritical, e.delays(i, p.now):
 	default:
 		p.fresh = append(p.fresh, i)
 	}

@@ -63,6 +63,14 @@ func TestNextPlansMessages(t *testing.T) {
 			{2*day + minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
 			{3*day + minute, gl(rejected, 3), []string{"reminder m/gl/3/r03-05"}},
 		}},
+		"a lock and its end are sent at once, even just after the warning that follows": {steps: []step{
+			{0, gl(limited, 2), []string{"trouble m/gl/2"}},
+			{minute, gl(locked, 3), []string{"trouble m/gl/3"}},
+			{2 * minute, gl(limited, 4), []string{"trouble m/gl/4"}},
+			{3 * minute, gl(locked, 5), []string{"trouble m/gl/5"}},
+			{4 * minute, gl(limited, 6), nil},
+			{4*time.Hour + 2*minute, gl(limited, 6), []string{"trouble m/gl/6"}},
+		}},
 		"an interval of zero repeats nothing": {change: func(r *config.Receiver) { r.RepeatInterval = 0 }, steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{90 * day, gl(locked, 2), nil},
@@ -100,14 +108,24 @@ func TestNextPlansMessages(t *testing.T) {
 		"a severity of a newer engine counts as unknown": {steps: []step{
 			{0, gl(limited, 2, func(s *estate.Status) { s.Severity = "dire" }), nil},
 		}},
-		"fast flapping is sent at most every 15 minutes": {steps: []step{
+		"a critical problem returns at once, and ends at most every 15 minutes": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
 			{minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
-			{2 * minute, gl(locked, 4), nil},
+			{2 * minute, gl(locked, 4), []string{"trouble m/gl/4"}},
 			{3 * minute, gl(ok, 5), nil},
 			{4 * minute, gl(locked, 6), nil},
-			{14 * minute, gl(locked, 6), nil},
-			{15 * minute, gl(locked, 6), []string{"trouble m/gl/6"}},
+			{15 * minute, gl(locked, 6), nil},
+			{15*minute + 1, gl(ok, 7), nil},
+			{16 * minute, gl(ok, 7), []string{"resolved m/gl/4/resolved"}},
+		}},
+		"a warning returns at most every 15 minutes": {steps: []step{
+			{0, gl(limited, 2), []string{"trouble m/gl/2"}},
+			{minute, gl(ok, 3), []string{"resolved m/gl/2/resolved"}},
+			{2 * minute, gl(limited, 4), nil},
+			{3 * minute, gl(ok, 5), nil},
+			{4 * minute, gl(limited, 6), nil},
+			{14 * minute, gl(limited, 6), nil},
+			{15 * minute, gl(limited, 6), []string{"trouble m/gl/6"}},
 			{15*minute + 1, gl(ok, 7), nil},
 			{16 * minute, gl(ok, 7), []string{"resolved m/gl/6/resolved"}},
 		}},
@@ -127,12 +145,12 @@ func TestNextPlansMessages(t *testing.T) {
 			{35*time.Hour - 1, gl(ok, 13), nil},
 			{35 * time.Hour, gl(ok, 13), []string{"resolved m/gl/6/resolved"}},
 		}},
-		"a brief return to the previous state is not sent": {steps: []step{
+		"a brief return to the previous critical state is not sent": {steps: []step{
 			{0, gl(locked, 2), []string{"trouble m/gl/2"}},
-			{minute, gl(limited, 3), []string{"trouble m/gl/3"}},
+			{minute, gl(rejected, 3), []string{"trouble m/gl/3"}},
 			{2 * minute, gl(locked, 4), nil},
-			{3 * minute, gl(limited, 5), nil},
-			{60 * minute, gl(limited, 5), nil},
+			{3 * minute, gl(rejected, 5), nil},
+			{60 * minute, gl(rejected, 5), nil},
 		}},
 		"quiet hours postpone incidents that are not critical": {
 			change: func(r *config.Receiver) { r.QuietHours = night }, steps: []step{
