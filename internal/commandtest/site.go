@@ -50,6 +50,7 @@ func (s Site) Configure(t *testing.T) {
 	t.Helper()
 	w := &world{Site: s, t: t}
 	w.write("config", fields{"allowed_hosts": "localhost,127.0.0.1", "password_end_date": time.Now().AddDate(2, 0, 0).Format(time.DateOnly)})
+	w.write("config", fields{"lookup_period": "5d"}) // weeks pass in these tests
 	w.write("policies/default", fields{"check_period": "7d"})
 	w.write("policies/"+policy, fields{"check_period": "7d", "password_max_age": maxAge.String(), "expiry_warning": "1h"})
 	w.write("signers/"+signer, fields{
