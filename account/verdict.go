@@ -77,9 +77,25 @@ func (v Verdict) withStorage(s Snapshot) Verdict {
 	return v.classified()
 }
 
-// judgePassword returns the verdict of an integration that has a password.
+// judgePassword returns the verdict of an integration that has a password. An expiry that a rotation will prevent needs nobody, so it
+// gives way to a warning that does.
 func judgePassword(s Snapshot, now time.Time) Verdict {
-	return withToken(s, withStandby(s, passwordVerdict(s, now), now).classified(), now)
+	withOthers := func(v Verdict) Verdict { return withToken(s, withStandby(s, v, now).classified(), now).classified() }
+	v := withOthers(passwordVerdict(s, now))
+	if v.Reason != ReasonExpiring || !s.rotatesBeforeExpiry(now) {
+		return v
+	}
+	works, _ := loggedIn(s, s.Current(), now)
+	if other := withOthers(withWarnings(s, s.Current(), works.classified(), now).classified()); other.Severity == SeverityWarning {
+		return other
+	}
+	return v
+}
+
+// rotatesBeforeExpiry reports whether a scheduled rotation lies between now and the password's expiry, and the last one did not fail.
+func (s Snapshot) rotatesBeforeExpiry(now time.Time) bool {
+	next := s.NextRotation(now)
+	return next.After(now) && next.Before(s.Expiry()) && s.Integration.Rotation.Error == NoFailure
 }
 
 // passwordVerdict judges only the password that applications read, ignoring tokens and the standby. The first rule that applies wins.
@@ -322,6 +338,9 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	}
 	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
 	instants = append(instants, s.tokenChangesAt()...)
+	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
+		instants = append(instants, s.NextRotation(now)) // see judgePassword
+	}
 	if s.Access() == AccessBoth && v.Severity != SeverityOK {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
 	}

@@ -120,6 +120,28 @@ func TestRoundFindsLockedStandby(t *testing.T) {
 	})
 }
 
+// The agent sends nothing about such an expiry, so it must not hide what needs a person.
+func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "7d"})
+		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Advance(78 * day)
+		m.Ok(write, "config", fields{"lookup_period": "5m"})
+		wantStatus(m, "in the warning period", fields{"reason": "password_expiring"})
+		m.FailLogins(mounttest.User, 2)
+		m.Advance(round)
+		wantStatus(m, "after failed logins", fields{"reason": "foreign_failed_logins"})
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.StandbyUser))
+		m.Advance(round)
+		wantStatus(m, "without the standby", fields{"reason": "standby_trouble"})
+		m.Ok(write, "config", fields{"lookup_period": 0})
+		m.Advance(6 * day)
+		wantStatus(m, "after the time of the rotation", fields{"reason": "password_expiring"})
+	})
+}
+
 func TestRoundLooksUpAccountThatWasCheckedEarlierInIt(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
