@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -58,12 +57,10 @@ func (p *planner) expiries() {
 // incident. It also waits while the pod is unreachable or the signer is failing, unless the password expires within urgentDays.
 func (p *planner) postponed(due Expiring) bool {
 	_, covered := p.seen.Covered[due.Key]
-	critical := func(severity account.Severity, state string) bool {
-		return severity == account.SeverityCritical && state != string(account.StateExpiring)
-	}
+	const own = string(account.ReasonExpiring)
 	i := p.current[due.Key]
 	e := p.ledger.Entries[due.Key] // a critical incident also counts if it has ended but the receiver has not been told yet
-	return critical(i.Severity, i.State) || !e.Resolved && e.Day == "" && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
+	return i.Severity == account.SeverityCritical && i.Reason != own || e.isCritical() && e.Reason != own || covered && due.Threshold > urgentDays
 }
 
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
@@ -107,9 +104,6 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 	}
 	if i, troubled := p.current[due.Key]; troubled {
 		m.State, m.Reason, m.Since = i.State, i.Reason, i.Since
-		if estate.CompareSeverities(i.Severity, m.Severity) > 0 {
-			m.Severity = i.Severity
-		}
 	}
 	return m
 }
@@ -117,15 +111,20 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 // remindExpiryGroup adds one reminder for many passwords of a pod that expire on the same day.
 func (p *planner) remindExpiryGroup(all []Expiring) {
 	m := p.groupReminderOf(all)
-	m.Thread = p.ledger.Entries[m.Key].openThread()
 	var keys []string
 	for _, e := range all {
 		keys = append(keys, e.Key)
 	}
+	isOther := func(member string) bool { return !slices.Contains(keys, member) }
+	if e := p.ledger.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remaining(m.Key, e), isOther) {
+		m.Key += "/" + all[0].Name // other passwords expire at another hour of that day, and keep their own alert
+	}
+	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, all[0].Threshold, p.now.Unix())
+	m.Thread = p.ledger.Entries[m.Key].openThread()
 	p.openReminder(m, all[0].day(), keys)
 }
 
-// groupReminderOf returns the reminder for a group of passwords.
+// groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
 	first, verb := all[0], "expire"
 	key := keyOf("expiry", first.Mount, hostOf(first.URL), first.day())
@@ -133,7 +132,7 @@ func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
 		key, verb = key+"/max-age", "reach their maximum age"
 	}
 	m := receiver.Message{
-		ID: fmt.Sprintf("%s/%d/%d", key, first.Threshold, p.now.Unix()), Key: key, Kind: receiver.Expiry, Severity: first.Severity, State: StateExpiry,
+		Key: key, Kind: receiver.Expiry, Severity: first.Severity, State: StateExpiry,
 		Title: fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(all), verb, inDays(first.Threshold)),
 		Text:  fmt.Sprintf("The passwords %s on %s. Before that date, replace them, also in programs that keep a copy.", verb, first.day()),
 		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, ExpiryMisleads: first.OnlyMaxAge, MemberCount: len(all),

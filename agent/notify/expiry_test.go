@@ -155,6 +155,31 @@ func TestCriticalReminderReturnsAfterAnotherProblem(t *testing.T) {
 	}
 }
 
+func TestExpiryItselfSendsOneMessageWhicheverClockIsAhead(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(time.Hour))
+	past := func(s *estate.Status) { s.Reason, s.Severity = account.ReasonPastExpiry, account.SeverityCritical }
+	for _, skew := range []time.Duration{-time.Minute, time.Minute} {
+		expect := newRestartingPlanner(t, defaultReceiver())
+		reminder := expect(1, 0, integration("gl", expiring, 1, soon))
+		expect(0, time.Hour+skew, integration("gl", expiring, 1, soon))
+		wantThread(t, reminder, expect(1, time.Hour+skew+time.Second, integration("gl", expiring, 2, soon, past)))
+		expect(0, time.Hour+skew+2*time.Second, integration("gl", expiring, 2, soon, past))
+	}
+}
+
+func TestGroupsThatExpireOnOneDayKeepTheirOwnAlerts(t *testing.T) {
+	t.Parallel()
+	morning, evening := many(24, ok, 1, expires(start.Add(3*day)))[:12], many(24, ok, 1, expires(start.Add(3*day+8*time.Hour)))[12:]
+	expect := newRestartingPlanner(t, onlyCritical())
+	first := expect(1, 0, slices.Concat(morning, evening)...)[0]
+	second := expect(1, 8*time.Hour, slices.Concat(morning, evening)...)[0]
+	end := expect(1, 9*time.Hour, slices.Concat(morning, many(24, ok, 2)[12:])...)[0]
+	if first.Key == second.Key || end.Key != second.Key {
+		t.Errorf("the keys are %s, %s and %s", first.Key, second.Key, end.Key)
+	}
+}
+
 func TestCertificateIsCriticalInItsLastDays(t *testing.T) {
 	t.Parallel()
 	for left, want := range map[time.Duration]int{3*day + time.Minute: 0, 3 * day: 1} {

@@ -130,6 +130,10 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	if status.Severity == account.SeverityOK {
 		return
 	}
+	if status.Reason == account.ReasonExpiring && !status.Critical() && status.Expiry != nil && !now.Before(*status.Expiry) {
+		f.Covered[key] = key // the status is outdated, so the last reminder stays open until the next one is read
+		return
+	}
 	if status.Reason == account.ReasonExpiring && (critical || status.RotatesInTime(now)) {
 		return // a critical reminder takes the warning's place, or nobody needs to act
 	}

@@ -221,6 +221,13 @@ func (e Entry) inCooldown(fingerprint string, severity account.Severity, now tim
 	return sent && elapsed(at, now) < wait
 }
 
+// withoutCooldown returns e without the record of its last announcement, so that the same problem can be announced again at once.
+func (e Entry) withoutCooldown() Entry {
+	e.Recent = maps.Clone(e.Recent)
+	delete(e.Recent, e.Fingerprint)
+	return e
+}
+
 // withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
 // because receivers may drop a message whose ID they have already seen.
 func (e Entry) withNewID(base string) Entry {

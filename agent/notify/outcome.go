@@ -50,8 +50,7 @@ func (p *planner) rearmed(key string, e Entry) Entry {
 		outcome := p.outcomeFor(subject, e)
 		return outcome == receiver.Paused || outcome == receiver.Deleted
 	}) {
-		e.Recent = maps.Clone(e.Recent)
-		delete(e.Recent, e.Fingerprint)
+		return e.withoutCooldown()
 	}
 	return e
 }

@@ -65,11 +65,15 @@ func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
 	if known {
 		e.Gone, e.About, e.Affected = time.Time{}, i.About, affectedBy(i, e)
+		if e.continuedBy(i) && e.Fingerprint != i.fingerprint() { // no message, but the next lock is a change, and is announced at once
+			e = e.withoutCooldown()
+			e.Fingerprint = i.fingerprint()
+		}
 		p.ledger.Entries[i.Key] = e
 	}
 	switch {
 	case e.remindedDuring(i) && p.stillDue(i.Key, e.Day): // the warning is announced again if it outlasts the password
-	case known && !e.Resolved && (e.Fingerprint == i.fingerprint() || e.continuedBy(i)):
+	case known && !e.Resolved && e.Fingerprint == i.fingerprint():
 		if e.Group == "" && !i.hasExpiryReminders() && p.reminderDue(e) {
 			p.repeat(i)
 		}

@@ -82,6 +82,14 @@ func TestWaitAfterUnlockBelongsToTheLock(t *testing.T) {
 	}
 }
 
+func TestLockDuringWaitAfterUnlockIsAnnounced(t *testing.T) {
+	t.Parallel()
+	expect := newRestartingPlanner(t, defaultReceiver())
+	first := expect(1, 0, integration("gl", locked, 1))
+	expect(0, time.Minute, integration("gl", rejected, 2, waitsAfterUnlock))
+	wantThread(t, first, expect(1, 2*time.Minute, integration("gl", locked, 3)))
+}
+
 func TestWaitAfterUnlockIsAnnouncedIfTheLockWasNot(t *testing.T) {
 	t.Parallel()
 	expect := newRestartingPlanner(t, defaultReceiver())
