@@ -106,10 +106,10 @@ func (r *round) makeCheckDue(ctx context.Context, s account.Snapshot) bool {
 	return err == nil
 }
 
-// pacedLookUp looks up one account at the domain's pace, and tries again after a 429. It sends nothing while the directory is held.
+// pacedLookUp looks up one account at the domain's pace, and tries again after a 429.
 func (r *round) pacedLookUp(ctx context.Context, i account.Integration) (look oracle.LookUp) {
 	for range maxThrottled {
-		if r.engine.cache.DirectoryHeld(i.Directory, time.Now()) || !r.pace.wait(ctx) {
+		if !r.pace.wait(ctx) {
 			break
 		}
 		sent := time.Now()
@@ -122,7 +122,7 @@ func (r *round) pacedLookUp(ctx context.Context, i account.Integration) (look or
 }
 
 // lookUp looks up one account with its directory's token. The first lookup of the round that finds no token logs in, and the others wait
-// for that.
+// for that. A held directory has no token and may not log in, so nothing is sent for it.
 func (r *round) lookUp(ctx context.Context, i account.Integration) oracle.LookUp {
 	directories := r.engine.directories
 	if look, hasToken := directories.pollByToken(ctx, i); hasToken {

@@ -99,9 +99,11 @@ func TestReceiverThatRefusesOneMessageKeepsFailing(t *testing.T) {
 			return nil
 		}}
 		from.set(integration("a", locked, 2), integration("b", locked, 2))
-		s := run(t, &fakeDisk{}, from, to("picky", picky))
+		s := run(t, &fakeDisk{}, from, to("picky", struct{ receiver.Receiver }{picky})) // without Refresh
 		defer s.stop()
-		advance(6 * time.Minute)
+		advance(3 * time.Minute)
+		from.set(integration("a", locked, 2), integration("b", ok, 3))
+		advance(3 * time.Minute)
 		if r := s.Snapshot().Notifications.Receivers[0]; !r.Down(time.Now()) || r.Waiting != 1 {
 			t.Errorf("got %+v", r)
 		}

@@ -225,13 +225,6 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 	return tx.PutDirectory(ctx, seen.Name, entry)
 }
 
-// DirectoryHeld reports whether the lockout guard holds the logins of the named directory.
-func (c *Cache) DirectoryHeld(name string, now time.Time) bool {
-	known, _ := c.Directory(name)
-	d := known.Entry.ToAccount(name)
-	return account.HoldOf(c.LedgerOf(d.Account()).HeldFor(d.ID), c.DirectoryPolicy(known.Entry), now).Held
-}
-
 // DirectoryStatus returns the status of a directory. Commands in its advice name the given mount.
 func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
 	d, policy := k.Entry.ToAccount(name), c.DirectoryPolicy(k.Entry)

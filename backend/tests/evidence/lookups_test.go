@@ -175,6 +175,31 @@ func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 	})
 }
 
+// The check of a refused token waits for an hour, however often it is made due.
+func TestChangeMakesWaitingCheckDueOnlyOnce(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
+		entry := m.Fields(fields{"username": "API_NEW", "signer": "fin", "directory": "idm"})
+		delete(entry, "password")
+		m.Ok(write, "integrations/new", entry)
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized, Path: "/fscmRestApi"}))
+		mounttest.AssertFields(t, "after a 401", m.Ok(write, "check/new", nil).Data, fields{"reason": "token_refused"})
+		var writes atomic.Int32
+		m.WrapStorage(mounttest.On(mounttest.Put, "record/new", func(op *mounttest.Op) error {
+			writes.Add(1)
+			return op.Do()
+		}))
+		m.Advance(time.Minute)
+		mounttest.Must(t, m.Sim.Pod().Disable("API_NEW"))
+		m.Advance(6 * round)
+		if writes.Load() != 1 {
+			t.Errorf("the record was written %d times", writes.Load())
+		}
+	})
+}
+
 func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
