@@ -183,7 +183,19 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	if err != nil && strings.Contains(err.Error(), "try again after") {
 		w.tried[c.Line]--
 	}
+	if err == nil && c.Secret != "" && name != "" {
+		w.correctPasswordDate(name)
+	}
 	w.repairDirectory(err)
+}
+
+// correctPasswordDate tells Vault the age of a password that was stored days after a person had set it, as docs/guarantees.md says.
+// An identity domain shows the date by itself.
+func (w *world) correctPasswordDate(name string) {
+	state, _ := w.pod.State(w.readStatus("integrations/" + name).Username)
+	if w.directory != "domain" && w.knows(state.Name) && time.Since(state.PasswordSet) > day {
+		w.run(patch, "integrations/"+name, fields{"password_set_time": state.PasswordSet.Format(time.RFC3339)})
+	}
 }
 
 // secretFor returns the secret that a command asks for. The person sets a new one in Oracle if the message says so, or nobody knows it.

@@ -80,6 +80,9 @@ func (w *world) restoreAfterFailedLogins() {
 	w.setByHand(user)
 	insist()
 	w.must(getLedgers(w.http, w.podURL, basic(user, w.setByHand(user))))
+	if standby, _ := w.pod.State(w.readStatus("integrations/gl").StandbyUsername); standby.FailedInARow > 0 { // its password has expired
+		w.must(getLedgers(w.http, w.podURL, basic(standby.Name, w.setByHand(standby.Name))))
+	}
 	w.note("%s signs in with a new password, and a snapshot is restored", user)
 	w.start(snapshot)
 	insist()
