@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strconv"
@@ -126,6 +127,8 @@ func (w *world) runNormally(d time.Duration) {
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()
+		// A rotation may replace such a password soon after its expiry, and the warning goes with it.
+		maps.DeleteFunc(expiries, func(user string, _ time.Time) bool { return w.standbyMayExpire(user) })
 		w.advance(min(time.Until(end), 4*day+7*time.Minute))
 		if w.unattended {
 			w.wantRotatedInTime(expiries)
