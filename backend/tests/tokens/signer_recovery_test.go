@@ -224,3 +224,23 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 		})
 	}
 }
+
+// The engine tries a new key by itself. An operator imports the certificate and checks the signer while the refusal is on its way.
+func TestLateRefusalOfPromotedKeyIsIgnored(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{ConsoleReplacesCertificate: true}, func(m *mounttest.Mount) {
+		addSigner(m, nil)
+		m.Advance(time.Minute)
+		m.Spy.AfterCall(func(mounttest.Call) {
+			m.Spy.AfterCall(nil)
+			time.Sleep(2 * time.Second)
+		})
+		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Advance(time.Second)
+		m.TrustSigner("fin")
+		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		m.Advance(2 * time.Second)
+		mounttest.AssertFields(t, "the signer", m.Read("signers/fin"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "the integration", m.Read("status/gl"), map[string]any{"severity": "ok"})
+	})
+}
