@@ -211,11 +211,12 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 			return s, ErrSignerChanged
 		}
 		latest := m.tokens.claimLatest(asked.ID, trial.sequence)
-		began, _ := trial.signer.Key(account.KeyCurrent)
-		before, _ := s.Key(account.KeyCurrent)
-		if current, _ := next.Key(account.KeyCurrent); current.Alias != before.Alias {
+		atStart, _ := trial.signer.Key(account.KeyCurrent)
+		stored, _ := s.Key(account.KeyCurrent)
+		promotedMeanwhile := stored.Alias != atStart.Alias
+		if current, _ := next.Key(account.KeyCurrent); current.Alias != stored.Alias {
 			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", current.Alias)
-		} else if !latest || before.Alias != began.Alias { // a newer request has already updated the signer's health
+		} else if !latest || promotedMeanwhile { // a newer request has already updated the signer's health
 			next.Health = s.Signer.Health
 		}
 		if next.Health.State != s.Signer.Health.State {

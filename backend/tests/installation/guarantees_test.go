@@ -127,7 +127,7 @@ func (w *world) runNormally(d time.Duration) {
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()
-		// A rotation may replace such a password soon after its expiry, and the warning goes with it.
+		// Look for the warning about a standby's expiry before time passes, because the next rotation removes it.
 		maps.DeleteFunc(expiries, func(user string, _ time.Time) bool { return w.standbyMayExpire(user) })
 		w.advance(min(time.Until(end), 4*day+7*time.Minute))
 		if w.unattended {
