@@ -45,7 +45,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 	}{
 		"Vault is sealed": {
 			respond(503, `{"errors":["Vault is sealed"]}`), report, engine.Sealed,
-			"Vault is sealed: unseal it, and the agent continues by itself",
+			"Vault is sealed: unseal it, and run the command again if it has ended",
 		},
 		"standby without an active node": {
 			respond(500, `{"errors":["local node not active but active cluster node not found"]}`), sweep, engine.Standby,

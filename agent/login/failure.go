@@ -141,7 +141,7 @@ func responseFailure(response *api.ResponseError) *Failure {
 	}
 	switch {
 	case strings.Contains(message, "Vault is sealed"):
-		return fail(Sealed, "Vault is sealed: unseal it, and the agent continues by itself")
+		return fail(Sealed, "Vault is sealed: unseal it, and run the command again if it has ended")
 	case isStandby(response.StatusCode, message):
 		return fail(Standby, "this Vault node is a standby that cannot reach an active node: "+
 			"check the cluster, or set vault.address to a load balancer for its nodes")
@@ -151,7 +151,7 @@ func responseFailure(response *api.ResponseError) *Failure {
 		return fail(Unreachable, "Vault, or a proxy in front of it, answered 429%s: check its limits, and that the address leads to the active node",
 			quoted(message))
 	case response.StatusCode == http.StatusPreconditionFailed:
-		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: the agent tries again in its next interval")
+		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: wait a moment, and run the command again if it has ended")
 	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):
 		return fail(Unreachable, "Vault, or a proxy in front of it, answered %d: check that Vault is running and has an active node (vault status)%s",
 			response.StatusCode, quoted(message))

@@ -33,7 +33,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 		reason login.Reason
 		says   string
 	}{
-		"Vault is sealed": {vaultError(503, "Vault is sealed"), nil, login.Sealed, "Vault is sealed: unseal it, and the agent continues by itself"},
+		"Vault is sealed": {vaultError(503, "Vault is sealed"), nil, login.Sealed, "Vault is sealed: unseal it, and run the command again if it has ended"},
 		"a standby without an active node": {
 			vaultError(500, "local node not active but active cluster node not found"), nil, login.Standby,
 			"is a standby that cannot reach an active node: check the cluster",

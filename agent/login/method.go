@@ -37,7 +37,7 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 	case config.MethodTokenFile:
 		return method{
 			AuthMethod: &tokenLogin{file: auth.TokenFile}, files: []string{auth.TokenFile}, external: true, renewedElsewhere: true,
-			hint: "the agent waits for another token in " + auth.TokenFile + ": check that Vault Agent, or the program that writes the file, is running",
+			hint: "the agent needs another token in " + auth.TokenFile + ": check that Vault Agent, or the program that writes the file, is running",
 		}, nil
 	case config.MethodAppRole:
 		return method{
@@ -45,7 +45,7 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 			hint: "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
 			role: mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
 			lockedHint: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
-				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; the agent tries again by itself",
+				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; then run the command again if it has ended",
 		}, nil
 	case config.MethodKubernetes:
 		return method{

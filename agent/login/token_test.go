@@ -89,7 +89,7 @@ func TestRevokedTokenInFileWaitsForReplacement(t *testing.T) {
 			time.Sleep(time.Minute)
 			v.set(func(v *fakeVault) { delete(v.tokens, "first") })
 			failedPolls(t, session, 12*time.Hour)
-			if _, err := session.Client(); err == nil || !strings.Contains(err.Error(), "waits for another token in "+path) {
+			if _, err := session.Client(); err == nil || !strings.Contains(err.Error(), "needs another token in "+path) {
 				t.Errorf("the session says %v", err)
 			}
 			if looks := v.count("lookup-self"); looks > 12*8+8 {
