@@ -57,7 +57,7 @@ func (q *queue) admit(cancel context.CancelCauseFunc) (*ticket, error) {
 
 // overloaded returns the 503 for a request that cannot wait, with advice that fits what the queue is waiting for.
 func (q *queue) overloaded(problem string) error {
-	cause := "earlier requests wait for Oracle: try again later, send fewer at a time, or raise max_in_flight for a pair or a token"
+	cause := "earlier requests wait for Oracle: try again later, send fewer at a time, or raise max_in_flight if the integration uses tokens"
 	switch {
 	case q.ready.Load() == 0:
 		cause = "other uploads are still on their way: try again later, or send fewer slow uploads at a time"

@@ -174,4 +174,5 @@ proxies:
     # Address of the proxy in links, if a load balancer is in front of it. Default: the address in the request.
     public_url: https://fusion.example.com
     # Requests that may wait for Oracle's answer at a time. Default: 3 with a password, 32 with a token.
+    # More than 3 can lock any account with a password.
     max_in_flight: 3
