@@ -112,35 +112,39 @@ func (h History) order(n int) {
 }
 
 // EventsOf returns the events that lead from the stored status to the new status. They are in this order: changes caused by the
-// passage of time, any other change that is not recorded yet (after a policy edit, for example), and the given change.
+// passage of time, any other change that is not recorded yet (after a policy edit or a reader's report), and the given change.
 func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time
 	at, version := before.Current().Reported, before.Integration.CredentialVersion
-	add := func(next ReportedState, kind EventKind, when time.Time, actor string) {
+	add := func(next ReportedState, kind EventKind, when time.Time, actor string, entity Entity) {
 		if next.Seq > at.Seq {
 			last = clock.Later(last, when)
 			events = append(events, Event{
 				Seq: next.Seq, Time: last, Kind: kind, From: at.State, To: next.State, Reason: next.Reason,
-				CredentialVersion: version, Actor: actor,
+				CredentialVersion: version, Actor: actor, Entity: entity,
 			})
 		}
 		at = next
 	}
 	if before.Integration.ID == after.Integration.ID {
 		walk(before, change.At, func(next ReportedState, when time.Time) {
-			add(next, timeKind(at, next), when, ActorEngine)
+			add(next, timeKind(at, next), when, ActorEngine, Entity{})
 		})
 		settled, _ := StateAt(before, change.At)
-		add(settled, timeKind(at, settled), before.factsModified(change.At), ActorEngine)
+		if reader := before.Ledger.reporterOf(before.Integration.Subject()); reader != nil && before.own().Login != LoginRefused {
+			add(settled, EventHold, before.factsModified(change.At), reader.Actor, reader.Entity)
+		} else {
+			add(settled, timeKind(at, settled), before.factsModified(change.At), ActorEngine, Entity{})
+		}
 	} else {
 		at = ReportedState{}
 	}
 	version = after.Integration.CredentialVersion
 	n := len(events)
-	add(reported, kindOf(before, after, change), change.At, change.Actor)
+	add(reported, kindOf(before, after, change), change.At, change.Actor, change.Entity)
 	if len(events) > n {
-		events[n].Result, events[n].Account, events[n].Entity = change.Result, change.Account, change.Entity
+		events[n].Result, events[n].Account = change.Result, change.Account
 	}
 	return events
 }

@@ -150,11 +150,16 @@ func storageFailing(messageInput) diagnosis {
 }
 
 // refusedOn formats the time when Oracle last refused the password. Later checks that got no usable answer do not change that time.
+// If the engine has not seen the refusal, the text says so.
 func refusedOn(s Snapshot, r Record) string {
-	if at, found := s.Ledger.refusalOf(s.Integration.Subject()); found {
-		return clock.Stamp(at)
+	at, found := s.Ledger.refusalOf(s.Integration.Subject())
+	switch {
+	case !found:
+		return clock.Stamp(r.LastCheck)
+	case s.refusalOnlyReported():
+		return clock.Stamp(at) + " (as an application reported)"
 	}
-	return clock.Stamp(r.LastCheck)
+	return clock.Stamp(at)
 }
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.

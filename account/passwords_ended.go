@@ -10,7 +10,7 @@ import (
 // PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts the user's
 // token, and nothing else explains the refusal. This can be true before password_end_date, and false after it.
 func (s Snapshot) PasswordLoginsEnded() bool {
-	if s.Token == nil || s.Integration.NoPassword {
+	if s.Token == nil || s.Integration.NoPassword || s.refusalOnlyReported() {
 		return false
 	}
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())

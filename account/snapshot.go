@@ -50,12 +50,19 @@ func (s Snapshot) Current() Record {
 	// An accepted login clears the ledger, so a refusal found in the ledger must be newer than the record's last success.
 	if at, refused := s.Ledger.refusalOf(s.Integration.Subject()); refused && r.Login != LoginRefused {
 		r.Login = LoginRefused
-		r.LastCheck = at
+		if !s.refusalOnlyReported() {
+			r.LastCheck = at
+		}
 		r.Modules = nil
 		r.Failures = 0
 		r.Cause = ""
 	}
 	return r
+}
+
+// refusalOnlyReported reports whether the stored password counts as refused on the word of applications alone.
+func (s Snapshot) refusalOnlyReported() bool {
+	return s.Ledger.reporterOf(s.Integration.Subject()) != nil
 }
 
 // Scheduled returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.

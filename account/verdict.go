@@ -225,6 +225,9 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	case r.Login != LoginRefused:
 		return Verdict{}, false
 	}
+	if s.refusalOnlyReported() {
+		refused.Confidence = Inferred
+	}
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
 	switch {

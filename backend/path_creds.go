@@ -84,12 +84,14 @@ application how to call the REST API.
 	}
 	path.Fields["doubted_version"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Query: true,
-		Description: "Like refused_version, for logins without a clear answer. The engine logs in only after the pod has answered a request without a login.",
+		Description: "Like refused_version, for logins without a clear answer. " +
+			"The engine neither counts them nor checks the password, unless test_result is refused or inconclusive.",
 	}
 	path.Fields["test_result"] = &framework.FieldSchema{
-		Type: framework.TypeString, Query: true, AllowedValues: []any{"refused", "unanswered", "accepted"},
-		Description: "With refused_version or doubted_version, once: the result of the reader's own test of the password. " +
-			"The engine counts refused and unanswered as its own check. After accepted it forgets the reported logins.",
+		Type: framework.TypeString, Query: true, AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
+		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
+			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
+			"Send inconclusive if Oracle's answers may hide a refusal. After accepted the engine forgets the reported logins, and it ignores unanswered.",
 	}
 	return path
 }
@@ -150,9 +152,10 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			report := reportOf(req)
-			if report.Version > 0 { // the report may start a check, which the history attributes to the reader
-				_, entity := identify(b.System(), req.Request)
-				ctx = store.WithActor(ctx, req.actor, entity)
+			if report.Version > 0 { // the history attributes the report, and a check that it starts, to the reader
+				report.Actor = req.actor
+				_, report.Entity = identify(b.System(), req.Request)
+				ctx = store.WithActor(ctx, report.Actor, report.Entity)
 			}
 			entry, watch, err = b.engine.WatchPassword(ctx, req.name, report)
 			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
@@ -167,14 +170,17 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 // reportOf returns what a read of creds/ reports about the reader's logins. It ignores a test_result that this release does not know.
 func reportOf(req request) rotation.Report {
 	refused, doubted := get(req.fields, "refused_version", 0), get(req.fields, "doubted_version", 0)
-	report := rotation.Report{Actor: req.actor, Version: cmp.Or(refused, doubted), Doubt: refused == 0}
+	report := rotation.Report{Version: cmp.Or(refused, doubted)}
 	report.Logins = get(req.fields, "refused_logins", 0)
 	report.Age = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
-	switch result := get(req.fields, "test_result", ""); result {
-	case "refused", "unanswered":
-		report.Test = account.ChargeState(result)
+	switch get(req.fields, "test_result", "") {
+	case "refused":
+		report.TestRefused = true
 	case "accepted":
 		report.Cleared = true
+	case "inconclusive": // Oracle's answers may hide a refusal, so they count like one
+	default:
+		report.Unanswered = refused == 0
 	}
 	return report
 }

@@ -66,10 +66,9 @@ type Options struct {
 	// authority or to use a network proxy. If it speaks HTTP/2, set its HTTP2.SendPingTimeout, or a dropped connection stops all requests.
 	Base http.RoundTripper
 	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, or 2 while Vault does not
-	// answer; 32 with a token). When a
-	// password is rotated, Oracle may refuse every request in flight. About five refusals, counted across all processes, lock the
-	// account. An integration that alternates between two accounts can use a higher value, because its rotations do not cause
-	// refusals. Until Oracle has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
+	// answer; 32 with a token). If a password expires or is changed outside Vault, Oracle refuses every request in flight. About five
+	// refusals, counted across all processes, lock the account. So more than 3 can lock any account with a password, also one of a
+	// pair. Until Oracle has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
@@ -109,9 +108,6 @@ type Client struct {
 	refused   refusals
 	paths     pathHolds
 	lastGood  string // the path of the last successful request
-
-	pings int         // how many pings have begun
-	retry *time.Timer // repeats a report that has not reached Vault, or nil
 }
 
 // A heldCredential is the cached credential, with a record of whether Oracle accepted or refused it. When a token is replaced only because
@@ -123,19 +119,22 @@ type heldCredential struct {
 	end             time.Time // when to stop sending a token; zero for a password
 	succeeded       bool      // a request with the credential has succeeded
 	forgiven        bool      // Forgive was called, so the password state from Vault is ignored
-	unansweredSince time.Time // when logins.inFlight last rose from zero
-	refusedAt       time.Time // when Oracle refused the credential, or zero
+	unansweredSince time.Time // when the logins in flight last rose from zero
+	refusedAt       time.Time // when a refusal last stopped the requests
 	noReplacement   bool      // Vault had no replacement for the refused credential
 	fresh           bool      // this token was fetched because Oracle refused the previous token
 	suspects        []string  // paths that have refused the credential; blocked if it proves valid
-	logins          loginCount
-	probe           probeState
+
+	phase     phase
+	budget    int // loginBudget, or a smaller MaxInFlight
+	charges   charges
+	testBegan time.Time // zero unless a test is running
+	pause     testPause
+	reported  claim // the latest claim that Vault has received
 }
 
 // withheld reports whether the password must not be sent because its state in Vault is rotating, replaced or refused.
 func (h *heldCredential) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
-
-func (h *heldCredential) refused() bool { return h != nil && !h.refusedAt.IsZero() }
 
 // update stores a credential that was read from Vault, and keeps the record of Oracle's responses. The read started at began.
 func (h *heldCredential) update(got Credential, began, now time.Time) {
@@ -145,8 +144,9 @@ func (h *heldCredential) update(got Credential, began, now time.Time) {
 	if got.state == stateRefused || got.state == stateReplaced {
 		h.suspects = nil // the password is at fault, not the paths
 	}
+	h.charges.add(got.engineFailures-h.engineFailures, byEngine, now)
+	h.charges.limit(byEngine, got.engineFailures)
 	h.Credential, h.readAt, h.end = got, now, got.end(began)
-	h.logins.setEngine(got.engineFailures)
 }
 
 var _ http.RoundTripper = (*Client)(nil)
@@ -219,13 +219,8 @@ func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.refused, c.next, c.paths = nil, time.Time{}, pathHolds{}
-	if h := c.held; h != nil {
-		h.refusedAt = time.Time{}
-		h.suspects = nil
-		h.succeeded = false
-		h.forgiven = h.state != stateRotating
-		h.logins.clear(h.logins.tick)
-		h.logins.engineCleared, h.probe = h.logins.engine, probeState{running: h.probe.running}
+	if c.held != nil {
+		c.held.forgive()
 	}
 	c.broadcast()
 }

@@ -6,9 +6,9 @@
 // credential. It never retries for other reasons, because only the application knows what may be sent twice. It does not renew the
 // Vault token.
 //
-// Invariant: a refused credential is not used for requests until it is verified, and at most Options.MaxInFlight logins with a password
-// are in flight, refused or without a clear answer. Oracle locks an account after about five refused logins in a row, for everybody who
-// uses it.
+// Oracle locks an account after about five refused logins in a row, for everybody who uses it. So a refused credential is not used for
+// requests until it is verified, and failed logins with a password count towards Options.MaxInFlight. Lost answers alone never stop the
+// Client for good. docs/guarantees.md lists the cases in which a wrong password can still lock the account.
 //
 //	oracle, err := client.New(client.Options{Vault: vault.Logical(), Path: "oracle-financials/token/gl-prod"})
 //	...
@@ -26,7 +26,7 @@
 //     check in Vault, or else by one short request to another resource. A path that refuses a valid credential is blocked for a while
 //     (PathHeldError).
 //   - If the caller gives up, it awaits Oracle's status in the background. After a request with a password that gets no answer, it
-//     waits until the pod answers a request without one, and then tests the password.
+//     waits until the pod answers a request without one, and then tests the password. It repeats unanswered tests while requests wait.
 //   - A refused token is replaced once. If Oracle also refuses the replacement before its ttl ends, the Client stops sending
 //     this user's tokens for an hour. After that it tries one token per hour.
 //   - It limits the requests that wait for an answer (Options.MaxInFlight). The limit is higher with tokens, because the old

@@ -5,13 +5,13 @@ import (
 	"cmp"
 	"compress/gzip"
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -20,10 +20,10 @@ import (
 )
 
 // lateAnswerWait is how long the Client awaits Oracle's status after the caller has given up.
-const lateAnswerWait = 5 * time.Minute
+const lateAnswerWait = time.Minute
 
-// errNoReplay ends a request that http.Transport was about to repeat after a broken connection.
-var errNoReplay = errors.New("the connection ended before a response arrived, and another login could lock the account: send the request again")
+// errGaveUp is the outcome of a login for whose answer only the Client still waits.
+var errGaveUp = errors.New("no answer in time")
 
 // send sends a request whose login has begun. It returns when the caller gives up, even if the exchange goes on.
 func (c *Client) send(request *http.Request, l *login) (response *http.Response, err error) {
@@ -94,10 +94,12 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 func (c *Client) exchange(caller context.Context, request *http.Request, l *login) (*http.Response, error) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(caller))
 	sender := evidence.SenderOf(caller)
-	w := &wire{mayReplay: func() bool { return c.countReplay(l) }, cancel: cancel}
+	w := &wire{}
 	w.traced.Store(sender != nil)
 	stop := context.AfterFunc(caller, func() {
-		if !w.written.Load() || w.judged.Load() || !c.abandon(l, func() { cancel(nil) }) {
+		if written := w.written.Load(); written != nil && !w.judged.Load() {
+			c.abandon(l, *written, func() { cancel(nil) })
+		} else {
 			cancel(context.Cause(caller))
 		}
 	})
@@ -112,8 +114,9 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 	l.credential.authorize(sent)
 	preventReplay(sent)
 	response, err := c.options.Base.RoundTrip(sent)
-	x := evidence.Exchange{Request: sent, Sent: w.maybeSent(err), SkipProof: !l.wantsProof, BodyLogin: sender != nil && sender.BodyLogin}
-	result := outcome{}
+	skipProof := !l.test && len(l.earlier) == 0
+	x := evidence.Exchange{Request: sent, Sent: w.maybeSent(err), SkipProof: skipProof, BodyLogin: sender != nil && sender.BodyLogin}
+	result := outcome{err: err}
 	if err == nil {
 		result = c.judge(x, response, sender, l)
 	} else {
@@ -129,7 +132,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 		_ = response.Body.Close()
 	}
 	defer release()
-	return nil, cmp.Or(context.Cause(caller), context.Cause(ctx), err)
+	return nil, cmp.Or(context.Cause(caller), err)
 }
 
 // judge returns the outcome of a response. The caller of RoundTrip still gets the whole body.
@@ -144,7 +147,7 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 	if body.read.Len() > 0 {
 		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, func() {})
 	}
-	if hook := c.options.LoginMayHaveFailed; hook != nil && l.path != "" && !l.credential.byToken() && hook(response) && verdict != evidence.Refused {
+	if hook := c.options.LoginMayHaveFailed; hook != nil && !l.test && !l.credential.byToken() && hook(response) && verdict != evidence.Refused {
 		verdict = evidence.Unknown
 	}
 	// A maintenance or sign-on page is no success.
@@ -152,78 +155,48 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 	return outcome{verdict: verdict, status: x.Status, success: success && (verdict == evidence.Nothing || verdict == evidence.Accepted)}
 }
 
-// abandon handles a request whose caller has given up, and reports whether its status is still awaited. Oracle refuses a login quickly,
-// so after refusalTime the request gives up its place and counts as unknown until a test or its own answer shows more.
-func (c *Client) abandon(l *login, cancel func()) bool {
-	if l.step == stepLastProbe {
-		return false // it has had its time
-	}
-	time.AfterFunc(refusalTime, func() {
+// end records the outcome of a login.
+func (c *Client) end(l *login, o outcome) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.record(l, o, time.Now())
+}
+
+// abandon handles a request whose caller has given up. Oracle refuses a login quickly, so refusalTime after the request was written, its
+// login counts as failed until a test or its own answer shows more.
+func (c *Client) abandon(l *login, written time.Time, cancel func()) {
+	time.AfterFunc(time.Until(written.Add(refusalTime)), func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		switch {
-		case l.ended:
-		case l.credential.byToken():
+		if l.credential.byToken() {
 			cancel()
-		default:
-			l.stopWaiting = cancel
-			c.record(l, outcome{verdict: evidence.Unknown}, time.Now())
+		} else if slices.Contains(l.held.charges.only(inFlight), l.charge) {
+			c.record(l, outcome{verdict: evidence.Unknown, err: errGaveUp}, time.Now())
 			time.AfterFunc(lateAnswerWait, cancel)
 		}
 	})
-	return true
-}
-
-// countReplay counts the lost attempt of a request that http.Transport wants to repeat, and reports whether the budget allows another.
-func (c *Client) countReplay(l *login) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	h := l.held
-	if h.spent() || l.step != stepNone || l.ended {
-		return false
-	}
-	if !h.byToken() {
-		h.logins.add(&login{}, time.Now())
-		h.probe.wanted = true
-	}
-	return true
 }
 
 // A wire follows a request through http.Transport. A Base that is no such transport tells it nothing.
 type wire struct {
-	mayReplay func() bool
-	cancel    context.CancelCauseFunc
-
-	traced   atomic.Bool // the transport reports its connections
-	sent     atomic.Bool // the request has had a connection
-	awaiting atomic.Bool // no byte of a response has come on that connection, which speaks HTTP/1
-	written  atomic.Bool // the whole request has left
-	judged   atomic.Bool
-	stopped  atomic.Bool
+	traced  atomic.Bool               // the transport reports its connections
+	sent    atomic.Bool               // the request has had a connection
+	written atomic.Pointer[time.Time] // when the whole request had left
+	judged  atomic.Bool
 }
 
 func (w *wire) trace() *httptrace.ClientTrace {
 	return &httptrace.ClientTrace{
-		// The transport repeats a GET if a reused HTTP/1 connection breaks, and no setting prevents that. Each attempt is a login.
-		GetConn: func(string) {
-			w.traced.Store(true)
-			if w.awaiting.Swap(false) && !w.mayReplay() {
-				w.stopped.Store(true)
-				w.cancel(errNoReplay)
-			}
-		},
-		GotConn: func(info httptrace.GotConnInfo) {
-			conn, isTLS := info.Conn.(*tls.Conn)
-			http1 := !isTLS || conn.ConnectionState().NegotiatedProtocol != "h2"
-			if w.stopped.Load() && http1 {
-				_ = info.Conn.Close() // the transport would write the request before it looks at the context
-			}
+		GetConn: func(string) { w.traced.Store(true) },
+		GotConn: func(httptrace.GotConnInfo) {
 			w.sent.Store(true)
-			w.written.Store(false)
-			w.awaiting.Store(http1)
+			w.written.Store(nil)
 		},
-		WroteRequest:         func(info httptrace.WroteRequestInfo) { w.written.Store(info.Err == nil) },
-		GotFirstResponseByte: func() { w.awaiting.Store(false) },
+		WroteRequest: func(info httptrace.WroteRequestInfo) {
+			if info.Err == nil {
+				w.written.Store(new(time.Now()))
+			}
+		},
 	}
 }
 

@@ -58,11 +58,10 @@ func (c *Client) fetchPath(ctx context.Context, path string, arguments url.Value
 }
 
 // arguments returns the query for the next Vault read. The engine ignores parameters that do not apply. The caller must hold c.mu.
-func (c *Client) arguments(r report, now time.Time) url.Values {
+func (c *Client) arguments(now time.Time) url.Values {
 	arguments := url.Values{"watch": {"true"}}
 	if minTTL := c.minTTL(now); minTTL > 0 {
 		arguments.Set("min_ttl", strconv.Itoa(int(minTTL.Seconds())))
 	}
-	r.addTo(arguments)
 	return arguments
 }

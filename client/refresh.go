@@ -20,7 +20,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*h
 	}
 	c.refresh(ctx, now)
 	if c.held.refused() {
-		c.startStep(cmp.Or(path, c.lastGood), now)
+		c.startTest(cmp.Or(path, c.lastGood), now)
 	}
 	switch {
 	case c.usable(now):
@@ -28,9 +28,9 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*h
 			return nil, c.wait(c.readWait.Sub(now)), nil
 		}
 		return c.held, nil, nil
-	case c.held.refused() && c.held.probe.running,
+	case c.held.refused() && c.held.testing(),
 		c.reading && (!c.held.refused() || c.held.byToken() || !c.vaultHangs(now) || c.awaitsAnother(now)):
-		return nil, c.wait(time.Second), nil // a probe may start while Vault does not answer
+		return nil, c.wait(time.Second), nil // a test may start while Vault does not answer
 	case c.awaitsAnother(now):
 		return nil, c.wait(c.next.Sub(now)), nil
 	case !c.withdrawn.IsZero(), !c.held.refused() && !c.held.withheld():
@@ -44,9 +44,16 @@ func (c *Client) vaultHangs(now time.Time) bool {
 	return c.reading && now.Sub(c.readBegan) >= verdictWait
 }
 
-// refresh starts a read of Vault if one is due and none is running. The caller must hold c.mu.
+// refresh starts a read of Vault if one is due. The caller must hold c.mu.
 func (c *Client) refresh(ctx context.Context, now time.Time) {
-	if !c.due(now) || c.reading || now.Before(c.next) {
+	if c.due(now) && !now.Before(c.next) {
+		c.startRead(ctx, now)
+	}
+}
+
+// startRead starts a read of Vault unless one is running. The caller must hold c.mu.
+func (c *Client) startRead(ctx context.Context, now time.Time) {
+	if c.reading {
 		return
 	}
 	c.reading, c.readBegan = true, now
@@ -58,8 +65,9 @@ func (c *Client) refresh(ctx context.Context, now time.Time) {
 	default:
 		c.readWait = now
 	}
-	r := c.report(now)
-	go c.read(context.WithoutCancel(ctx), c.arguments(r, now), r) // other requests need the answer even if this one is canceled
+	arguments := c.arguments(now)
+	r := c.held.addReport(arguments, now)
+	go c.read(context.WithoutCancel(ctx), arguments, r) // other requests need the answer even if this one is canceled
 }
 
 // awaitsRead reports whether requests must wait for the running Vault read to refresh a stale credential. The caller must hold c.mu.
@@ -84,12 +92,14 @@ func (c *Client) refusal(now time.Time) error {
 // due reports whether it is time to read Vault again. That is after three quarters of c.lifetime() for a password, and after two thirds
 // for a token. For a token, this is normally the time at which the ttl from Vault ends. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
-	if !c.usable(now) || c.held.needsRead() || c.held.stalled() {
+	if !c.usable(now) || c.held.unreported() {
 		return true
 	}
 	again := c.lifetime() * 3 / 4
 	if c.held.byToken() {
 		again = c.lifetime() * 2 / 3
+	} else if c.held.charges.has(failed) {
+		again = min(again, slowPoll) // a check may have cleared them
 	}
 	return now.Sub(c.held.readAt) >= again
 }
@@ -174,9 +184,15 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	}
 	c.readErr = err
 	taken := err == nil && c.update(got, began, now)
-	c.applyAnswer(r, taken, now)
+	if h := c.held; err == nil && h == r.held {
+		h.reported = r.claim
+		if taken && h.state == stateVerified {
+			h.reported = claim{} // the check has cleared the reported logins
+			c.accept(h, r.earlier, now)
+		}
+	}
 	switch {
-	case taken && c.usable(now) && !c.held.stalled():
+	case taken && c.usable(now):
 		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
 	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
 		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
@@ -186,9 +202,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 		c.next = now.Add(slowPoll)
 	}
 	c.reading = false
-	if c.held != nil {
-		c.proceed(now)
-	}
+	c.sendReport(now)
 	c.broadcast()
 }
 
@@ -218,35 +232,20 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 
 // replace switches to a different credential. The caller must hold c.mu.
 func (c *Client) replace(got Credential, began, now time.Time) {
-	next := &heldCredential{fresh: c.held.refused() && got.renews(c.held.Credential)}
-	next.update(got, began, now)
-	next.logins.budget = loginBudget
+	next := &heldCredential{budget: loginBudget, fresh: c.held.refused() && got.renews(c.held.Credential)}
 	if c.options.MaxInFlight > 0 && !got.byToken() { // a smaller limit leaves the other logins to other processes
-		next.logins.budget = min(c.options.MaxInFlight, loginBudget)
+		next.budget = min(c.options.MaxInFlight, loginBudget)
 	}
-	next.assumeFailed(got.readerFailures, now)
-	if old := c.held; old.failedAfter(got) {
-		next.assumeFailed(old.logins.own(), now)
-		if got.readerFailures == 0 && old.logins.own() == len(old.logins.failed) {
-			next.logins.latest = old.logins.latest // so that the login which verified the new password can clear them
-		}
-	}
-	next.probe.reported = got.readerFailures
-	if c.refused.contains(got) || now.Before(c.refused.hold(got)) {
-		next.refusedAt, next.noReplacement, next.probe.refused = began, true, true // blocked by an earlier refusal, so requests fail at once
-		// The path may have caused the 401, so test this token unless the previous one was tested.
-		if next.fresh && !c.held.probe.running && !c.held.probe.refused {
-			next.suspects, next.probe.refused = c.held.suspects, false
-		}
-	}
+	next.update(got, began, now)
+	c.inherit(next, now)
 	c.held = next
 }
 
 // failedAfter reports whether logins with h have failed since Vault stored the same user's next password. Nothing has reset Oracle's count
 // after those. A password that was stored later is the repair of the failures, and may be tried.
 func (h *heldCredential) failedAfter(next Credential) bool {
-	return h != nil && next.countsTests && len(h.logins.failed) > 0 && !h.byToken() && h.Username == next.Username &&
-		h.logins.latest.After(next.LastVaultRotation)
+	sameUser := h != nil && !h.byToken() && h.Username == next.Username
+	return sameUser && next.countsTests && h.charges.latest(failed).After(next.LastVaultRotation)
 }
 
 // awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.

@@ -1,100 +1,99 @@
 package client
 
 import (
+	"context"
 	"net/url"
 	"strconv"
 	"time"
 )
 
-// A report is what one read of Vault says about the Client's failed logins.
-type report struct {
-	held    *heldCredential // nil for the first read
-	tick    int             // loginCount.tick when the read began
-	refused bool            // Oracle had refused the credential
-	check   bool            // the read asks the engine to check the password
-	logins  int
-	age     time.Duration // time since the latest login failed
-	result  string        // see probeState
+// The query fields of creds/ that name the reported version, and the values of test_result.
+const (
+	refusedVersion = "refused_version"
+	doubtedVersion = "doubted_version"
+
+	resultAccepted     = "accepted"
+	resultRefused      = "refused"
+	resultInconclusive = "inconclusive"
+)
+
+// A claim is what the Client has to tell the engine about its password. The zero value is nothing.
+type claim struct {
+	field, result string
+	failures      int       // the failed logins that the engine should count
+	latest        time.Time // when a login last failed
 }
 
-// report returns the report for the next read of Vault. It asks for no check while a probe runs, because both together could be one
-// login too many. The caller must hold c.mu.
-func (c *Client) report(now time.Time) report {
-	h := c.held
-	if h == nil {
+// claim returns what the next read of Vault should say. Lost answers count only together with a refusal.
+func (h *heldCredential) claim() claim {
+	if h == nil || h.byToken() || h.charges.hasTest(inFlight) { // a check beside a test could be one login too many
+		return claim{}
+	}
+	failures, latest := h.charges.count(failed), h.charges.latest(failed)
+	checkRefused := h.state == stateRefused && h.charges.has(byEngine) && failures > 0
+	switch {
+	case h.spent() && h.charges[h.budget:].hasTest(refused) && h.state.sendable():
+		return claim{refusedVersion, resultRefused, failures, latest} // the engine's check could lock the account
+	case h.refused(), h.charges.has(refused), checkRefused:
+		return claim{refusedVersion, "", failures, latest}
+	case h.charges.has(answered):
+		if h.phase == phaseOpen || h.phase == phaseDoubted && h.spent() { // a test has not helped, or would be the last login
+			return claim{doubtedVersion, resultInconclusive, h.charges.count(answered), latest}
+		}
+	case h.reported.failures > 0:
+		return claim{doubtedVersion, resultAccepted, 0, latest}
+	case h.phase == phaseOpen && failures > 0:
+		return claim{doubtedVersion, "", 0, latest} // only asks whether a check has succeeded since
+	}
+	return claim{}
+}
+
+// unreported reports whether there is a claim that Vault has not received.
+func (h *heldCredential) unreported() bool {
+	current := h.claim()
+	return current.field != "" && current != h.reported
+}
+
+// sendReport reads Vault if there is something new to tell it, or schedules that read if Vault has just failed. The caller must hold c.mu.
+//
+//nolint:contextcheck,nolintlint // the read belongs to no request; the first linter reads this line itself
+func (c *Client) sendReport(now time.Time) {
+	if !c.held.unreported() || !c.withdrawn.IsZero() {
+		return
+	}
+	if c.readErr == nil {
+		c.startRead(context.Background(), now)
+		return
+	}
+	time.AfterFunc(c.next.Sub(now), func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.refresh(context.Background(), time.Now())
+	})
+}
+
+// A report is a claim that one read of Vault carries. The zero value is no report.
+type report struct {
+	claim
+	held    *heldCredential
+	earlier charges // the failed logins that the answer verified clears
+}
+
+// addReport adds the current claim to the query of a read, and returns it.
+func (h *heldCredential) addReport(arguments url.Values, now time.Time) report {
+	c := h.claim()
+	if c.field == "" {
 		return report{}
 	}
-	p := &h.probe
-	r := report{held: h, tick: h.logins.tick, refused: h.refused(), logins: h.logins.own(), result: p.result}
-	if !h.logins.latest.IsZero() {
-		r.age = now.Sub(h.logins.latest)
+	arguments.Set(c.field, strconv.Itoa(h.Version))
+	if c.failures > 0 {
+		arguments.Set("refused_logins", strconv.Itoa(c.failures+h.charges.count(inFlight)))
 	}
-	if r.result == testAccepted && len(h.logins.failed) > 0 { // logins have failed again
-		p.result, r.result = "", ""
+	if !c.latest.IsZero() {
+		arguments.Set("refused_age", strconv.Itoa(int(now.Sub(c.latest).Seconds())))
 	}
-	r.check = !h.byToken() && !p.running && (r.refused || h.needsEngine(now))
-	return r
-}
-
-// needsEngine reports whether logins without a clear answer need a check by the engine.
-func (h *heldCredential) needsEngine(now time.Time) bool {
-	p, n := &h.probe, &h.logins
-	switch {
-	case len(n.failed) == 0:
-		return p.result == testAccepted // no check follows this report
-	case p.inconclusive, p.lastFailed:
-		return true
-	case !h.spent():
-		return false
-	case n.own() <= p.reported && now.Sub(p.reportedAt) < probeTimeout:
-		return false // a new check would rule out the last probe
+	if c.result != "" {
+		arguments.Set("test_result", c.result)
 	}
-	// A pod that leaves requests unanswered may be too slow for the engine's check. The last probe waits much longer, if it may be sent.
-	return !n.anyUnanswered() || h.withheld() || n.others() > 0
-}
-
-// addTo adds the report to the query of a read.
-func (r report) addTo(arguments url.Values) {
-	if !r.check {
-		return
-	}
-	name := "doubted_version"
-	if r.refused {
-		name = "refused_version"
-	}
-	arguments.Set(name, strconv.Itoa(r.held.Version))
-	arguments.Set("refused_logins", strconv.Itoa(r.logins))
-	arguments.Set("refused_age", strconv.Itoa(int(r.age.Seconds())))
-	if r.result != "" {
-		arguments.Set("test_result", r.result)
-	}
-}
-
-// applyAnswer handles the end of a read that carried r. answered is true if Vault returned the credential. The caller must hold c.mu.
-func (c *Client) applyAnswer(r report, answered bool, now time.Time) {
-	h := c.held
-	if h == nil || h != r.held {
-		return
-	}
-	if r.check && answered && h.state == stateVerified {
-		h.probe.reported, h.probe.result = 0, "" // the check has cleared them
-		c.prove(h, r.tick, now)
-		return
-	}
-	p := &h.probe
-	p.askedAt = r.tick
-	switch {
-	case r.check && answered:
-		if r.result != testAccepted {
-			p.reported, p.reportedAt = r.logins, now
-		}
-		if n := &h.logins; r.result == testUnanswered {
-			n.engineCleared = min(n.engineCleared+1, n.engine) // the engine's count includes this Client's test
-		}
-		if p.result == r.result {
-			p.result = ""
-		}
-	case !r.check && c.report(now).check:
-		h.logins.tick++ // the answer calls for a report
-	}
+	return report{claim: c, held: h, earlier: h.charges.only(failed)}
 }

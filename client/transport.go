@@ -14,6 +14,9 @@ import (
 // drainLimit is how many bytes of an unwanted response body are read so that the connection can be reused.
 const drainLimit = 64 << 10
 
+// testWait is how long a request waits while tests get no answer. It ends before the proxy's queue does, whose error lacks the cause.
+const testWait = 55 * time.Second
+
 // errSuperseded means that the credential was refused or replaced while a request waited to be sent.
 var errSuperseded = errors.New("the credential is no longer the current one")
 
@@ -66,9 +69,7 @@ func pathOf(address *url.URL) string { return cmp.Or(address.Path, "/") }
 
 // acquireSlot waits until one more request may be sent with this credential.
 func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCredential) (*login, error) {
-	c.mu.Lock()
-	pings := c.pings
-	c.mu.Unlock()
+	arrived := time.Now()
 	select {
 	case c.queue <- struct{}{}:
 		defer func() { <-c.queue }()
@@ -76,7 +77,7 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCr
 		return nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
 	}
 	for {
-		l, wait, err := c.tryAcquireSlot(ctx, address, held, pings)
+		l, wait, err := c.tryAcquireSlot(ctx, address, held, arrived)
 		if err != nil || wait == nil {
 			return l, err
 		}
@@ -86,8 +87,8 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCr
 	}
 }
 
-// tryAcquireSlot begins a login if one may be sent now. pings is the value of c.pings when the request began to wait.
-func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *heldCredential, pings int) (*login, waitFunc, error) {
+// tryAcquireSlot begins a login if one may be sent now. arrived is when the request began to wait.
+func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *heldCredential, arrived time.Time) (*login, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now, path := time.Now(), pathOf(address)
@@ -99,17 +100,11 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *hel
 	case address.Host != "" && !held.serves(address):
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
 			address.Scheme, address.Host, held.ServerURL, c.source())
-	case held.needsProof(c.maxInFlight(held, now)):
-		if held.probe.pingErr != nil && held.probe.failedPing > pings {
-			return nil, nil, held.errUnproved()
-		}
+	case held.blocked(c.maxInFlight(held, now)):
 		c.refresh(ctx, now)
-		c.startStep(path, now)
-		if (!c.reading || c.vaultHangs(now)) && !held.expectsProof(now) {
-			return nil, nil, held.errUnproved()
-		}
-		return nil, c.wait(fastPoll), nil
-	case held.logins.inFlight+held.logins.openAt(path) >= held.rampedUp(c.maxInFlight(held, now), now):
+		c.startTest(path, now)
+		return nil, c.wait(fastPoll), c.blockedError(arrived, now)
+	case held.charges.count(inFlight) >= held.rampedUp(c.maxInFlight(held, now), now):
 		return nil, c.wait(refusalTime - now.Sub(held.unansweredSince)%refusalTime), nil
 	}
 	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
@@ -129,7 +124,7 @@ func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	case held.byToken():
 		return tokensInFlight
 	case c.readErr != nil, c.reading && now.Sub(c.readBegan) >= vaultWait:
-		return loginBudget - 1 // keep one for a probe, because the engine cannot be told to omit its next check
+		return loginBudget - 1 // keep one for a test, because the engine cannot be told to omit its next check
 	}
 	return loginBudget
 }
@@ -144,17 +139,18 @@ func (h *heldCredential) rampedUp(most int, now time.Time) int {
 	return min(most, 1<<min(now.Sub(h.unansweredSince)/refusalTime, maxDoublings))
 }
 
-// needsProof reports whether failed logins keep the next request from being sent, if most requests may be in flight.
-func (h *heldCredential) needsProof(most int) bool {
-	lost := h.logins.lost()
-	return !h.byToken() && lost > 0 && (h.probe.paused || lost+h.logins.inFlight >= most)
-}
-
-// expectsProof reports whether a request should wait for an answer that may let it go on.
-func (h *heldCredential) expectsProof(now time.Time) bool {
-	p := &h.probe
-	soon := now.Before(p.next) && p.next.Sub(now) <= fastPoll || now.Sub(h.logins.latest) < probeTimeout
-	return p.running || h.logins.inFlight > 0 && !p.paused || p.wanted && !p.lastFailed && soon
+// blockedError returns why a request that failed logins block should wait no longer, or nil. The caller must hold c.mu.
+func (c *Client) blockedError(arrived, now time.Time) error {
+	h := c.held
+	switch {
+	case h.phase != phaseSilent && h.charges.has(inFlight):
+		return nil // an answer may make room
+	case h.exhausted() && !h.testing() && (!c.reading || c.vaultHangs(now)):
+		return c.refusal(now)
+	case h.pause.err != nil && (!arrived.After(h.pause.failsTo) || now.Sub(arrived) >= testWait):
+		return fmt.Errorf("nothing was sent to %s, because %w", h.ServerURL, h.pause.err)
+	}
+	return nil
 }
 
 // repeatable reports whether the request's body can be sent again. The method does not matter, because Oracle does not process a

@@ -58,38 +58,99 @@ func TestStatusIsAwaitedAfterTheCallerGivesUp(t *testing.T) {
 	})
 }
 
-// http.Transport repeats a GET on each idle connection that breaks.
-func TestRepeatsOfTheTransportCountAsLogins(t *testing.T) {
+// sendOnce sends a request that http.Transport does not repeat.
+func sendOnce(c *client.Client, path string) {
+	if response, err := c.HTTP().Post(server+path, "text/plain", strings.NewReader("x")); err == nil {
+		_ = response.Body.Close()
+	}
+}
+
+func TestUnansweredTestsRepeatWhileRequestsWait(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		hangs bool
+		want  []int // the seconds at which the first tests begin
+	}{
+		"broken connections": {false, []int{0, 1, 3, 7, 15, 31, 61, 91}},
+		"silence":            {true, []int{0, 31, 63, 97, 135, 181, 241, 301}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began, tests := time.Now(), make(chan int, 1000)
+			c, logins := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+				if time.Since(began) > 2*time.Hour {
+					fmt.Fprint(w, `{"items": []}`)
+					return
+				}
+				if r.Method == http.MethodGet && r.ContentLength == 0 {
+					tests <- int(time.Since(began).Seconds())
+					if tc.hangs {
+						<-r.Context().Done()
+					}
+				}
+				panic(http.ErrAbortHandler)
+			})
+			sendOnce(c, "/x")
+			for time.Since(began) < time.Hour {
+				if _, err := get(t, c, server+"/x"); err == nil || errors.Is(err, client.ErrRefused) {
+					t.Fatalf("%s: got %v, want an error that is no refusal", name, err)
+				}
+			}
+			for i, want := range tc.want {
+				if got := <-tests; got != want {
+					t.Errorf("%s: test %d began after %d s, want %d s", name, i, got, want)
+				}
+			}
+			synctest.Wait()
+			logins.Store(0)
+			time.Sleep(2 * time.Hour)
+			if logins.Load() != 0 {
+				t.Errorf("%s: %d logins while no request waited", name, logins.Load())
+			}
+			wantStatus(t, c, 200)
+		})
+	}
+}
+
+// A gateway blocks the client's test, so nothing ever proves the password.
+func TestLostAnswersLeaveRoomForOneRequest(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		var drop atomic.Int32
-		c, logins := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
-			time.Sleep(time.Second)
-			if drop.Add(-1) >= 0 {
+		c, _ := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/lost" {
 				panic(http.ErrAbortHandler)
 			}
-			if r.URL.Path != "/x" { // an unread body would close the connection
-				fmt.Fprint(w, `{"items": []}`)
+			if r.URL.Path != "/x" {
+				w.WriteHeader(http.StatusForbidden)
 			}
 		})
-		fill := func() { concurrently(t, 6, func() { wantStatus(t, c, 200) }) }
-		fill()
-		drop.Store(1)
-		wantStatus(t, c, 200)
-		fill()
-		drop.Store(100)
-		logins.Store(0)
 		for range 10 {
-			concurrently(t, 3, func() {
-				if _, err := get(t, c, server+"/x"); err == nil || errors.Is(err, client.ErrRefused) {
-					t.Errorf("got %v, want an error that is no refusal", err)
-				}
-			})
+			sendOnce(c, "/lost")
+			wantStatus(t, c, 200)
+		}
+	})
+}
+
+func TestLostTestsAfterARefusalStopUntilForgive(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, logins := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/x":
+			case "/closed":
+				w.WriteHeader(http.StatusUnauthorized)
+			default:
+				panic(http.ErrAbortHandler)
+			}
+		})
+		_, _ = get(t, c, server+"/closed")
+		for range 3 {
+			if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 4 {
+				t.Errorf("got %v after %d logins, want ErrRefused after 4", err, logins.Load())
+			}
 			time.Sleep(time.Hour)
 		}
-		if logins.Load() != 4 {
-			t.Errorf("%d logins got no answer, want 4", logins.Load())
-		}
+		c.Forgive()
+		wantStatus(t, c, 200)
 	})
 }
 
@@ -123,24 +184,24 @@ func TestOldSuccessClearsNoLaterFailure(t *testing.T) {
 			case "/report":
 				time.Sleep(20 * time.Second)
 				fmt.Fprint(w, `{"items": []}`)
-			case "/lost":
+			case "/unclear":
 				failed.Add(1)
-				panic(http.ErrAbortHandler)
+				w.WriteHeader(http.StatusInternalServerError)
+				fmt.Fprint(w, `<Envelope><Body><Fault><faultcode>w:FailedCheck</faultcode></Fault></Body></Envelope>`)
 			default: // a firewall blocks the client's test of the password
 				w.WriteHeader(http.StatusForbidden)
 			}
 		})
-		lose := func() { _, _ = c.HTTP().Post(server+"/lost", "text/plain", strings.NewReader("x")) } //nolint:bodyclose // there is none
-		lose()
+		sendOnce(c, "/unclear")
 		go func() { _, _ = get(t, c, server+"/report") }()
 		time.Sleep(10 * time.Second)
 		failed.Store(0)
 		for range 10 {
-			lose()
+			sendOnce(c, "/unclear")
 			time.Sleep(time.Minute)
 		}
 		if failed.Load() != 3 {
-			t.Errorf("%d logins were lost after the report began, want 3", failed.Load())
+			t.Errorf("%d logins failed after the report began, want 3", failed.Load())
 		}
 	})
 }

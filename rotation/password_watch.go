@@ -16,10 +16,11 @@ const recheckWait = 5 * time.Second
 // A Report is a client's request to check a password that Oracle has refused, or may have refused.
 type Report struct {
 	account.Report
-	Actor   string
 	Version int           // the credential version, or 0 if there is no report
 	Age     time.Duration // how long ago the client's latest login failed
-	Doubt   bool          // the logins got no clear answer, so the pod may be down
+	// Unanswered means that Oracle has answered none of the logins. Pods stall far more often than passwords end, so such a report is
+	// not recorded and starts no check. It only asks whether a check has succeeded since.
+	Unanswered bool
 }
 
 // A Watch tells a client whether it may send a password.
@@ -35,7 +36,7 @@ type Watch struct {
 // password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) (store.IntegrationEntry, Watch, error) {
 	failed := time.Now().Add(-report.Age)
-	if report.Version > 0 {
+	if report.Version > 0 && !report.Unanswered {
 		e.recheck(ctx, name, report, failed)
 	}
 	// Record that a client is watching before reading the entry, so that the client cannot miss a concurrent rotation. Either the rotation
@@ -99,12 +100,10 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 // recordReport adds a client's failed logins to the ledger. Oracle counts them too, so a login by the engine could lock the account.
 func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Report) error {
 	if s.Barred() || report.Version != s.Integration.CredentialVersion {
-		report.Test = "" // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
+		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
 	add := func(l account.Ledger) (account.Ledger, bool) {
-		l, changed := l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
-		l.Ping = l.Ping || changed && report.Doubt && !report.Cleared
-		return l, changed
+		return l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil

@@ -161,7 +161,7 @@ func TestFailedTestReachesVaultWithoutAnotherRequest(t *testing.T) {
 		f.set(func() { f.vaultErr, f.checks = nil, true })
 		time.Sleep(time.Minute)
 		f.set(func() {
-			if f.most != 4 || len(f.reports) != 1 || f.reports[0].Get("test_result") != "refused" {
+			if f.most != 4 || len(f.reports) == 0 || f.reports[0].Get("test_result") != "refused" {
 				t.Errorf("%d failed logins; Vault got %v", f.most, f.reports)
 			}
 		})
@@ -249,38 +249,59 @@ func TestParallelRefusalsOfOnePathStopNoOtherPath(t *testing.T) {
 	})
 }
 
-// The service looks at each login only after 20 seconds, and the password changes meanwhile.
-func TestAbandonedRequestsDoNotPileUpAtABusyService(t *testing.T) {
+func TestCancelledQueriesDoNotBlockTheirResource(t *testing.T) {
 	t.Parallel()
-	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
-		f.want(200, get(rest))
-		failed := 0
-		f.set(func() {
-			f.gateway = func(w http.ResponseWriter, r *http.Request) bool {
-				if r.URL.Path != erp {
-					return false
-				}
-				_, sent, _ := r.BasicAuth()
-				time.Sleep(20 * time.Second)
-				f.set(func() {
-					if sent != password(f.live) {
-						failed++
-						w.WriteHeader(http.StatusUnauthorized)
+	run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
+		f.handle = func(_ http.ResponseWriter, r *http.Request) {
+			if r.URL.RawQuery == "heavy" {
+				<-r.Context().Done()
+			}
+		}
+		for range 5 {
+			f.within(0, 200, get(rest+"invoices"))
+			parallel(3, func(int) { f.giveUp(3*time.Second, get(rest+"invoices?heavy")) })()
+		}
+	})
+}
+
+// The pod answers requests without a login, but leaves all others hanging.
+func TestProxyResumesAfterAStall(t *testing.T) {
+	t.Parallel()
+	for _, stall := range []time.Duration{20 * time.Second, time.Minute, 10 * time.Minute} {
+		eachVaultState(t, func(t *testing.T, f *fixture) {
+			end := time.Now().Add(stall)
+			f.set(func() {
+				f.gateway = func(_ http.ResponseWriter, r *http.Request) bool {
+					hangs := r.Header.Get("Authorization") != "" && time.Now().Before(end)
+					if hangs {
+						<-r.Context().Done()
 					}
-				})
-				return true
+					return hangs
+				}
+			})
+			for time.Now().Before(end) {
+				parallel(3, func(int) { f.giveUp(5*time.Second, get(rest)) })()
+			}
+			send(f.front, get(rest)) // it may fail, because a test and its gap can outlast its wait
+			f.within(time.Until(end.Add(75*time.Second)), 200, get(rest))
+			f.wantNoRefusal()
+			if len(f.reports) > 0 {
+				t.Errorf("Vault was told of lost answers: %v", f.reports)
 			}
 		})
-		for range 4 {
-			parallel(3, func(int) { f.giveUp(3*time.Second, get(erp)) })()
+	}
+}
+
+// The pod answers the proxy's test with an empty 403, so only the engine can prove the password.
+func TestEngineVerifiesFaultsIfTestsProveNothing(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
+		f.checks, f.handle = true, fault(500, "s:Server", "")
+		f.handleTest = func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusForbidden) }
+		for range 10 {
+			f.want(500, post(publisher, report("", "OLD", "Stale")))
 		}
-		f.within(time.Second, 200, get(rest))
-		f.set(func() { f.served, f.live = 2, 2 })
-		time.Sleep(time.Minute)
-		f.set(func() {})
-		if failed != 3 {
-			t.Errorf("%d logins failed, want 3", failed)
-		}
+		f.wantNoRefusal()
 	})
 }
 

@@ -177,8 +177,10 @@ func (f *fixture) ReadWithDataWithContext(ctx context.Context, path string, argu
 		switch query.Get("test_result") {
 		case "accepted":
 			reported = false
-		case "refused", "unanswered":
-			f.checks = false // the engine counts the test as its own check
+		case "refused":
+			f.state = "refused"
+		case "":
+			reported = reported && query.Has("refused_version")
 		}
 		if f.checks && f.state == "" && reported {
 			state = "verified"

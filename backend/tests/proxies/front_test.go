@@ -27,11 +27,15 @@ type visit struct {
 	name       string
 	from       *replica // nil for the engine
 	call       *call    // nil unless a program sent it
-	login      bool     // it carries the integration's password
+	login      bool     // it carries the integration's password or token
+	user       string   // whose password it carries
+	password   string
 	fault      fault
 	began, end time.Time // end is zero while the request lasts
 	counted    bool      // the pod has looked at the login
 	refused    bool      // the pod refused the login
+	wrong      bool      // the password was not the valid one when the pod looked at it
+	reported   bool      // its replica has reported failed logins to the engine since it began
 	outcome    outcome
 }
 
@@ -41,7 +45,8 @@ type outcome string
 const (
 	proved     outcome = "proved"     // a whole collection arrived
 	refused    outcome = "refused"    // a 401 or FailedAuthentication arrived
-	unanswered outcome = "unanswered" // no answer arrived, or a fault that may be about the login
+	unanswered outcome = "unanswered" // no answer arrived
+	unclear    outcome = "unclear"    // a fault arrived that may be about the login
 	nothing    outcome = "answered"   // another answer arrived
 )
 
@@ -76,6 +81,7 @@ func (w *world) arrive(from *replica, r *http.Request) *visit {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	v := &visit{from: from, login: r.Header.Get("Authorization") != "", began: time.Now()}
+	v.user, v.password, _ = r.BasicAuth()
 	v.name = fmt.Sprintf("%s of %s", path.Base(r.URL.Path), from)
 	if id, err := strconv.Atoi(r.Header.Get(callHeader)); err == nil {
 		v.name, v.call, v.fault = fmt.Sprint("request ", id), w.calls[id], w.calls[id].fault
@@ -132,19 +138,21 @@ func (w *world) answer(v *visit, r *http.Request) *httptest.ResponseRecorder {
 		}
 		inner.Body = io.NopCloser(bytes.NewReader(body))
 	}
+	byPassword := v.user != ""
+	wrong := byPassword && !w.pod.HasPassword(v.user, v.password)
 	switch {
-	case sent.kind == closedPath && w.closedPathCount:
-		inner.SetBasicAuth(user, "not accepted here")
-	case sent.kind == closedPath, sent.kind.isReport() && w.bodyLoginOnly:
+	case sent.kind == closedPath && w.closedPathCount && byPassword:
+		inner.SetBasicAuth(v.user, "not accepted here")
+	case sent.kind == closedPath, sent.kind.isReport() && w.bodyLoginOnly && byPassword:
 		inner.Header.Del("Authorization")
 	}
 	answer := httptest.NewRecorder()
 	w.simulator.ServeHTTP(answer, inner)
 	isRefused := v.login && (answer.Code == http.StatusUnauthorized || answer.Code == http.StatusInternalServerError)
-	w.locked(func() { v.counted, v.refused = true, isRefused })
-	if isRefused {
-		w.note("    pod: refuses %s, and counts %d failed logins in a row", v.name, w.pod.FailedInARow(user))
-		w.judgeLock()
+	w.locked(func() { v.counted, v.refused, v.wrong = true, isRefused, wrong })
+	if isRefused && byPassword {
+		w.note("    pod: refuses %s, and counts %d failed logins in a row", v.name, w.pod.FailedInARow(v.user))
+		w.judgeLock(v)
 	}
 	if answer.Code == http.StatusUnauthorized && w.refusalHasBody {
 		answer.Body.WriteString("<html><body>401 Unauthorized</body></html>")
@@ -197,7 +205,7 @@ func deliver(v *visit, out http.ResponseWriter, r *http.Request, answer *httptes
 		return refused
 	case v.call != nil && v.call.kind.isSOAP() && answer.Code >= http.StatusBadRequest && (v.call.kind.isReport() || !whole),
 		v.call != nil && v.call.kind.isReport() && !whole: // what is missing could be a fault
-		return unanswered
+		return unclear
 	case whole && bytes.Contains(body, []byte(`"items"`)):
 		return proved
 	}

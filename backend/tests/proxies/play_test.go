@@ -1,7 +1,9 @@
 package proxies_test
 
 import (
+	"cmp"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -15,7 +17,7 @@ import (
 
 // These seeds play cases that found bugs, but are too rare for the seeds that TestSearchForLockout plays by default.
 func TestRareStories(t *testing.T) {
-	playSeeds(t, []uint64{
+	playSeeds(t, drawSingle, []uint64{
 		939, 3961, // a proxy restarts after it has reported failed logins
 		1848,   // a check waits while the right password is written
 		6098,   // a test is lost while two slow requests are in flight
@@ -25,23 +27,36 @@ func TestRareStories(t *testing.T) {
 	})
 }
 
-func playSeeds(t *testing.T, seeds []uint64) {
+func playSeeds(t *testing.T, draw func(*rand.Rand) story, seeds []uint64) {
 	t.Helper()
+	var stopped, failedCalls int
+	locks := map[exception]int{}
 	for _, seed := range seeds {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			s := draw(seed)
-			if f := play(t, s); f != nil {
-				f = shorten(t, s, f)
+			s := draw(rand.New(rand.NewPCG(seed, 0)))
+			r := play(t, s)
+			failedCalls += r.failedCalls
+			if r.stopped {
+				stopped++
+				t.Log("stayed stopped")
+			}
+			if r.lock != "" {
+				locks[r.lock]++
+				t.Log("locked:", r.lock)
+			}
+			if r.failure != nil {
+				f := shorten(t, s, r.failure)
 				t.Errorf("property %d: %s\nrepeat with SEED=%d; %+v\n%s", f.property, f.text, seed, s.setup, strings.Join(f.log, "\n"))
 			}
 		})
 	}
+	t.Logf("%d stories, %d stayed stopped, %d well-behaved requests failed, locks: %v", len(seeds), stopped, failedCalls, locks)
 }
 
 // shorten removes steps and requests from a story for as long as it breaks the same property, and returns the last failure.
 func shorten(t *testing.T, s story, f *failure) *failure {
 	try := func(steps []step) bool {
-		again := play(t, story{s.setup, steps})
+		again := play(t, story{s.setup, steps}).failure
 		if again == nil || again.property != f.property {
 			return false
 		}
@@ -63,8 +78,7 @@ func shorten(t *testing.T, s story, f *failure) *failure {
 	return f
 }
 
-// play plays a story, and returns the first failure or nil.
-func play(t *testing.T, s story) (f *failure) {
+func play(t *testing.T, s story) (r result) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, s.setup)
 		for _, next := range s.steps {
@@ -74,10 +88,9 @@ func play(t *testing.T, s story) (f *failure) {
 		}
 		w.busy.Wait()
 		w.finish()
-		w.judgeLock()
-		w.locked(func() { f = w.failure })
+		w.locked(func() { r = w.result })
 	})
-	return f
+	return r
 }
 
 func (w *world) do(s step) {
@@ -94,13 +107,15 @@ func (w *world) do(s step) {
 	case calm:
 		w.locked(func() { w.disturbance = step{} })
 	case changeOutside:
-		w.locked(func() { w.invalid = true })
+		w.locked(func() { w.invalid, w.changed = true, cmp.Or(w.running[0].user, user) })
 		w.password = fmt.Sprint("Outside-", time.Since(w.began).Milliseconds())
-		mounttest.Must(w.t, w.pod.SetPassword(user, w.password))
+		mounttest.Must(w.t, w.pod.SetPassword(w.changed, w.password))
 	case writePassword:
-		if password := w.password; w.pod.HasPassword(user, password) {
+		if password := w.password; w.knowsPassword() {
 			w.busy.Go(func() { _, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": password}) })
 		}
+	case mistype:
+		w.busy.Go(func() { _, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": mistyped}) })
 	case rotate:
 		if w.directory != "none" && w.engine != nil {
 			w.busy.Go(w.rotate)
@@ -122,12 +137,17 @@ func (w *world) do(s step) {
 	case startVault:
 		w.startVault()
 	case restart:
-		if w.hasUnreportedLogins(w.running[s.replica]) {
-			w.note("  the restart is left out")
-			return
-		}
 		w.startReplica(s.replica)
 	}
+}
+
+// knowsPassword reports whether Vault is up, and the last password that was set outside Vault is that of the current user.
+func (w *world) knowsPassword() bool {
+	if w.engine == nil {
+		return false
+	}
+	name, _ := w.stored()
+	return w.pod.HasPassword(name, w.password)
 }
 
 func (w *world) rotate() {
@@ -143,17 +163,16 @@ func (w *world) finish() {
 	w.note("the faults end")
 	w.do(step{action: calm})
 	w.do(step{action: startVault})
-	for _, wait := range []time.Duration{recoveryTime, 2 * day} {
-		time.Sleep(wait)
-		w.judgeRecovery()
-	}
-	if !w.storedPasswordWorks() && w.pod.HasPassword(user, w.password) {
+	w.judgeRecovery()
+	time.Sleep(2 * day)
+	w.judgeRecovery()
+	if !w.pod.HasPassword(w.stored()) && w.knowsPassword() {
 		w.note("an operator signs in with the right password, and stores it")
-		w.signIn(w.password)
+		w.signIn(w.changed, w.password)
 		if _, err := w.operate(logical.PatchOperation, "integrations/gl", fields{"password": w.password}); err != nil {
 			_, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": w.password, "verify_connection": false})
 		}
-		time.Sleep(recoveryTime)
+		time.Sleep(repairTime)
 		w.judgeRecovery()
 	}
 }

@@ -53,7 +53,7 @@ func (w *world) call(index int, r request) *call {
 	ctx, cancel := context.WithTimeout(c.to.alive, limit)
 	defer cancel()
 	c.status, c.err = c.run(ctx, w.newRequest(ctx, c))
-	c.end = time.Now()
+	w.locked(func() { c.end = time.Now() })
 	w.note("  request %d (%s), after %s: %d %.170v", c.id, c.kind, c.end.Sub(c.began), c.status, c.err)
 	if errors.Is(c.err, client.ErrRefused) {
 		w.judgeRefused(c.to)

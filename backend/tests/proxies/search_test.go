@@ -10,11 +10,11 @@ import (
 
 // TestSearchForLockout plays seeded stories of programs, a pod, Vault and operators, and checks three properties:
 //
-//  1. The account is never locked.
+//  1. An account is locked only with a wrong password, in one of the ways that the manual lists; see locks_test.go.
 //  2. While the credential is valid, a well-behaved request does not fail because of another request. Nothing is reported as refused
 //     unless the pod refused a login.
-//  3. Once the faults have ended and the password is valid, requests work again by themselves. If refused or unanswered logins have
-//     spent the budget, one release or check by an operator is enough.
+//  3. Once the faults have ended and the credential is valid, requests work again within 75 seconds, without a person. If failed logins
+//     with a refusal among them have spent the budget, one release or check by an operator is enough.
 //
 // The allowances are in judge_test.go. SEED sets the first seed, and SEEDS their number.
 func TestSearchForLockout(t *testing.T) {
@@ -32,5 +32,5 @@ func TestSearchForLockout(t *testing.T) {
 	for seed := first; seed < first+count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	playSeeds(t, seeds)
+	playSeeds(t, drawAny, seeds)
 }

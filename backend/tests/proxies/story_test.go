@@ -3,6 +3,7 @@ package proxies_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -18,6 +19,8 @@ type setup struct {
 	watch       bool   // Options.Watch of package client
 	directory   string // the directory's type, or "none"
 	checkPeriod string
+	pair        bool // the integration has a standby account
+	tokens      bool // it has a signer, so the replicas send tokens
 
 	// The remaining fields select behaviour that is unknown for a real pod.
 	soapFaults      bool // a refused SOAP login gets the fault FailedAuthentication instead of a 401
@@ -49,6 +52,7 @@ const (
 	calm          action = "the pod stops disturbing requests"
 	changeOutside action = "the password changes outside Vault"
 	writePassword action = "an operator writes the right password"
+	mistype       action = "an operator writes a wrong password"
 	rotate        action = "an operator rotates"
 	check         action = "an operator checks"
 	pause         action = "an operator pauses the checks"
@@ -141,8 +145,18 @@ func seconds(r *rand.Rand, options ...float64) time.Duration {
 	return time.Duration(pick(r, options...) * (0.75 + r.Float64()/2) * float64(time.Second)).Round(time.Millisecond)
 }
 
-func draw(seed uint64) story {
-	r := rand.New(rand.NewPCG(seed, 0))
+// drawAny returns a story that may have a pair, tokens or a mistyped password.
+func drawAny(r *rand.Rand) story {
+	s := drawSingle(r)
+	s.pair, s.tokens = r.IntN(3) == 0 && s.directory != "none", r.IntN(5) == 0
+	if r.IntN(10) == 0 {
+		s.steps = slices.Insert(s.steps, r.IntN(len(s.steps)), step{action: mistype, wait: time.Second})
+	}
+	return s
+}
+
+// drawSingle returns a story about a single account with a password.
+func drawSingle(r *rand.Rand) story {
 	coin := func() bool { return r.IntN(2) == 0 }
 	s := story{setup: setup{
 		replicas: pick(r, 1, 1, 2), direct: r.IntN(4) == 0, directory: pick(r, "none", "fusion", "identity_domain"),

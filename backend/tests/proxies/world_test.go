@@ -31,6 +31,8 @@ import (
 const (
 	podURL, domainURL          = "https://localhost:8443", "https://localhost:8445"
 	user, admin, firstPassword = "API_GL", "ADMIN", "First-Horse-1"
+	standby                    = "API_GL_2"
+	mistyped                   = "Mistyped-Horse-2"
 )
 
 type fields = map[string]any
@@ -45,21 +47,22 @@ type world struct {
 	dial      oracle.Dialer // the engine's dialer
 	storage   logical.InmemStorage
 	busy      sync.WaitGroup // programs and operators
-	password  string         // the last one that was set outside Vault
+	changed   string         // the user whose password was last set outside Vault
+	password  string         // that password
 
 	mu          sync.Mutex
 	engine      logical.Backend // nil while Vault is down
 	vaultHangs  bool
 	vaultUp     time.Time // when Vault last started
-	vaultDown   time.Time // when it last stopped
 	running     []*replica
 	disturbance step
 	calls       []*call
 	visits      []*visit
-	paused      bool // checks are paused
-	invalid     bool // the password was changed outside Vault, or a rotation was not completed
+	refusals    []*visit // of passwords, in the order in which the pod counted them
+	paused      bool     // checks are paused
+	invalid     bool     // the password was changed outside Vault, or a rotation was not completed
 	log         []string
-	failure     *failure
+	result
 }
 
 // A replica is one process with a proxy or with package client. A restart makes a new one.
@@ -71,9 +74,10 @@ type replica struct {
 	stop      context.CancelFunc
 
 	// These are guarded by world.mu.
+	user     string
+	expires  time.Time // of the last token that Vault served
 	password string    // the last one that Vault served, or "" if it said not to send it
 	rotating bool      // Vault last said that the password is being replaced
-	reported time.Time // when the replica last reported failed logins to the engine
 }
 
 func newWorld(t *testing.T, s setup) *world {
@@ -84,6 +88,7 @@ func newWorld(t *testing.T, s setup) *world {
 	mounttest.Must(t, err)
 	mounttest.Must(t, errors.Join(
 		w.pod.AddUser(oraclesim.User{Name: user, Password: firstPassword}),
+		w.pod.AddUser(oraclesim.User{Name: standby, Password: firstPassword}),
 		w.pod.AddUser(oraclesim.User{Name: admin, Password: firstPassword, IdentityAdmin: true}),
 		w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword})))
 	w.simulator = w.pod.Handler(false, nil)
@@ -116,17 +121,45 @@ func (w *world) install() {
 	switch w.directory {
 	case "fusion":
 		write("directories/d", fields{
-			"type": w.directory, "url": podURL, "username": admin, "password": firstPassword, "allowed_usernames": user,
+			"type": w.directory, "url": podURL, "username": admin, "password": firstPassword, "allowed_usernames": "API_*",
 		})
 	case "identity_domain":
 		write("directories/d", fields{
 			"type": w.directory, "url": domainURL, "client_id": "client", "client_secret": firstPassword,
-			"allowed_usernames": user, "allowed_server_hosts": "localhost",
+			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
 		})
 	default:
 		delete(integration, "directory")
 	}
+	if w.pair {
+		integration["standby_username"], integration["standby_password"] = standby, firstPassword
+	}
+	if w.tokens {
+		write("signers/s", fields{
+			"url": domainURL, "client_id": "application", "scope": w.pod.Domain.FusionScope(),
+			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
+		})
+		key := w.read("signers/s/certificate")
+		alias, certificate := key["alias"].(string), []byte(key["certificate"].(string))
+		mounttest.Must(w.t, errors.Join(
+			w.pod.Domain.AddApplication(oraclesim.Application{ID: "application"}),
+			w.pod.Domain.ImportCertificate(alias, certificate),
+			w.pod.Domain.AssignCertificate("application", alias, certificate)))
+		integration["signer"] = "s"
+	}
 	write("integrations/gl", integration)
+}
+
+func (w *world) read(path string) fields {
+	secret, err := w.request(w.t.Context(), logical.ReadOperation, path, nil)
+	mounttest.Must(w.t, err)
+	return secret.Data
+}
+
+// stored returns the current user and its password in Vault.
+func (w *world) stored() (name, password string) {
+	creds := w.read("creds/gl")
+	return creds["username"].(string), creds["password"].(string)
 }
 
 func (w *world) locked(do func()) {
@@ -155,7 +188,7 @@ func (w *world) startVault() {
 
 func (w *world) stopVault(hangs bool) {
 	b := w.engine
-	w.locked(func() { w.engine, w.vaultHangs, w.vaultDown = nil, hangs, time.Now() })
+	w.locked(func() { w.engine, w.vaultHangs = nil, hangs })
 	if b != nil {
 		b.Cleanup(context.Background())
 	}
@@ -228,7 +261,9 @@ func (w *world) startReplica(index int) {
 	if w.direct {
 		base := http.DefaultTransport.(*http.Transport).Clone()
 		base.DialTLSContext = front.DialBuffered
-		r.transport, err = client.New(client.Options{Vault: r, Path: "m/creds/gl", Base: base, MaxInFlight: limit, Watch: w.watch})
+		r.transport, err = client.New(client.Options{
+			Vault: r, Path: "m/token/gl", Fallback: "m/creds/gl", Base: base, MaxInFlight: limit, Watch: w.watch,
+		})
 	} else {
 		r.transport, err = r.serveProxy(front, limit)
 	}
@@ -272,13 +307,17 @@ func (r *replica) ReadWithDataWithContext(ctx context.Context, path string, argu
 	secret, err := w.request(ctx, logical.ReadOperation, strings.TrimPrefix(path, "m/"), data)
 	if err == nil {
 		w.locked(func() {
+			r.user, _ = secret.Data["username"].(string)
+			r.expires, _ = time.Parse(time.RFC3339, fmt.Sprint(secret.Data["expires_time"]))
 			state := secret.Data["password_state"]
 			r.password, r.rotating = "", state == "rotating" || state == "replaced"
 			if state == "usable" || state == "verified" {
 				r.password, _ = secret.Data["password"].(string)
 			}
 			if data["refused_logins"] != nil {
-				r.reported = began
+				for _, v := range w.visits {
+					v.reported = v.reported || v.from == r && !v.began.After(began)
+				}
 			}
 		})
 	}

@@ -1,0 +1,213 @@
+package client
+
+import (
+	"errors"
+	"net/http"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/evidence"
+)
+
+// A phase is what the Client knows about its credential. It decides whether requests are sent, and whether the credential is tested.
+// Every change of the phase is in this file:
+//
+//	event                                   open      doubted   silent    suspect   refused
+//	an answer is unclear                    doubted   -         -         -         -
+//	a caller gives up                       doubted   -         -         -         -
+//	a request gets no answer                silent    silent    -         -         -
+//	a request is refused (1)                suspect   suspect   suspect   -         -
+//	a request is accepted (2)               -         open      open      -         -
+//	a test gets no answer                   silent    silent    -         silent(3)
+//	a test's answer proves nothing          -         open      open      open(3)
+//	a test is refused                       refused   refused   refused   refused
+//	a test is accepted (2)                  -         open      open      open
+//	Vault verifies it (2), or Forgive       -         open      open      open      open
+//
+//	(1) The phase is only doubted if the path is already held, or if a SOAP service refuses a token.
+//	(2) If another login has failed since this one began, the phase is doubted or silent for that login.
+//	(3) The phase stays suspect if failed logins have used up the budget.
+//
+// The paths that refused a request are held when the phase suspect ends. A token is never silent, and only a refusal makes it doubted,
+// because nothing else suggests that Oracle counts it. Another credential starts in its own phase; see inherit.
+type phase int
+
+// The phases are in order of severity, so that a failure can raise the phase with max.
+const (
+	phaseOpen    phase = iota // requests are sent within the budget
+	phaseDoubted              // the same, and a test is due
+	phaseSilent               // requests wait, and tests repeat until one is answered
+	phaseSuspect              // no request is sent; a check or a test must show whether the credential or the path is at fault
+	phaseRefused              // nothing is sent
+)
+
+// refused reports whether requests have stopped because Oracle refused the credential.
+func (h *heldCredential) refused() bool { return h != nil && h.phase >= phaseSuspect }
+
+// An outcome is how a login ended.
+type outcome struct {
+	verdict evidence.Verdict
+	status  int   // 0 if no response arrived
+	err     error // why none arrived
+	success bool  // Fusion answered with a success, which need not prove the login
+}
+
+// record applies the outcome of a login. It is called a second time if the answer comes after errGaveUp. The caller must hold c.mu.
+func (c *Client) record(l *login, o outcome, now time.Time) {
+	h, late := l.held, l.kind != inFlight
+	if late && o.status == 0 {
+		return
+	}
+	endsTest := l.test && !late
+	switch {
+	case o.verdict == evidence.Refused:
+		c.refuse(l, o.status, now)
+	case o.verdict == evidence.Unknown && !h.byToken():
+		h.doubt(l, o, now)
+	default:
+		h.charges.remove(l.charge)
+	}
+	if o.verdict == evidence.Accepted && (endsTest || !h.refused()) { // a late success does not outweigh a refusal
+		c.accept(h, l.earlier, now)
+	}
+	if o.success && !l.test {
+		h.succeeded, c.lastGood = true, l.path
+		delete(c.paths, l.path)
+	}
+	if endsTest {
+		c.endTest(h, o, now)
+	}
+	// Do not wait for the next request, because the engine should learn of a wrong password before its own check.
+	c.sendReport(now)
+	c.startTest("", now)
+	c.broadcast()
+}
+
+// doubt records a login with a password that Oracle may have counted as failed.
+func (h *heldCredential) doubt(l *login, o outcome, now time.Time) {
+	kind, next := lost, phaseSilent
+	switch {
+	case o.status != 0:
+		kind, next = unclear, phaseDoubted
+	case errors.Is(o.err, errGaveUp) && !l.test:
+		kind, next = abandoned, phaseDoubted
+	}
+	if h.phase == phaseOpen {
+		h.pause = testPause{} // an earlier test says nothing about this login
+	}
+	h.charges.fail(l.charge, kind, now)
+	h.phase = max(h.phase, next)
+}
+
+// refuse records a login that Oracle refused. The caller must hold c.mu.
+func (c *Client) refuse(l *login, status int, now time.Time) {
+	h, next := l.held, phaseSuspect
+	h.charges.fail(l.charge, refused, now)
+	switch {
+	case l.test:
+		next = phaseRefused
+	case !c.paths.until(l.path, now).IsZero():
+		next = phaseDoubted // the path is known to be at fault, and a test resets Oracle's count
+	default:
+		if !slices.Contains(h.suspects, l.path) {
+			h.suspects = append(h.suspects, l.path)
+		}
+		if h.byToken() && status != http.StatusUnauthorized {
+			next = phaseDoubted // many SOAP services take no token at all, so test this token before replacing it
+		}
+	}
+	if next >= phaseSuspect && !h.refused() {
+		h.refusedAt, h.noReplacement = now, false
+		var hold time.Time
+		if h.fresh { // two tokens in a row were refused, so block this user's tokens: a third would fail too
+			hold = now.Add(tokenHold)
+		}
+		c.refused = c.refused.with(h.Credential, hold)
+		if h == c.held {
+			c.next = time.Time{} // read Vault at once, because it may already have a replacement
+		}
+	}
+	h.phase = max(h.phase, next)
+}
+
+// accept records that Oracle accepted the credential after the earlier logins had failed. The caller must hold c.mu.
+func (c *Client) accept(h *heldCredential, earlier charges, now time.Time) {
+	if h.phase == phaseRefused || h.refused() && now.Sub(h.refusedAt) > longestHold {
+		h.suspects = nil // the credential itself was refused, or there was an outage, so do not hold the paths
+	}
+	c.resume(h, now)
+	h.charges.remove(earlier...)
+	h.succeeded, h.fresh, h.pause = true, false, testPause{}
+	switch {
+	case h.charges.has(lost):
+		h.phase = phaseSilent
+	case h.charges.has(failed):
+		h.phase = phaseDoubted
+	}
+}
+
+// endTest decides what follows a test whose login, if it sent one, has been recorded. The caller must hold c.mu.
+func (c *Client) endTest(h *heldCredential, o outcome, now time.Time) {
+	h.pause, h.testBegan = h.pause.after(o, h.testBegan, now), time.Time{}
+	unsent := o.verdict == evidence.Nothing && o.status == 0
+	if unsent || o.verdict == evidence.Accepted || h.phase == phaseRefused {
+		return
+	}
+	if h.phase == phaseSuspect {
+		if h != c.held || h.charges.count(failed) >= h.budget {
+			return
+		}
+		c.resume(h, now)
+		h.succeeded = false // the next request goes alone, and shows whether the credential works
+	}
+	h.phase = phaseOpen
+	if o.status == 0 && !h.byToken() {
+		h.phase = phaseSilent
+	}
+}
+
+// resume holds the paths that refused the credential, and lets requests to all other paths continue. The caller must hold c.mu.
+func (c *Client) resume(h *heldCredential, now time.Time) {
+	for _, path := range h.suspects {
+		c.paths.hold(path, now)
+	}
+	if h.refused() {
+		c.refused, c.next = c.refused.without(h.Credential), time.Time{}
+	}
+	h.phase, h.suspects = phaseOpen, nil
+}
+
+// forgive forgets the failed logins, and lets one request try the credential again.
+func (h *heldCredential) forgive() {
+	h.phase, h.suspects, h.succeeded = phaseOpen, nil, false
+	h.charges = h.charges.only(inFlight)
+	h.pause, h.reported = testPause{}, claim{}
+	h.forgiven = h.state != stateRotating
+}
+
+// inherit sets the first phase of a credential that is about to replace c.held. Oracle's count of failed logins outlasts a process and a
+// password. The caller must hold c.mu.
+func (c *Client) inherit(next *heldCredential, now time.Time) {
+	old := c.held
+	next.charges.add(next.readerFailures, inherited, now)
+	next.reported.failures = next.readerFailures // so that Vault hears of an accepted login
+	if old.failedAfter(next.Credential) {
+		kind, at := abandoned, now
+		if old.charges.has(answered) {
+			kind = inherited
+		}
+		if !old.charges.has(inFlight) {
+			at = old.charges.latest(failed) // so that the login which verified the new password can clear them
+		}
+		next.charges.add(min(old.charges.count(failed|inFlight), loginBudget)-next.readerFailures, kind, at)
+	}
+	if next.charges.has(failed) {
+		next.phase = phaseDoubted
+	}
+	if c.refused.contains(next.Credential) || now.Before(c.refused.hold(next.Credential)) {
+		next.phase, next.refusedAt, next.noReplacement = phaseRefused, c.readBegan, true
+		if next.fresh { // a token goes on where the previous one was, which a path may have refused
+			next.phase, next.suspects = old.phase, old.suspects
+		}
+	}
+}

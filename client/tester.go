@@ -1,0 +1,193 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/evidence"
+)
+
+// A test is one short request by which the Client finds out whether Oracle accepts the credential. This file decides when to send one,
+// and sends it. What follows from its answer is in phase.go.
+
+const (
+	// testAccept asks for Fusion's own media types, which no firewall or gateway uses.
+	testAccept = "application/json, application/vnd.oracle.adf.resourcecollection+json, application/vnd.oracle.adf.error+json"
+	// testTimeout limits a test's ping, and its login.
+	testTimeout = 30 * time.Second
+	// The gap after an unanswered test starts at firstGap, and doubles up to longestGap.
+	firstGap   = time.Second
+	longestGap = 30 * time.Second
+	// verdictWait is how long a test waits for Vault. The engine answers within five seconds even if its check takes longer.
+	verdictWait = 7 * time.Second
+)
+
+// A testPause follows a test that Oracle neither accepted nor refused.
+type testPause struct {
+	err     error         // what went wrong
+	end     time.Time     // when the next test may begin
+	gap     time.Duration // the length of the latest pause after an unanswered login
+	failsTo time.Time     // requests that have waited since this time or longer fail, because the next test is unlikely to do better
+}
+
+// after returns the pause that follows a test.
+func (p testPause) after(o outcome, began, now time.Time) testPause {
+	switch {
+	case o.verdict == evidence.Accepted, o.verdict == evidence.Refused:
+		return testPause{}
+	case o.verdict == evidence.Unknown:
+		gap := min(max(2*p.gap, firstGap), longestGap)
+		return testPause{err: errSilent(o.err), end: now.Add(gap), gap: gap}
+	case o.status == 0: // no login was spent, so the gap need not grow
+		return testPause{err: errSilent(o.err), end: now.Add(firstGap), gap: p.gap, failsTo: began}
+	}
+	err := fmt.Errorf("it may have counted the last logins as failed, and its status %d for a test of the password proves nothing: "+
+		"if this lasts, follow the integration's status in Vault, or force a check if checks are paused", o.status)
+	return testPause{err: err, end: now.Add(slowPoll), failsTo: began}
+}
+
+func errSilent(cause error) error {
+	return fmt.Errorf("it has not answered since an earlier request was lost (%w): check the firewall, and check whether Oracle is in maintenance", cause)
+}
+
+func (h *heldCredential) testing() bool { return !h.testBegan.IsZero() }
+
+// wantsTest reports whether a test would be of use. path is where a waiting request wants to go, or "" if none waits.
+func (h *heldCredential) wantsTest(path string, now time.Time) bool {
+	switch h.phase {
+	case phaseOpen:
+		answerSoon := h.charges.has(inFlight) && now.Sub(h.unansweredSince) < refusalTime
+		return path != "" && h.charges.has(failed|byEngine) && !answerSoon
+	case phaseDoubted, phaseSilent:
+		return true
+	case phaseSuspect:
+		if slices.Contains(h.suspects, path) { // this request is held even if the credential is valid, so the engine gets time to check
+			return h.countsTests && !h.spent() && now.Sub(h.refusedAt) >= verdictWait
+		}
+		return path != ""
+	default:
+		return false
+	}
+}
+
+// mayTest reports whether the account can afford a test. lastGood is the path of the latest success.
+func (h *heldCredential) mayTest(lastGood string, now time.Time) bool {
+	if h.exhausted() || h.awaitsEngine(now) {
+		return false
+	}
+	if h.byToken() || h.phase != phaseSuspect || h.charges.count(failed|inFlight) < loginBudget {
+		return true
+	}
+	// The test would be the last login before a lock. Leave that to the engine if it would not hear of the test, or if a service that
+	// worked refuses every request, so that the test would probably fail too.
+	worked := slices.ContainsFunc(h.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
+	othersPassed := h.charges.count(failed) < loginBudget && now.Sub(h.refusedAt) >= refusalTime
+	return h.countsTests && (!worked || othersPassed)
+}
+
+// exhausted reports whether Oracle has refused a login, and a test or the engine has used the one login beyond the budget.
+func (h *heldCredential) exhausted() bool {
+	lastUsed := len(h.charges) > h.budget && (h.charges.has(byEngine) || h.charges.hasTest(failed))
+	return lastUsed && h.charges.has(refused|inherited)
+}
+
+// awaitsEngine reports whether the login beyond the budget is a check by the engine that may still get its answer.
+func (h *heldCredential) awaitsEngine(now time.Time) bool {
+	return len(h.charges) > h.budget && now.Sub(h.charges.latest(byEngine)) < testTimeout
+}
+
+// testDue reports whether to test the current credential; see wantsTest for path. The caller must hold c.mu.
+func (c *Client) testDue(path string, now time.Time) bool {
+	h := c.held
+	return c.served(now) && !now.Before(h.pause.end) && h.wantsTest(path, now) && h.mayTest(c.lastGood, now)
+}
+
+// startTest starts a test if one is due and none is running. The caller must hold c.mu.
+//
+//nolint:contextcheck,nolintlint // a test belongs to no request; the first linter reads this line itself
+func (c *Client) startTest(path string, now time.Time) {
+	if h := c.held; !h.testing() && c.testDue(path, now) {
+		h.testBegan = now
+		go c.test(h, path, h.testURL(), h.charges.has(unanswered|inherited))
+	}
+}
+
+// test pings the pod if ping is set, reads Vault, and logs in if that is still necessary.
+func (c *Client) test(h *heldCredential, path string, address *url.URL, ping bool) {
+	var err error
+	if ping {
+		err = c.ping(address)
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	defer c.broadcast()
+	if err != nil {
+		c.endTest(h, outcome{err: err}, time.Now())
+		return
+	}
+	// Vault may have another credential, or the result of a check that answers the question for every process.
+	c.awaitVault()
+	if h == c.held && (!h.byToken() || c.readBegan.Before(h.refusedAt)) { // one request for a new token is enough
+		c.startRead(context.Background(), time.Now())
+		c.awaitVault()
+	}
+	if h != c.held || !c.testDue(path, time.Now()) {
+		h.testBegan = time.Time{}
+		return
+	}
+	go c.logIn(h.begin("", time.Now()), h.testURL())
+}
+
+// awaitVault waits until a running read of Vault has ended or hangs. The caller must hold c.mu, which is released meanwhile.
+func (c *Client) awaitVault() {
+	for c.reading && !c.vaultHangs(time.Now()) {
+		wait := c.wait(fastPoll)
+		c.mu.Unlock()
+		_ = wait(context.Background())
+		c.mu.Lock()
+	}
+}
+
+// testURL returns the URL of a one-row query. It avoids a resource that has just refused the credential.
+func (h *heldCredential) testURL() *url.URL {
+	resource := "ledgersLOV"
+	if slices.ContainsFunc(h.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
+		resource = "invoices"
+	}
+	return &url.URL{Scheme: "https", Host: h.host(), Path: "/fscmRestApi/resources/latest/" + resource, RawQuery: "limit=1&onlyData=true"}
+}
+
+// ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response is a success.
+func (c *Client) ping(address *url.URL) error {
+	if base, ok := c.options.Base.(interface{ CloseIdleConnections() }); ok {
+		base.CloseIdleConnections() // a firewall may have dropped them all, and the login must not be lost on one
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	defer cancel()
+	response, err := c.options.Base.RoundTrip(newGet(ctx, address)) //nolint:bodyclose // drain closes it
+	if err == nil {
+		drain(response.Body)
+	}
+	return err
+}
+
+// logIn sends the login of a test. Like every login, it ends in c.record.
+func (c *Client) logIn(l *login, address *url.URL) {
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
+	defer cancel()
+	request := newGet(ctx, address)
+	request.Body = io.NopCloser(http.NoBody)                      // keeps http.Transport from repeating the login if the connection breaks
+	if response, err := c.exchange(ctx, request, l); err == nil { //nolint:bodyclose // drain closes it
+		drain(response.Body)
+	}
+}
+
+func newGet(ctx context.Context, address *url.URL) *http.Request {
+	return (&http.Request{Method: http.MethodGet, URL: address, Header: http.Header{"Accept": {testAccept}}}).WithContext(ctx)
+}
