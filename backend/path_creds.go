@@ -91,7 +91,8 @@ application how to call the REST API.
 		Type: framework.TypeString, Query: true, AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
 			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
-			"Send inconclusive if Oracle's answers may hide a refusal. After accepted the engine forgets the reported logins, and it ignores unanswered.",
+			"Send inconclusive to get a check if Oracle's answers may hide a refusal. " +
+			"After accepted the engine forgets the reported logins, and it ignores unanswered.",
 	}
 	return path
 }
@@ -178,7 +179,8 @@ func reportOf(req request) rotation.Report {
 		report.TestRefused = true
 	case "accepted":
 		report.Cleared = true
-	case "inconclusive": // Oracle's answers may hide a refusal, so they count like one
+	case "inconclusive":
+		report.Unclear = refused == 0
 	default:
 		report.Unanswered = refused == 0
 	}

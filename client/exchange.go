@@ -92,20 +92,20 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 // exchange sends a request with the credential, and records what the answer shows about the login. If the caller's context ends after the
 // whole request has left, exchange still awaits the status, because Oracle counts a failed login whether or not anybody reads it.
 func (c *Client) exchange(caller context.Context, request *http.Request, l *login) (*http.Response, error) {
-	ctx, cancel := context.WithCancelCause(context.WithoutCancel(caller))
+	ctx, cancel := context.WithCancel(context.WithoutCancel(caller))
 	sender := evidence.SenderOf(caller)
 	w := &wire{}
 	w.traced.Store(sender != nil)
 	stop := context.AfterFunc(caller, func() {
 		if written := w.written.Load(); written != nil && !w.judged.Load() {
-			c.abandon(l, *written, func() { cancel(nil) })
+			c.abandon(l, *written, cancel)
 		} else {
-			cancel(context.Cause(caller))
+			cancel()
 		}
 	})
 	release := func() {
 		stop()
-		cancel(nil)
+		cancel()
 	}
 	sent := request.Clone(httptrace.WithClientTrace(ctx, w.trace()))
 	if sent.URL.Host == "" {

@@ -18,8 +18,8 @@ type chargeKind int
 
 const (
 	inFlight  chargeKind = 1 << iota // somebody waits for the answer
-	abandoned                        // the caller has given up, and the answer may still come
-	lost                             // the connection ended without an answer, or a test ran out of time
+	abandoned                        // the caller or the test has given up, and the answer may still come
+	lost                             // the connection ended without an answer
 	unclear                          // the answer may hide a refusal
 	refused                          // Oracle refused the login
 	inherited                        // it failed in another process or with the previous password, and counts as refused

@@ -14,14 +14,15 @@ import (
 //
 //	event                                   open      doubted   silent    suspect   refused
 //	an answer is unclear                    doubted   -         -         -         -
-//	a caller gives up                       doubted   -         -         -         -
-//	a request gets no answer                silent    silent    -         -         -
+//	a caller leaves a sent request          doubted   -         -         -         -
+//	a request ends without an answer        silent    silent    -         -         -
 //	a request is refused (1)                suspect   suspect   suspect   -         -
-//	a request is accepted (2)               -         open      open      -         -
-//	a test gets no answer                   silent    silent    -         silent(3)
-//	a test's answer proves nothing          -         open      open      open(3)
-//	a test is refused                       refused   refused   refused   refused
-//	a test is accepted (2)                  -         open      open      open
+//	a request or late test is accepted (2)  -         open      open      -         -
+//	a test's login ends without an answer   silent    silent    -         silent(3) -
+//	a test's login runs out of time         -         silent    -         silent(3) -
+//	a test's answer proves nothing          -         open      open      open(3)   -
+//	a test is refused                       refused   refused   refused   refused   -
+//	a test is accepted in time (2)          -         open      open      open      open
 //	Vault verifies it (2), or Forgive       -         open      open      open      open
 //
 //	(1) The phase is only doubted if the path is already held, or if a SOAP service refuses a token.
@@ -89,13 +90,20 @@ func (h *heldCredential) doubt(l *login, o outcome, now time.Time) {
 	switch {
 	case o.status != 0:
 		kind, next = unclear, phaseDoubted
-	case errors.Is(o.err, errGaveUp) && !l.test:
+	case errors.Is(o.err, errGaveUp):
 		kind, next = abandoned, phaseDoubted
 	}
+	h.charges.fail(l.charge, kind, now)
+	if !l.test || kind == lost { // a slow test must not undo a login that was accepted meanwhile
+		h.raise(next)
+	}
+}
+
+// raise moves to a more severe phase after a failed login.
+func (h *heldCredential) raise(next phase) {
 	if h.phase == phaseOpen {
 		h.pause = testPause{} // an earlier test says nothing about this login
 	}
-	h.charges.fail(l.charge, kind, now)
 	h.phase = max(h.phase, next)
 }
 
@@ -127,7 +135,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 			c.next = time.Time{} // read Vault at once, because it may already have a replacement
 		}
 	}
-	h.phase = max(h.phase, next)
+	h.raise(next)
 }
 
 // accept records that Oracle accepted the credential after the earlier logins had failed. The caller must hold c.mu.
@@ -150,7 +158,7 @@ func (c *Client) accept(h *heldCredential, earlier charges, now time.Time) {
 func (c *Client) endTest(h *heldCredential, o outcome, now time.Time) {
 	h.pause, h.testBegan = h.pause.after(o, h.testBegan, now), time.Time{}
 	unsent := o.verdict == evidence.Nothing && o.status == 0
-	if unsent || o.verdict == evidence.Accepted || h.phase == phaseRefused {
+	if unsent || o.verdict == evidence.Accepted || h.phase == phaseOpen || h.phase == phaseRefused {
 		return
 	}
 	if h.phase == phaseSuspect {
@@ -192,8 +200,8 @@ func (c *Client) inherit(next *heldCredential, now time.Time) {
 	next.charges.add(next.readerFailures, inherited, now)
 	next.reported.failures = next.readerFailures // so that Vault hears of an accepted login
 	if old.failedAfter(next.Credential) {
-		kind, at := abandoned, now
-		if old.charges.has(answered) {
+		kind, at := unclear, now
+		if old.charges.has(refused | inherited) {
 			kind = inherited
 		}
 		if !old.charges.has(inFlight) {

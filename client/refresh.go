@@ -185,7 +185,9 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	c.readErr = err
 	taken := err == nil && c.update(got, began, now)
 	if h := c.held; err == nil && h == r.held {
-		h.reported = r.claim
+		if r.informs() {
+			h.reported = r.claim
+		}
 		if taken && h.state == stateVerified {
 			h.reported = claim{} // the check has cleared the reported logins
 			c.accept(h, r.earlier, now)
@@ -241,11 +243,11 @@ func (c *Client) replace(got Credential, began, now time.Time) {
 	c.held = next
 }
 
-// failedAfter reports whether logins with h have failed since Vault stored the same user's next password. Nothing has reset Oracle's count
+// failedAfter reports whether Oracle may have refused logins with h since Vault stored the same user's next password. Nothing has reset Oracle's count
 // after those. A password that was stored later is the repair of the failures, and may be tried.
 func (h *heldCredential) failedAfter(next Credential) bool {
 	sameUser := h != nil && !h.byToken() && h.Username == next.Username
-	return sameUser && next.countsTests && h.charges.latest(failed).After(next.LastVaultRotation)
+	return sameUser && next.countsTests && h.charges.latest(answered).After(next.LastVaultRotation)
 }
 
 // awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.

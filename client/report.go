@@ -24,34 +24,38 @@ type claim struct {
 	latest        time.Time // when a login last failed
 }
 
-// claim returns what the next read of Vault should say. Lost answers count only together with a refusal.
+// claim returns what the next read of Vault should say. The engine counts failed logins only together with a refusal.
 func (h *heldCredential) claim() claim {
 	if h == nil || h.byToken() || h.charges.hasTest(inFlight) { // a check beside a test could be one login too many
 		return claim{}
 	}
 	failures, latest := h.charges.count(failed), h.charges.latest(failed)
+	lastRefused := h.spent() && h.charges[h.budget:].hasTest(refused)
+	isNew := failures != h.reported.failures || latest.After(h.reported.latest)
 	checkRefused := h.state == stateRefused && h.charges.has(byEngine) && failures > 0
+	checkIsSafer := h.spent() && !h.charges.has(unanswered|byEngine) // the pod answers, and a test would be the last login
 	switch {
-	case h.spent() && h.charges[h.budget:].hasTest(refused) && h.state.sendable():
+	case lastRefused && isNew && h.state.sendable():
 		return claim{refusedVersion, resultRefused, failures, latest} // the engine's check could lock the account
 	case h.refused(), h.charges.has(refused), checkRefused:
 		return claim{refusedVersion, "", failures, latest}
-	case h.charges.has(answered):
-		if h.phase == phaseOpen || h.phase == phaseDoubted && h.spent() { // a test has not helped, or would be the last login
-			return claim{doubtedVersion, resultInconclusive, h.charges.count(answered), latest}
-		}
-	case h.reported.failures > 0:
+	case h.charges.has(answered) && (h.phase == phaseOpen || checkIsSafer): // in phaseOpen, a test has proved nothing
+		return claim{doubtedVersion, resultInconclusive, failures, latest}
+	case h.reported.failures > 0 && !h.charges.has(answered):
 		return claim{doubtedVersion, resultAccepted, 0, latest}
-	case h.phase == phaseOpen && failures > 0:
+	case failures > 0:
 		return claim{doubtedVersion, "", 0, latest} // only asks whether a check has succeeded since
 	}
 	return claim{}
 }
 
-// unreported reports whether there is a claim that Vault has not received.
+// informs reports whether the engine acts on a claim.
+func (c claim) informs() bool { return c.failures > 0 || c.result != "" }
+
+// unreported reports whether there is a claim that Vault should have, and has not received.
 func (h *heldCredential) unreported() bool {
 	current := h.claim()
-	return current.field != "" && current != h.reported
+	return current.informs() && current != h.reported
 }
 
 // sendReport reads Vault if there is something new to tell it, or schedules that read if Vault has just failed. The caller must hold c.mu.

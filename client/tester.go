@@ -182,7 +182,7 @@ func (c *Client) logIn(l *login, address *url.URL) {
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	request := newGet(ctx, address)
-	request.Body = io.NopCloser(http.NoBody)                      // keeps http.Transport from repeating the login if the connection breaks
+	request.Body = io.NopCloser(http.NoBody) // keeps http.Transport from repeating the login if the connection breaks
 	if response, err := c.exchange(ctx, request, l); err == nil { //nolint:bodyclose // drain closes it
 		drain(response.Body)
 	}

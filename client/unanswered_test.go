@@ -220,3 +220,31 @@ func TestDefaultTransportSpeaksHTTP1(t *testing.T) {
 		t.Errorf("got %d (%v), want 201 for HTTP/1", status, err)
 	}
 }
+
+func TestOldSuccessDoesNotOutweighARefusal(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		c, logins := overHTTP(t, func(w http.ResponseWriter, r *http.Request) {
+			switch r.URL.Path {
+			case "/lost":
+				panic(http.ErrAbortHandler)
+			case "/report":
+				time.Sleep(20 * time.Second)
+				fmt.Fprint(w, `{"items": []}`)
+			case "/x":
+				w.WriteHeader(http.StatusUnauthorized)
+			default:
+				w.WriteHeader(http.StatusForbidden)
+			}
+		})
+		sendOnce(c, "/lost") // the client looks for proof only after a failed login
+		go func() { _, _ = get(t, c, server+"/report") }()
+		time.Sleep(5 * time.Second)
+		wantStatus(t, c, 401)
+		logins.Store(0)
+		time.Sleep(time.Hour)
+		if _, err := get(t, c, server+"/x"); !errors.Is(err, client.ErrRefused) || logins.Load() != 0 {
+			t.Errorf("got %v after %d more logins, want ErrRefused after none", err, logins.Load())
+		}
+	})
+}

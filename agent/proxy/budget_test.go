@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -285,8 +286,8 @@ func TestProxyResumesAfterAStall(t *testing.T) {
 			send(f.front, get(rest)) // it may fail, because a test and its gap can outlast its wait
 			f.within(time.Until(end.Add(75*time.Second)), 200, get(rest))
 			f.wantNoRefusal()
-			if len(f.reports) > 0 {
-				t.Errorf("Vault was told of lost answers: %v", f.reports)
+			if slices.ContainsFunc(f.reports, func(r url.Values) bool { return r.Has("refused_logins") || r.Has("test_result") }) {
+				t.Errorf("Vault was asked to count lost answers: %v", f.reports)
 			}
 		})
 	}

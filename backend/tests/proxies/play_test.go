@@ -81,16 +81,20 @@ func shorten(t *testing.T, s story, f *failure) *failure {
 func play(t *testing.T, s story) (r result) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, s.setup)
-		for _, next := range s.steps {
-			w.note("%s", next)
-			w.do(next)
-			time.Sleep(next.wait)
-		}
+		w.run(s.steps...)
 		w.busy.Wait()
 		w.finish()
 		w.locked(func() { r = w.result })
 	})
 	return r
+}
+
+func (w *world) run(steps ...step) {
+	for _, next := range steps {
+		w.note("%s", next)
+		w.do(next)
+		time.Sleep(next.wait)
+	}
 }
 
 func (w *world) do(s step) {

@@ -1,0 +1,127 @@
+package proxies_test
+
+import (
+	"encoding/json"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+)
+
+// The stories in this file need an order of events that the search seldom draws. They allow no lock at all.
+
+// playWritten calls story after one successful request through a proxy, and then lets the engine make its checks.
+func playWritten(t *testing.T, story func(*world)) {
+	t.Helper()
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, setup{replicas: 1, directory: "none", checkPeriod: "6h", bodyLoginOnly: true})
+		time.Sleep(time.Minute)
+		w.wantSuccess()
+		story(w)
+		time.Sleep(2 * day)
+		w.locked(func() {
+			if w.lock != "" || w.failure != nil || t.Failed() {
+				t.Errorf("lock: %q, failure: %v\n%s", w.lock, w.failure, strings.Join(w.log, "\n"))
+			}
+		})
+	})
+}
+
+func (w *world) wantSuccess() {
+	w.t.Helper()
+	if c := w.call(0, request{kind: restGet, manner: patient}); c.status != http.StatusOK {
+		w.t.Errorf("got %d %v, want 200", c.status, c.err)
+	}
+}
+
+func sends(count int, r request, wait time.Duration) step {
+	return step{action: send, count: count, request: r, wait: wait}
+}
+
+// failingReports returns a step with three reports, each of which gets a fault that may be about the login.
+func failingReports(wait time.Duration) step {
+	return sends(3, request{kind: report11, manner: patient, fault: fault{kind: business, delay: time.Second}}, wait)
+}
+
+func TestBusinessFaultsAndLostAnswersNeedNoPerson(t *testing.T) {
+	for _, checks := range []action{pause, resume} {
+		playWritten(t, func(w *world) {
+			w.run(step{action: checks, wait: time.Second},
+				step{action: disturbLogins, count: 4, fault: fault{kind: dropAfter}},
+				failingReports(time.Minute))
+			mounttest.AssertFields(w.t, "status", w.read("status/gl"), fields{"held": false})
+			w.run(step{action: restart})
+			w.wantSuccess()
+		})
+	}
+}
+
+func TestSlowTestsEndASilence(t *testing.T) {
+	for _, delay := range []time.Duration{40 * time.Second, 70 * time.Second} {
+		playWritten(t, func(w *world) {
+			w.run(step{action: disturbLogins, count: 100, fault: fault{kind: lateAnswer, delay: delay}},
+				sends(1, request{kind: restGet, manner: patient, fault: fault{kind: dropAfter}}, 30*time.Second))
+			w.wantSuccess()
+			began := time.Now()
+			for range 100 {
+				w.wantSuccess()
+				time.Sleep(time.Second - latency)
+			}
+			if waited := time.Since(began) - 100*time.Second; waited > 0 {
+				w.t.Errorf("later requests waited for %s", waited)
+			}
+		})
+	}
+}
+
+func TestFourthLoginIsSpentOnce(t *testing.T) {
+	slowLogin := step{action: disturbLogins, count: 1, fault: fault{kind: lateAnswer, delay: 20 * time.Second}}
+	impatient := func(f fault) step {
+		return sends(3, request{kind: restGet, manner: givesUp, after: time.Second, fault: f}, 10*time.Second)
+	}
+	oneMore := sends(1, request{kind: restGet, manner: patient}, 0)
+	for name, steps := range map[string][]step{
+		"a slow check follows unclear answers": {slowLogin, failingReports(0)},
+		"refusals arrive during a slow test":   {slowLogin, impatient(fault{kind: lateAnswer, delay: 5 * time.Second})},
+		"a check follows lost answers": {
+			{action: disturbOwn, count: 1, fault: fault{kind: dropBefore}}, impatient(fault{kind: silentAfter}),
+			{action: check, wait: time.Minute}, oneMore,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playWritten(t, func(w *world) {
+				w.run(step{action: changeOutside})
+				w.run(steps...)
+			})
+		})
+	}
+}
+
+func TestRefusedTestIsNotChargedToTheRepair(t *testing.T) {
+	playWritten(t, func(w *world) {
+		w.run(step{action: pause, wait: time.Second}, step{action: changeOutside}, failingReports(time.Minute))
+		mounttest.Must(w.t, w.pod.SetPassword(user, firstPassword))
+		w.signIn(user, firstPassword)
+		for _, password := range []string{mistyped, firstPassword} {
+			_, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": password, "verify_connection": false})
+		}
+		w.run(sends(1, request{kind: restGet, manner: patient}, time.Minute), step{action: resume, wait: time.Hour})
+		w.wantSuccess()
+	})
+}
+
+func TestAcceptedTestClearsReportedLogins(t *testing.T) {
+	playWritten(t, func(w *world) {
+		w.run(step{action: pause, wait: time.Second}, sends(3, request{kind: closedPath, manner: patient}, time.Minute))
+		w.wantSuccess()
+		creds, _ := w.operate(logical.ReadOperation, "creds/gl", fields{"watch": true})
+		if got := creds["reported_logins"]; got != json.Number("0") {
+			w.t.Errorf("Vault still counts %v logins", got)
+		}
+	})
+}
