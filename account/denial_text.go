@@ -57,7 +57,7 @@ func (o Owner) Denied(d Decision, side Side) string {
 	t, remedy := o.target(side), ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
 	case DenyWaits, DenyUnanswered:
-		remedy = "; to try the stored password once more, run `" + t.release() + "`"
+		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release() + "`"
 	case DenyInARow:
 		remedy = ", then run `" + t.releaseFromZero() + "`"
 	case DenyRejected:

@@ -169,7 +169,7 @@ func (s Snapshot) pointsToSignOnPolicy() bool {
 	status, fresh := s.Ledger.Evidence()
 	well := status.Active == oracle.Yes && status.Locked == oracle.No && status.Expired == oracle.No && status.MustChange == oracle.No
 	uncounted := s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal && status.LoginAttempts != nil && *status.LoginAttempts <= 0
-	return fresh && well && uncounted
+	return fresh && well && uncounted && !s.refusalOnlyReported()
 }
 
 func foreignFailures(r Record) int {

@@ -92,7 +92,7 @@ application how to call the REST API.
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
 			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
 			"Send inconclusive to get a check if Oracle's answers may hide a refusal. " +
-			"After accepted the engine forgets the reported logins, and it ignores unanswered.",
+			"After accepted the engine forgets the reported logins, and the value unanswered has no effect.",
 	}
 	return path
 }

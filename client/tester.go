@@ -68,7 +68,7 @@ func (h *heldCredential) wantsTest(path string, now time.Time) bool {
 		return true
 	case phaseSuspect:
 		if slices.Contains(h.suspects, path) { // this request is held even if the credential is valid, so the engine gets time to check
-			return h.countsTests && !h.spent() && now.Sub(h.refusedAt) >= verdictWait
+			return h.countsTests && len(h.charges) < loginBudget && now.Sub(h.refusedAt) >= verdictWait
 		}
 		return path != ""
 	default:
@@ -182,7 +182,7 @@ func (c *Client) logIn(l *login, address *url.URL) {
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	request := newGet(ctx, address)
-	request.Body = io.NopCloser(http.NoBody) // keeps http.Transport from repeating the login if the connection breaks
+	request.Body = io.NopCloser(http.NoBody)                      // keeps http.Transport from repeating the login if the connection breaks
 	if response, err := c.exchange(ctx, request, l); err == nil { //nolint:bodyclose // drain closes it
 		drain(response.Body)
 	}

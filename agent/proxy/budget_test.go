@@ -308,14 +308,16 @@ func TestEngineVerifiesFaultsIfTestsProveNothing(t *testing.T) {
 
 func TestStrayRefusalEndsWhileChecksArePaused(t *testing.T) {
 	t.Parallel()
-	run(t, config.Proxy{}, func(_ *testing.T, f *fixture) {
-		f.want(200, get(rest))
-		f.set(func() { f.live = 2 })
-		time.AfterFunc(time.Second, func() { f.set(func() { f.live = 1 }) })
-		f.want(502, get(rest))
-		time.Sleep(time.Minute)
-		f.want(200, get(rest))
-	})
+	for _, limit := range []int{0, 1} {
+		run(t, config.Proxy{MaxInFlight: limit}, func(_ *testing.T, f *fixture) {
+			f.want(200, get(rest))
+			f.set(func() { f.live = 2 })
+			time.AfterFunc(time.Second, func() { f.set(func() { f.live = 1 }) })
+			f.want(502, get(rest))
+			time.Sleep(time.Minute)
+			f.want(200, get(rest))
+		})
+	}
 }
 
 func TestRepairedPasswordHoldsNoPath(t *testing.T) {

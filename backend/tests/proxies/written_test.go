@@ -89,8 +89,10 @@ func TestFourthLoginIsSpentOnce(t *testing.T) {
 		"a slow check follows unclear answers": {slowLogin, failingReports(0)},
 		"refusals arrive during a slow test":   {slowLogin, impatient(fault{kind: lateAnswer, delay: 5 * time.Second})},
 		"a check follows lost answers": {
-			{action: disturbOwn, count: 1, fault: fault{kind: dropBefore}}, impatient(fault{kind: silentAfter}),
-			{action: check, wait: time.Minute}, oneMore,
+			{action: disturbOwn, count: 1, fault: fault{kind: dropBefore}},
+			impatient(fault{kind: silentAfter}),
+			{action: check, wait: time.Minute},
+			oneMore,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
