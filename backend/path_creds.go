@@ -179,8 +179,7 @@ func reportOf(req request) rotation.Report {
 		report.TestRefused = true
 	case "accepted":
 		report.Cleared = true
-	case "inconclusive":
-		report.Unclear = refused == 0
+	case "inconclusive": // Oracle's answers may hide a refusal
 	default:
 		report.Unanswered = refused == 0
 	}

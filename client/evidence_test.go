@@ -18,11 +18,11 @@ type reply struct {
 	media, body string
 }
 
-// A guardedPod answers 401 on paths that begin with /refused, and sends its reply on all others, the probe's included.
+// A guardedPod answers 401 on paths that begin with /refused, and sends its reply on all others, the test's included.
 type guardedPod struct {
 	reply   reply
 	refused atomic.Int32
-	accept  atomic.Value // the Accept header of the last probe
+	accept  atomic.Value // the Accept header of the last test
 }
 
 func (p *guardedPod) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -79,7 +79,7 @@ func TestOnlyFusionsAnswerClearsFailedLogins(t *testing.T) {
 					t.Errorf("%d logins failed, want %d", got, want)
 				}
 				if accept, _ := pod.accept.Load().(string); !strings.Contains(accept, adfError) {
-					t.Errorf("the probe accepts %q, want ADF's error type", accept)
+					t.Errorf("the test accepts %q, want ADF's error type", accept)
 				}
 			})
 		})

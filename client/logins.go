@@ -21,12 +21,11 @@ const (
 	abandoned                        // the caller or the test has given up, and the answer may still come
 	lost                             // the connection ended without an answer
 	unclear                          // the answer may hide a refusal
-	refused                          // Oracle refused the login
-	inherited                        // it failed in another process or with the previous password, and counts as refused
+	refused                          // Oracle refused the login, in this process or in one that told Vault
 	byEngine                         // Vault reports it for the engine or an operator
 
 	unanswered = abandoned | lost
-	answered   = unclear | refused | inherited
+	answered   = unclear | refused
 	failed     = unanswered | answered
 )
 

@@ -197,18 +197,13 @@ func (h *heldCredential) forgive() {
 // password. The caller must hold c.mu.
 func (c *Client) inherit(next *heldCredential, now time.Time) {
 	old := c.held
-	next.charges.add(next.readerFailures, inherited, now)
-	next.reported.failures = next.readerFailures // so that Vault hears of an accepted login
 	if old.failedAfter(next.Credential) {
-		kind, at := unclear, now
-		if old.charges.has(refused | inherited) {
-			kind = inherited
+		for _, earlier := range old.charges.only(answered) {
+			next.charges.add(1, earlier.kind, earlier.failedAt)
 		}
-		if !old.charges.has(inFlight) {
-			at = old.charges.latest(failed) // so that the login which verified the new password can clear them
-		}
-		next.charges.add(min(old.charges.count(failed|inFlight), loginBudget)-next.readerFailures, kind, at)
+		next.charges.add(old.charges.count(inFlight|unanswered), abandoned, now)
 	}
+	next.charges.add(next.readerFailures-next.charges.count(failed), refused, now)
 	if next.charges.has(failed) {
 		next.phase = phaseDoubted
 	}

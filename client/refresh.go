@@ -243,11 +243,14 @@ func (c *Client) replace(got Credential, began, now time.Time) {
 	c.held = next
 }
 
-// failedAfter reports whether Oracle may have refused logins with h since Vault stored the same user's next password. Nothing has reset Oracle's count
-// after those. A password that was stored later is the repair of the failures, and may be tried.
+// failedAfter reports whether Oracle may have refused logins with h since Vault stored the same user's next password. Nothing has reset
+// Oracle's count after those. A password that was stored later is the repair of the failures, and may be tried.
 func (h *heldCredential) failedAfter(next Credential) bool {
-	sameUser := h != nil && !h.byToken() && h.Username == next.Username
-	return sameUser && next.countsTests && h.charges.latest(answered).After(next.LastVaultRotation)
+	if h == nil || h.byToken() || h.Username != next.Username || !next.countsTests {
+		return false
+	}
+	stored := next.LastVaultRotation
+	return h.charges.latest(answered).After(stored) || h.charges.has(inFlight) && h.unansweredSince.After(stored)
 }
 
 // awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.

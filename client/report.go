@@ -24,7 +24,7 @@ type claim struct {
 	latest        time.Time // when a login last failed
 }
 
-// claim returns what the next read of Vault should say. The engine counts failed logins only together with a refusal.
+// claim returns what the next read of Vault should say. The engine counts lost answers only together with a refusal.
 func (h *heldCredential) claim() claim {
 	if h == nil || h.byToken() || h.charges.hasTest(inFlight) { // a check beside a test could be one login too many
 		return claim{}
@@ -33,15 +33,16 @@ func (h *heldCredential) claim() claim {
 	lastRefused := h.spent() && h.charges[h.budget:].hasTest(refused)
 	isNew := failures != h.reported.failures || latest.After(h.reported.latest)
 	checkRefused := h.state == stateRefused && h.charges.has(byEngine) && failures > 0
-	checkIsSafer := h.spent() && !h.charges.has(unanswered|byEngine) // the pod answers, and a test would be the last login
 	switch {
 	case lastRefused && isNew && h.state.sendable():
 		return claim{refusedVersion, resultRefused, failures, latest} // the engine's check could lock the account
 	case h.refused(), h.charges.has(refused), checkRefused:
 		return claim{refusedVersion, "", failures, latest}
-	case h.charges.has(answered) && (h.phase == phaseOpen || checkIsSafer): // in phaseOpen, a test has proved nothing
-		return claim{doubtedVersion, resultInconclusive, failures, latest}
-	case h.reported.failures > 0 && !h.charges.has(answered):
+	case h.charges.has(unclear) && h.phase == phaseOpen: // a test has proved nothing
+		return claim{doubtedVersion, resultInconclusive, h.charges.count(unclear), latest}
+	case h.charges.has(unclear) && h.spent() && !h.charges.has(unanswered|byEngine): // the last login is safer as a check
+		return claim{doubtedVersion, resultInconclusive, h.reported.failures, latest}
+	case h.reported.failures > 0 && !h.charges.has(unclear):
 		return claim{doubtedVersion, resultAccepted, 0, latest}
 	case failures > 0:
 		return claim{doubtedVersion, "", 0, latest} // only asks whether a check has succeeded since
@@ -58,22 +59,22 @@ func (h *heldCredential) unreported() bool {
 	return current.informs() && current != h.reported
 }
 
-// sendReport reads Vault if there is something new to tell it, or schedules that read if Vault has just failed. The caller must hold c.mu.
+// sendReport reads Vault if there is something new to tell it. It schedules a later read if Vault has just failed, or if a running check
+// may yet be refused. The caller must hold c.mu.
 //
 //nolint:contextcheck,nolintlint // the read belongs to no request; the first linter reads this line itself
 func (c *Client) sendReport(now time.Time) {
-	if !c.held.unreported() || !c.withdrawn.IsZero() {
-		return
-	}
-	if c.readErr == nil {
+	switch {
+	case c.held == nil, !c.withdrawn.IsZero():
+	case c.held.unreported() && c.readErr == nil:
 		c.startRead(context.Background(), now)
-		return
+	case c.held.unreported(), c.held.awaitsEngine(now):
+		time.AfterFunc(slowPoll, func() {
+			c.mu.Lock()
+			defer c.mu.Unlock()
+			c.refresh(context.Background(), time.Now())
+		})
 	}
-	time.AfterFunc(c.next.Sub(now), func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.refresh(context.Background(), time.Now())
-	})
 }
 
 // A report is a claim that one read of Vault carries. The zero value is no report.

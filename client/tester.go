@@ -94,7 +94,7 @@ func (h *heldCredential) mayTest(lastGood string, now time.Time) bool {
 // exhausted reports whether Oracle has refused a login, and a test or the engine has used the one login beyond the budget.
 func (h *heldCredential) exhausted() bool {
 	lastUsed := len(h.charges) > h.budget && (h.charges.has(byEngine) || h.charges.hasTest(failed))
-	return lastUsed && h.charges.has(refused|inherited)
+	return lastUsed && h.charges.has(refused)
 }
 
 // awaitsEngine reports whether the login beyond the budget is a check by the engine that may still get its answer.
@@ -114,7 +114,7 @@ func (c *Client) testDue(path string, now time.Time) bool {
 func (c *Client) startTest(path string, now time.Time) {
 	if h := c.held; !h.testing() && c.testDue(path, now) {
 		h.testBegan = now
-		go c.test(h, path, h.testURL(), h.charges.has(unanswered|inherited))
+		go c.test(h, path, h.testURL(), h.charges.has(unanswered) || h.spent())
 	}
 }
 

@@ -21,8 +21,6 @@ type Report struct {
 	// Unanswered means that Oracle has answered none of the logins. Pods stall far more often than passwords end, so such a report is
 	// not recorded and starts no check. It only asks whether a check has succeeded since.
 	Unanswered bool
-	// Unclear means that Oracle's answers may hide a refusal. Such a report starts a check, and is recorded only if that is refused.
-	Unclear bool
 }
 
 // A Watch tells a client whether it may send a password.
@@ -82,7 +80,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failed)
 		}
 		// Record before waiting for another client's check, because a client reports its test only once.
-		if s, ok := open(); ok && !report.Unclear {
+		if s, ok := open(); ok {
 			if err := e.recordReport(detached, s, report); err != nil || report.Cleared {
 				return Outcome{}, err
 			}
@@ -94,9 +92,6 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		defer unlock()
 		if s, ok := open(); ok && s.MayRecheck(time.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: report.Actor})
-		}
-		if s, ok := open(); ok && report.Unclear && s.StoredRefused() {
-			err = e.recordReport(detached, s, report)
 		}
 		return Outcome{}, err
 	})

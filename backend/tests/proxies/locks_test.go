@@ -66,7 +66,7 @@ func (w *world) exceptionFor(row []*visit) exception {
 		return lostRefusals
 	case slices.ContainsFunc(row, w.overtaken):
 		return lateLogins
-	case slices.ContainsFunc(earlier, func(v *visit) bool { return v.from != last.from && w.couldNotReport(v) }):
+	case slices.ContainsFunc(earlier, w.couldNotReport) && slices.ContainsFunc(earlier, func(v *visit) bool { return v.from != last.from }):
 		return unreported
 	case slices.ContainsFunc(row, func(v *visit) bool { return v.password == mistyped }):
 		return wrongRepair

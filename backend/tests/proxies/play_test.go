@@ -25,6 +25,10 @@ func TestRareStories(t *testing.T) {
 		12055,  // a late fault answers an abandoned request
 		101635, // a rotation repairs four failed logins
 	})
+	playSeeds(t, drawAny, []uint64{
+		1750,  // tests prove nothing after unclear answers, and then a pair swaps
+		51873, // logins with the previous password are still in flight
+	})
 }
 
 func playSeeds(t *testing.T, draw func(*rand.Rand) story, seeds []uint64) {

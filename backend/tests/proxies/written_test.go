@@ -88,6 +88,7 @@ func TestFourthLoginIsSpentOnce(t *testing.T) {
 	for name, steps := range map[string][]step{
 		"a slow check follows unclear answers": {slowLogin, failingReports(0)},
 		"refusals arrive during a slow test":   {slowLogin, impatient(fault{kind: lateAnswer, delay: 5 * time.Second})},
+		"tests and checks prove nothing":       {{action: disturbLogins, count: 2, fault: fault{kind: webPage}}, failingReports(0)},
 		"a check follows lost answers": {
 			{action: disturbOwn, count: 1, fault: fault{kind: dropBefore}},
 			impatient(fault{kind: silentAfter}),
