@@ -1,7 +1,6 @@
 package account
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -51,12 +50,6 @@ type Charge struct {
 	Change bool `json:"change,omitempty"`
 	// Reporter is set if an application says that it sent this login in place of the engine's check. The engine has not seen it.
 	Reporter *Reporter `json:"reporter,omitempty"`
-}
-
-// A Reporter is the reader of creds/ that sent a Report.
-type Reporter struct {
-	Actor  string `json:"actor"`
-	Entity Entity `json:"entity,omitzero"`
 }
 
 // A Subject identifies the revision of an integration's credential that a login tested.
@@ -159,37 +152,6 @@ func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 		l.NewPassword, l.Lifted = false, time.Time{}
 	}
 	return l
-}
-
-// A Report is an application's count of its own logins that Oracle may have counted as failed.
-type Report struct {
-	Reporter
-	Logins int // those that have failed in a row, or still wait for an answer
-	// TestRefused means that Oracle refused the application's own test of the password, and that this test used the login that is kept for
-	// the engine's check. Logins includes the test.
-	TestRefused bool
-	// Cleared means that Oracle has accepted a login of the application since the failures that it reported earlier.
-	Cleared bool
-}
-
-// Reported records an application's report about the credential what. It returns false if the ledger stays as it is.
-//
-// A refused test uses the engine's budget, because the engine's own check could then be the login that locks the account.
-func (l Ledger) Reported(r Report, what Subject, chargeID string, now time.Time) (Ledger, bool) {
-	if r.Cleared {
-		changed := l.ReaderFailures > 0
-		l.ReaderFailures = 0
-		return l, changed
-	}
-	// Two charges stop the engine. More would also use up the logins of operators, and let a reader grow the ledger without limit.
-	charged := r.TestRefused && len(l.Charges) < 2
-	if charged {
-		r.Logins--
-		l = l.Kept(Charge{ID: chargeID, For: what, By: ByEngine, Deadline: now, Reporter: &r.Reporter}, ChargeRefused, now)
-	}
-	before := l.ReaderFailures
-	l.ReaderFailures = max(before, min(r.Logins, maxInARow-1)) // a higher number would change no decision
-	return l, charged || l.ReaderFailures != before
 }
 
 // Rejected notes a password that Oracle refused.
@@ -321,22 +283,6 @@ func (l Ledger) InFlightUntil(now time.Time) time.Time {
 		}
 	}
 	return end
-}
-
-// reporterOf returns the application that reported a refusal of this credential. It returns nil if there is none, or if the engine has
-// seen a refusal itself.
-func (l Ledger) reporterOf(what Subject) *Reporter {
-	var first *Reporter
-	for _, c := range l.Charges {
-		if c.State != ChargeRefused || c.For != what {
-			continue
-		}
-		if c.Reporter == nil {
-			return nil
-		}
-		first = cmp.Or(first, c.Reporter)
-	}
-	return first
 }
 
 // refusalOf returns when Oracle last refused this credential. Only refusals since the last accepted login are known.

@@ -60,11 +60,6 @@ func (s Snapshot) Current() Record {
 	return r
 }
 
-// refusalOnlyReported reports whether the stored password counts as refused on the word of applications alone.
-func (s Snapshot) refusalOnlyReported() bool {
-	return s.Ledger.reporterOf(s.Integration.Subject()) != nil
-}
-
 // Scheduled returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
 func (s Snapshot) Scheduled(now time.Time) Record {
 	r := s.own()
