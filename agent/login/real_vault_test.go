@@ -321,7 +321,7 @@ func realRefusals(t *testing.T, vault realVault) {
 		"an invalid wrapping token":    {wrapped, "was already unwrapped"},
 		"an invalid token": {
 			config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodTokenFile, TokenFile: file(t, "hvs.nonsense")}},
-			"Vault rejected the token (403 permission denied; invalid token): the agent waits for another",
+			"Vault rejected the token (403 permission denied; invalid token): the agent needs another token",
 		},
 		"a mount that is not there": {
 			config.Vault{Address: vault.Address(), Auth: config.Auth{Method: config.MethodJWT, Mount: "nowhere", JWTFile: file(t, "jwt")}},
