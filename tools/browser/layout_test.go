@@ -68,6 +68,11 @@ func TestPhoneShowsWholeProblemAndOneLinePerIntegration(t *testing.T) {
 			t.Errorf("%s: the row of an integration without problems is %.0f pixels high", name, tallest)
 		}
 	}
+}
+
+func TestPhoneFoldsMenusUntilAChoiceIsMade(t *testing.T) {
+	t.Parallel()
+	b := open(t, serve(t, refusedOnSixPods(t)), "/", phone)
 	menusVisible := func() bool {
 		return evaluate[bool](t, b, "document.querySelector('select[name=state]').checkVisibility()")
 	}
