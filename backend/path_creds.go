@@ -46,8 +46,9 @@ func pathCreds(b *backend) *framework.Path {
 				"Send the password only in the first two states.",
 		},
 		"failed_logins": {
-			Type:        framework.TypeInt,
-			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock.",
+			Type: framework.TypeInt,
+			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock. " +
+				"A refused test that a reader has reported counts as one of them.",
 		},
 		"reported_logins": {
 			Type: framework.TypeInt,

@@ -30,7 +30,8 @@ import (
 //	(3) The phase stays suspect if failed logins have used up the budget.
 //
 // The paths that refused a request are held when the phase suspect ends. A token is never silent, and only a refusal makes it doubted,
-// because nothing else suggests that Oracle counts it. Another credential starts in its own phase; see inherit.
+// because nothing else suggests that Oracle counts it. Another credential starts in its own phase; see inherit. A failed ping changes no
+// phase. In every phase, tests end once a refusal has been seen and the login beyond the budget is spent; see exhausted.
 type phase int
 
 // The phases are in order of severity, so that a failure can raise the phase with max.
