@@ -155,6 +155,9 @@ func (l Ledger) spentWithReaders() bool {
 	return l.ReaderFailures > 0 && !l.DirectoryCountedRefusal && l.ReaderFailures+len(l.Charges) >= maxInARow
 }
 
+// releaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account.
+func (l Ledger) releaseMayLock() bool { return l.spentWithReaders() && l.Lifted.IsZero() }
+
 // spentUnanswered reports whether the engine has no login left, at least partly because logins got no answer. It returns false while a
 // login is still in flight.
 func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {

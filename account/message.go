@@ -61,7 +61,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	case t.PasswordLoginsEnded():
 	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow:
 		return d.also(inARowCause).do(inARowStep, t.target().releaseFromZero())
-	case t.Ledger.spentWithReaders() && t.Ledger.Lifted.IsZero() && !t.Ledger.anyPending():
+	case t.Ledger.releaseMayLock() && !t.Ledger.anyPending():
 		return d.also("Applications may have used up all attempts but one, and a wrong password would lock the account, " +
 			"so test it in Fusion first.")
 	}

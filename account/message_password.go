@@ -108,14 +108,20 @@ func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
 		return t.rotated(d, first+directoryStep).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(d.do(first+"enter the valid password, also "+inCopies+".", t.target().adopt()).note(right))
-	case t.Ledger.spentWithReaders() && t.Ledger.Lifted.IsZero(): // a release with a wrong password would lock the account
-		return t.orRotated(d.do(first+"enter the valid password; if nobody knows it, "+t.lastResort()+".", t.target().adopt()).note(right))
+	case t.Ledger.releaseMayLock():
+		return t.askForPassword(d, first)
 	}
 	step := first + "release the hold."
 	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
 		step = first + "release the hold after " + clock.Stamp(until) + "."
 	}
 	return t.orRotated(t.afterRelease(d).do(step, release).note(t.byHandNote()))
+}
+
+// askForPassword returns d with the repair for an account that a release may lock. The step begins with first.
+func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
+	d = d.do(first+"enter the valid password; if nobody knows it, "+t.lastResort()+".", t.target().adopt())
+	return t.orRotated(d.note(orRun("If the stored password is right", t.target().release())))
 }
 
 // afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.

@@ -25,6 +25,16 @@ func (t messageInput) noAnswer() diagnosis {
 	return d
 }
 
+// loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
+func (t messageInput) loginUnanswered() diagnosis {
+	if t.Ledger.releaseMayLock() {
+		d := because("An application reported failed logins, and the engine could not verify the password, so it may be wrong.")
+		return t.askForPassword(d, "When the pod is up, ")
+	}
+	return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
+		do("When the pod is up, release the hold, which logs in once.", t.target().release())
+}
+
 // unanswered returns two clauses: why a pod gave no usable answer, and what to do about it.
 func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
 	cause, next = whyNotAsked(reason, detail)

@@ -178,10 +178,7 @@ func podReasons() []reasonRow {
 		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain(
 			"The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.",
 			"Correct allowed_hosts in the mount's config, or server_url.")},
-		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t messageInput) diagnosis {
-			return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
-				do("When the pod is up, release the hold, which logs in once.", t.target().release())
-		}},
+		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, messageInput.loginUnanswered},
 		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.noAnswer},
 		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.noAnswer},
 		{ReasonTimeout, StateUnreachable, SeverityCritical, messageInput.noAnswer},

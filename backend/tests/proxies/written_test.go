@@ -128,3 +128,30 @@ func TestAcceptedTestClearsReportedLogins(t *testing.T) {
 		}
 	})
 }
+
+// Three refused requests and an unanswered check leave one attempt. The operator runs the action, and knows the valid password.
+func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
+	for name, tc := range map[string]struct {
+		password string
+		kind     kind
+	}{
+		"the password has changed": {"Other-Horse-3", restGet},
+		"the password is valid":    {firstPassword, closedPath},
+	} {
+		t.Run(name, func(t *testing.T) {
+			playWritten(t, func(w *world) {
+				mounttest.Must(w.t, w.pod.SetPassword(user, tc.password))
+				w.run(step{action: disturbLogins, count: 1, fault: fault{kind: silentAfter}},
+					sends(3, request{kind: tc.kind, manner: givesUp, after: time.Minute}, 5*time.Minute))
+				status := w.read("status/gl")
+				mounttest.AssertFields(w.t, "status", status, fields{"reason": "login_unanswered"})
+				repair := fields{"action": "release"}
+				if strings.Contains(status["action"].(string), "action=adopt") {
+					repair = fields{"action": "adopt", "password": tc.password}
+				}
+				_, _ = w.operate(logical.UpdateOperation, "reconcile/gl", repair)
+				w.wantSuccess()
+			})
+		})
+	}
+}
