@@ -74,8 +74,11 @@ func (w *world) exceptionFor(row []*visit) exception {
 	return noException
 }
 
-// lost reports whether a login has got no answer in time: before its program gave up, or within answerTime.
+// lost reports whether a replica's login has got no answer in time: before its program gave up, or within answerTime.
 func (v *visit) lost() bool {
+	if v.from == nil { // the engine counts its own unanswered logins, so they excuse no lock
+		return false
+	}
 	if !v.end.IsZero() {
 		return v.outcome == unanswered || v.end.Sub(v.began) >= answerTime
 	}
