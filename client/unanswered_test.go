@@ -20,6 +20,12 @@ import (
 // overHTTP returns a client that reaches the handler through an http.Transport, and the number of logins that the handler has seen.
 func overHTTP(t *testing.T, handler http.HandlerFunc) (*client.Client, *atomic.Int32) {
 	t.Helper()
+	return overHTTPWith(t, nil, handler)
+}
+
+// overHTTPWith is like overHTTP, and lets change edit the client's options.
+func overHTTPWith(t *testing.T, change func(*client.Options), handler http.HandlerFunc) (*client.Client, *atomic.Int32) {
+	t.Helper()
 	logins := &atomic.Int32{}
 	pod := memnet.Serve(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") == "" {
@@ -33,7 +39,7 @@ func overHTTP(t *testing.T, handler http.HandlerFunc) (*client.Client, *atomic.I
 		pod.Close()
 		time.Sleep(time.Hour)
 	})
-	return newClient(t, newPasswordVault(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, nil), logins
+	return newClient(t, newPasswordVault(1), &http.Transport{DialTLSContext: pod.Dial, MaxIdleConnsPerHost: 10}, change), logins
 }
 
 func TestStatusIsAwaitedAfterTheCallerGivesUp(t *testing.T) {
@@ -106,6 +112,24 @@ func TestUnansweredTestsRepeatWhileRequestsWait(t *testing.T) {
 			if logins.Load() != 0 {
 				t.Errorf("%s: %d logins while no request waited", name, logins.Load())
 			}
+			wantStatus(t, c, 200)
+		})
+	}
+}
+
+// The fake Vault takes no query, so the engine cannot help.
+func TestLostAnswersNeedNoForgiveAtAnyLimit(t *testing.T) {
+	t.Parallel()
+	for _, limit := range []int{1, 2, 3, 8} {
+		synctest.Test(t, func(t *testing.T) {
+			var lost atomic.Int32
+			c, _ := overHTTPWith(t, func(o *client.Options) { o.MaxInFlight = limit }, func(w http.ResponseWriter, _ *http.Request) {
+				if lost.Add(1) <= 6 {
+					panic(http.ErrAbortHandler)
+				}
+				fmt.Fprint(w, `{"items": []}`)
+			})
+			sendOnce(c, "/x")
 			wantStatus(t, c, 200)
 		})
 	}

@@ -18,8 +18,14 @@ import (
 // playWritten calls story after one successful request through a proxy, and then lets the engine make its checks.
 func playWritten(t *testing.T, story func(*world)) {
 	t.Helper()
+	playWrittenIn(t, setup{replicas: 1, directory: "none", checkPeriod: "6h", bodyLoginOnly: true}, story)
+}
+
+// playWrittenIn is like playWritten, for any setup.
+func playWrittenIn(t *testing.T, s setup, story func(*world)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, setup{replicas: 1, directory: "none", checkPeriod: "6h", bodyLoginOnly: true})
+		w := newWorld(t, s)
 		time.Sleep(time.Minute)
 		w.wantSuccess()
 		story(w)
