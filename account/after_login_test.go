@@ -53,9 +53,9 @@ func TestLateAcceptedLoginClearsNoLaterFailure(t *testing.T) {
 		"ours is still charged": account.Ledger{}.Charged(ours),
 		"ours was cleared":      account.Ledger{}.Charged(ours).Accepted(),
 	} {
-		l = l.Charged(later).Kept(later, account.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
-		l = account.Settled(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
-		if accounttest.Kept(l) != "later" || len(l.Rejections) != 1 {
+		l = l.Charged(later).Failed(later, account.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
+		l = account.WithOutcome(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
+		if accounttest.ChargeIDs(l) != "later" || len(l.Rejections) != 1 {
 			t.Errorf("%s: got %+v", name, l)
 		}
 	}

@@ -76,11 +76,11 @@ type Entity struct {
 // judged after the password is replaced. An event about a policy sets only the policy's name and limits.
 type PasswordFacts struct {
 	RotationSchedule
-	Policy         string    `json:"policy"`
-	MaxAgeSeconds  int64     `json:"password_max_age"`
-	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds comes from the directory, not the policy
-	SetTime        time.Time `json:"password_set_time,omitzero"` // for a pair, when the older password was set; zero without a password
-	SetSource      string    `json:"password_set_source,omitempty"`
+	Policy              string    `json:"policy"`
+	MaxAgeSeconds       int64     `json:"password_max_age"`
+	MaxAgeFromDirectory bool      `json:"directory_limit,omitempty"`
+	SetTime             time.Time `json:"password_set_time,omitzero"` // for a pair, when the older password was set; zero without a password
+	SetSource           string    `json:"password_set_source,omitempty"`
 
 	// Earlier releases did not record the following fields.
 	ServerURL string      `json:"server_url,omitempty"`

@@ -89,13 +89,13 @@ type FormerPassword struct {
 // UserFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
 // unless Retired is set.
 type UserFacts struct {
-	Username       string    `json:"username"`
-	MaxAgeSeconds  int64     `json:"password_max_age"`
-	DirectoryLimit bool      `json:"directory_limit,omitempty"` // MaxAgeSeconds comes from the directory, not the policy
-	SetTime        time.Time `json:"password_set_time,omitzero"`
-	SetSource      string    `json:"password_set_source,omitempty"`
-	HeldSince      time.Time `json:"password_held_since,omitzero"`
-	Withdrawn      time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
-	Unverified     bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
-	Retired        bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
+	Username            string    `json:"username"`
+	MaxAgeSeconds       int64     `json:"password_max_age"`
+	MaxAgeFromDirectory bool      `json:"directory_limit,omitempty"`
+	SetTime             time.Time `json:"password_set_time,omitzero"`
+	SetSource           string    `json:"password_set_source,omitempty"`
+	HeldSince           time.Time `json:"password_held_since,omitzero"`
+	Withdrawn           time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
+	Unverified          bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
+	Retired             bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
 }

@@ -35,7 +35,7 @@ func TestCandidateLifetime(t *testing.T) {
 	}
 }
 
-func TestKeptUntil(t *testing.T) {
+func TestCandidatesUntil(t *testing.T) {
 	t.Parallel()
 	hour := func(n int) time.Time { return accounttest.Start.Add(time.Duration(n) * time.Hour) }
 	var never time.Time
@@ -56,11 +56,11 @@ func TestKeptUntil(t *testing.T) {
 		for _, n := range tt.deadlines {
 			candidates = append(candidates, account.Candidate{Deadline: hour(n)})
 		}
-		if last, full := account.KeptUntil(candidates); !last.Equal(tt.last) || !full.Equal(tt.full) {
+		if last, full := account.CandidatesUntil(candidates); !last.Equal(tt.last) || !full.Equal(tt.full) {
 			t.Errorf("%s: got %v, %v, want %v, %v", name, last, full, tt.last, tt.full)
 		}
 	}
-	last, _ := account.KeptUntil([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}})
+	last, _ := account.CandidatesUntil([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}})
 	if last.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
 		t.Errorf("an acknowledged candidate expires at %v", last)
 	}

@@ -17,9 +17,9 @@ type Change struct {
 	Account string
 	// Always forces a history event, even if the visible status stays the same.
 	Always bool
-	// LoggedIn is the time of a successful login with the stored password, or zero if there was none.
-	LoggedIn time.Time
-	Decide   func(Snapshot) Record
+	// AcceptedAt is the time of a successful login with the stored password, or zero if there was none.
+	AcceptedAt time.Time
+	Decide     func(Snapshot) Record
 }
 
 // Accepted reports whether the login was sent and Oracle accepted it. Nothing else verifies a password.
@@ -32,8 +32,8 @@ func (v Verification) Refused() bool {
 	return v.Decision.Denial == Allowed && v.Findings.Login == oracle.LoginRefused
 }
 
-// LoggedIn returns the time just before the login, if the login was accepted.
-func (v Verification) LoggedIn() time.Time {
+// AcceptedAt returns the time just before the login, if the login was accepted.
+func (v Verification) AcceptedAt() time.Time {
 	if !v.Accepted() {
 		return time.Time{}
 	}

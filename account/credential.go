@@ -57,9 +57,9 @@ type Rotations struct {
 	Revision int64 `json:"step,omitempty"`
 	// VerifiedBy identifies the directory and URL that the last successful rotation used to set the password. It is copied from
 	// Credential.SetBy when a login verifies the new password, and is empty before the first success.
-	VerifiedBy string `json:"proven_by,omitempty"`
-	Retry      Retry  `json:"retry,omitzero"`
-	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
+	VerifiedBy    string `json:"proven_by,omitempty"`
+	Retry         Retry  `json:"retry,omitzero"`
+	CandidateWait Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
 	// LastRotation is when a rotation last replaced the password. LastError is why the last attempt failed; a success clears it.
 	LastRotation    time.Time `json:"last,omitzero"`
 	LastError       Failure   `json:"error,omitempty"`
@@ -243,12 +243,12 @@ func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	return c
 }
 
-// Settled ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
+// Abandoned ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
 // Oracle may still set it.
-func (c Credential) Settled() Credential {
+func (c Credential) Abandoned() Credential {
 	c = c.Cloned()
 	if passwords := c.Rotating(); c.Progress.Sends > 0 {
-		*passwords = passwords.kept(Candidate{
+		*passwords = passwords.withCandidate(Candidate{
 			Password: c.Progress.Password, Deadline: c.Progress.Deadline, Own: true, Acknowledged: c.Progress.Phase == PhaseUnverified,
 		})
 	}
@@ -279,9 +279,9 @@ func (c Credential) Waits(jitter float64, now time.Time) Credential {
 // CandidatesPostponed delays the next login with a Candidate, a password that an earlier rotation may have set. The delay ends no later
 // than the next scheduled check.
 func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
-	c.KeptWait = c.KeptWait.Failed(now, jitter)
+	c.CandidateWait = c.CandidateWait.Failed(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
-		c.KeptWait.NotBefore = clock.Earlier(c.KeptWait.NotBefore, slot)
+		c.CandidateWait.NotBefore = clock.Earlier(c.CandidateWait.NotBefore, slot)
 	}
 	return c
 }
@@ -291,10 +291,10 @@ func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credentia
 func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Cloned()
 	if c.Rotating() == c.Side(side) {
-		c = c.Settled()
+		c = c.Abandoned()
 	}
 	passwords := c.Side(side)
-	c.KeptWait = Retry{}
+	c.CandidateWait = Retry{}
 	if passwords.Stored.Equal(password) {
 		*passwords = passwords.Verified(verified)
 		passwords.LoginRevision = c.NextLoginRevision() // invalidates earlier results for this password

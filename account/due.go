@@ -18,12 +18,12 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 		}
 		return ActionRotate, resume
 	}
-	if kept := s.keptAt(now); !kept.IsZero() && !kept.After(now) {
-		return ActionCheck, kept
+	if candidate := s.candidateDueAt(now); !candidate.IsZero() && !candidate.After(now) {
+		return ActionCheck, candidate
 	}
 	check, rotate := s.DueAt(now), s.beginsAt(now)
-	if kept := s.keptAt(now); !kept.IsZero() && (check.IsZero() || kept.Before(check)) {
-		check = kept
+	if candidate := s.candidateDueAt(now); !candidate.IsZero() && (check.IsZero() || candidate.Before(check)) {
+		check = candidate
 	}
 	if !rotate.IsZero() && (check.IsZero() || !rotate.After(check) || !rotate.After(now)) {
 		return ActionRotate, rotate
@@ -36,19 +36,19 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	switch {
 	case s.Integration.Rotation.Phase != PhaseIdle:
 		return s.ResumeAt(now)
-	case s.keptDue(now):
-		return s.keptAt(now)
+	case s.candidateDue(now):
+		return s.candidateDueAt(now)
 	}
 	return s.beginsAt(now)
 }
 
-// keptAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the current nor the
+// candidateDueAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the current nor the
 // standby account needs such a login.
-func (s Snapshot) keptAt(now time.Time) time.Time {
-	if !s.keptDue(now) && (s.Standby == nil || !s.Standby.keptDue(now)) {
+func (s Snapshot) candidateDueAt(now time.Time) time.Time {
+	if !s.candidateDue(now) && (s.Standby == nil || !s.Standby.candidateDue(now)) {
 		return time.Time{}
 	}
-	if wait := s.Integration.Rotation.KeptWait.NotBefore; wait.After(now) && !wait.After(now.Add(2*maxRetryDelay)) {
+	if wait := s.Integration.Rotation.CandidateWait.NotBefore; wait.After(now) && !wait.After(now.Add(2*maxRetryDelay)) {
 		return wait
 	}
 	return now
@@ -79,12 +79,12 @@ func (s Snapshot) StoredRefused() bool {
 	return refused
 }
 
-// keptDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
+// candidateDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
 // stored password, it may have applied that change late, so the candidate is worth one login even during a hold. After a second refused
-// login with any password, keptDue returns false.
-func (s Snapshot) keptDue(now time.Time) bool {
+// login with any password, candidateDue returns false.
+func (s Snapshot) candidateDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
-	if r.Kept == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
+	if r.Candidates == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
 		return false
 	}
 	last := charges[len(charges)-1]

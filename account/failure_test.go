@@ -116,7 +116,7 @@ func TestWaitForValidPasswordBacksOff(t *testing.T) {
 		if got := c.Progress.Wait.NotBefore.Sub(now); got != want {
 			t.Errorf("the rotation waits %v, want %v", got, want)
 		}
-		if got := c.KeptWait.NotBefore.Sub(now); got != want {
+		if got := c.CandidateWait.NotBefore.Sub(now); got != want {
 			t.Errorf("the candidates wait %v, want %v", got, want)
 		}
 	}

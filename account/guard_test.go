@@ -153,7 +153,7 @@ func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	l := accounttest.Spent(refused, refused).PasswordWritten("", account.DefaultPolicy(), accounttest.Start)
 	now := accounttest.Start.Add(time.Minute)
 	c := account.Charge{ID: "x", By: account.ByPerson, Time: now, Deadline: now.Add(time.Second)}
-	l = l.Charged(c).Kept(c, account.ChargeRefused, now)
+	l = l.Charged(c).Failed(c, account.ChargeRefused, now)
 	if got := account.Allow(l, account.DefaultPolicy(), account.ByEngine, now.Add(time.Minute)); got.Denial != account.DenyWaits {
 		t.Errorf("after its refusal the guard says %+v", got)
 	}
@@ -192,10 +192,10 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 	p.HoldPeriod = time.Hour
 	steps := []func(account.Ledger, account.Charge) account.Ledger{
 		func(l account.Ledger, c account.Charge) account.Ledger {
-			return l.Kept(c, account.ChargeRefused, c.Time)
+			return l.Failed(c, account.ChargeRefused, c.Time)
 		},
 		func(l account.Ledger, c account.Charge) account.Ledger {
-			return l.Kept(c, account.ChargeUnanswered, c.Time)
+			return l.Failed(c, account.ChargeUnanswered, c.Time)
 		},
 		func(l account.Ledger, _ account.Charge) account.Ledger { return l }, // the process died
 		func(l account.Ledger, c account.Charge) account.Ledger { return l.Refunded(c.ID) },
@@ -407,7 +407,7 @@ func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	if left, _ := (account.Snapshot{Ledger: l.Refunded("x")}).AttemptsLeft(); left != 3 {
 		t.Errorf("with that refunded: %d left", left)
 	}
-	if left, _ := (account.Snapshot{Ledger: l.Kept(c, account.ChargeRefused, now)}).AttemptsLeft(); left != 2 {
+	if left, _ := (account.Snapshot{Ledger: l.Failed(c, account.ChargeRefused, now)}).AttemptsLeft(); left != 2 {
 		t.Errorf("with that refused: %d left", left)
 	}
 }
@@ -437,7 +437,7 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 	active := accounttest.See(inactive, accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))
 	c := account.Charge{ID: "x", By: account.ByEngine, Time: now, Deadline: now.Add(time.Second)}
 	for _, state := range []account.ChargeState{account.ChargeRefused, account.ChargeUnanswered} {
-		l := active.Charged(c).Kept(c, state, now)
+		l := active.Charged(c).Failed(c, state, now)
 		if !l.Lifted.IsZero() || account.Allow(l, p, account.ByEngine, now.Add(time.Hour)).Denial == account.Allowed {
 			t.Errorf("%s: %+v", state, l)
 		}

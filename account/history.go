@@ -66,17 +66,17 @@ func (h History) With(integrationID string, events ...Event) History {
 	if h.IntegrationID != integrationID {
 		h = History{IntegrationID: integrationID}
 	}
-	kept := make([]Event, 0, len(h.Events)+len(events))
+	all := make([]Event, 0, len(h.Events)+len(events))
 	for _, e := range h.Events {
 		if len(events) == 0 || e.Seq < events[0].Seq {
-			kept = append(kept, e)
+			all = append(all, e)
 		}
 	}
-	kept = append(kept, events...)
-	if extra := len(kept) - MaxEvents; extra > 0 {
-		kept = kept[extra:]
+	all = append(all, events...)
+	if extra := len(all) - MaxEvents; extra > 0 {
+		all = all[extra:]
 	}
-	h.Events = kept
+	h.Events = all
 	return h
 }
 
@@ -131,11 +131,11 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 		walk(before, change.At, func(next ReportedState, when time.Time) {
 			add(next, timeKind(at, next), when, ActorEngine, Entity{})
 		})
-		settled, _ := StateAt(before, change.At)
+		current, _ := StateAt(before, change.At)
 		if reader := before.Ledger.reporterOf(before.Integration.Subject()); reader != nil && before.own().Login != LoginRefused {
-			add(settled, EventHold, before.factsModified(change.At), reader.Actor, reader.Entity)
+			add(current, EventHold, before.factsModified(change.At), reader.Actor, reader.Entity)
 		} else {
-			add(settled, timeKind(at, settled), before.factsModified(change.At), ActorEngine, Entity{})
+			add(current, timeKind(at, current), before.factsModified(change.At), ActorEngine, Entity{})
 		}
 	} else {
 		at = ReportedState{}

@@ -31,7 +31,7 @@ func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
 		c := account.Charge{ID: "x", By: account.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at}
-		s.Ledger = s.Ledger.Charged(c).Kept(c, account.ChargeRefused, at)
+		s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, at)
 		s.Record.Login, s.Record.LastCheck = account.LoginRefused, at
 	}
 }

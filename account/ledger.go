@@ -84,11 +84,11 @@ type Ledger struct {
 	Rejections []Rejection `json:"rejections,omitempty"`
 	// StoredRejected is set if an unverified write stored a password that Oracle had already refused.
 	StoredRejected bool `json:"stored_rejected,omitempty"`
-	// LoggedIn identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
-	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
-	Replaced []Replacement `json:"replaced,omitempty"`
-	// LoggedInSet is the identity domain's password date at the last accepted login, or zero if it is not known.
-	LoggedInSet time.Time `json:"logged_in_set,omitzero"`
+	// AcceptedPassword identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
+	AcceptedPassword Fingerprint   `json:"logged_in,omitempty"`
+	Replaced         []Replacement `json:"replaced,omitempty"`
+	// AcceptedPasswordSet is the identity domain's password date at the last accepted login, or zero if it is not known.
+	AcceptedPasswordSet time.Time `json:"logged_in_set,omitzero"`
 
 	// Revision increases with each accepted login or new password. A directory's report (Observation) from an earlier revision is outdated.
 	// Comparing timestamps would not work, because clocks can jump.
@@ -141,9 +141,9 @@ func (l Ledger) Refunded(id string) Ledger {
 	return l
 }
 
-// Kept records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
+// Failed records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
 // meanwhile, the failed login is added again, because Oracle may have counted it after the accepted login.
-func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
+func (l Ledger) Failed(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
 	l.Charges = append(l.Charges, charge)
@@ -171,7 +171,7 @@ func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
 func (l Ledger) Accepted() Ledger {
 	return Ledger{
 		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins,
-		LoggedIn: l.LoggedIn, Replaced: l.Replaced, LoggedInSet: l.LoggedInSet,
+		AcceptedPassword: l.AcceptedPassword, Replaced: l.Replaced, AcceptedPasswordSet: l.AcceptedPasswordSet,
 	}
 }
 
@@ -215,9 +215,9 @@ func (l Ledger) PasswordSet() Ledger {
 	return l
 }
 
-// ChangeSettled removes unanswered password changes from the ledger. Call it after their deadline. Oracle cannot have counted
+// ChangesRefunded removes unanswered password changes from the ledger. Call it after their deadline. Oracle cannot have counted
 // them as failed logins, because they were authenticated with a password that had just worked.
-func (l Ledger) ChangeSettled() Ledger {
+func (l Ledger) ChangesRefunded() Ledger {
 	l.Ping = l.Ping || slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Change && c.State == ChargePending })
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.Change && c.State != ChargeRefused })
 	return l
@@ -345,8 +345,8 @@ func (l Ledger) storedRefusal() time.Time {
 	return last
 }
 
-// Settled returns the ledger updated with the outcome of a login that Ledger.Charged added before it was sent.
-func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
+// WithOutcome returns the ledger updated with the outcome of a login that Ledger.Charged added before it was sent.
+func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
 	if pinged {
 		l.Ping = false
 	}
@@ -354,18 +354,18 @@ func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.T
 	case oracle.LoginAccepted:
 		l = l.acceptedAt(charge.ID)
 		if f.LastUnanswered {
-			l = l.Kept(charge, ChargeUnanswered, now)
+			l = l.Failed(charge, ChargeUnanswered, now)
 		}
 		return l
 	case oracle.LoginRefused:
-		return l.Kept(charge, ChargeRefused, now)
+		return l.Failed(charge, ChargeRefused, now)
 	case oracle.LoginUnanswered:
 		if charge.Change { // the password worked just before, so Oracle cannot have counted a failed login
 			l = l.Refunded(charge.ID)
 			l.Ping = true
 			return l
 		}
-		return l.Kept(charge, ChargeUnanswered, now)
+		return l.Failed(charge, ChargeUnanswered, now)
 	case oracle.LoginUnproved:
 	}
 	return l.Refunded(charge.ID)

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-func TestKeptShortensDeadline(t *testing.T) {
+func TestFailedLoginShortensDeadline(t *testing.T) {
 	t.Parallel()
 	c := accounttest.Login("x", accounttest.Start)
 	tests := map[string]struct {
@@ -22,7 +22,7 @@ func TestKeptShortensDeadline(t *testing.T) {
 		"by one that was late": {time.Minute, 35 * time.Second},
 	}
 	for name, tt := range tests {
-		l := account.Ledger{}.Charged(c).Kept(c, account.ChargeUnanswered, accounttest.Start.Add(tt.settled))
+		l := account.Ledger{}.Charged(c).Failed(c, account.ChargeUnanswered, accounttest.Start.Add(tt.settled))
 		if got := l.Charges[0]; !got.Time.Equal(accounttest.Start.Add(tt.settled)) || got.ID != "x" || len(l.Charges) != 1 {
 			t.Errorf("%s: kept as %+v", name, got)
 		}
@@ -34,7 +34,7 @@ func TestKeptShortensDeadline(t *testing.T) {
 			t.Errorf("%s: afterwards: %+v", name, got)
 		}
 	}
-	refused := account.Ledger{}.Charged(c).Kept(c, account.ChargeRefused, accounttest.Start)
+	refused := account.Ledger{}.Charged(c).Failed(c, account.ChargeRefused, accounttest.Start)
 	if account.Allow(refused, account.DefaultPolicy(), account.ByPerson, accounttest.Start).Denial != account.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
 	}

@@ -34,8 +34,8 @@ func TestAllowAfterLockExpires(t *testing.T) {
 	charge := account.Charge{ID: "x", By: account.ByEngine, Time: at(2 * time.Hour), Deadline: at(2 * time.Hour)}
 	var (
 		shown      = observe(accounttest.Spent(), lockEndingAfter(lasts))
-		refused    = shown.Charged(charge).Kept(charge, account.ChargeRefused, charge.Time)
-		unanswered = shown.Charged(charge).Kept(charge, account.ChargeUnanswered, charge.Time)
+		refused    = shown.Charged(charge).Failed(charge, account.ChargeRefused, charge.Time)
+		unanswered = shown.Charged(charge).Failed(charge, account.ChargeUnanswered, charge.Time)
 		unreadable = observe(accounttest.Spent(), noDuration)
 		undated    = observe(accounttest.Spent(), accounttest.LockedView())
 		spent      = observe(accounttest.HeldTwice, lockEndingAfter(lasts))

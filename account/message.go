@@ -130,14 +130,14 @@ func (t messageInput) refused() diagnosis {
 	}
 	d = d.after(fmt.Sprintf("Oracle refused the login of %s on %s and gave no reason.", user, when))
 	const first = "Stop programs whose logins fail, unlock or activate the account in Fusion's Security Console if necessary, then "
-	return t.unexplained(d, first).note(t.keptNote(false))
+	return t.unexplained(d, first).note(t.otherPasswordsNote(false))
 }
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
 	d := because(fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s.",
 		refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry)))
-	return t.renewedNow(d).note(t.keptNote(true))
+	return t.renewedNow(d).note(t.otherPasswordsNote(true))
 }
 
 // storageCause describes a mount whose results cannot be stored.
@@ -182,5 +182,5 @@ func (t messageInput) unlocked() diagnosis {
 	}
 	d := because("Oracle's API can refuse the right password for about an hour after an unlock.").after(known + ".")
 	return t.orRotated(t.afterRelease(d).do("The engine logs in "+try+", or at once if you release the hold.", t.target().release()).
-		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.keptNote(false)))
+		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
 }

@@ -73,13 +73,13 @@ func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
 	d := because(fmt.Sprintf("%s set another password on %s.", setBy(t.Snapshot), clock.Stamp(status.PasswordSet))).
 		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	return t.changedElsewhere(d).note(t.keptNote(true))
+	return t.changedElsewhere(d).note(t.otherPasswordsNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
 	d := because("The directory shows no other problem, so the password is probably wrong.").
 		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	return t.unexplained(d, "Stop programs whose logins fail, then ").note(t.keptNote(false),
+	return t.unexplained(d, "Stop programs whose logins fail, then ").note(t.otherPasswordsNote(false),
 		"A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same.")
 }
 
@@ -99,7 +99,7 @@ func (t messageInput) foreignLogins() diagnosis {
 // setBy returns the subject of a sentence that says who may have changed the password in Oracle.
 func setBy(s Snapshot) string {
 	switch r := s.Integration.Rotation; {
-	case r.Kept > 0:
+	case r.Candidates > 0:
 		return "Somebody, or a rotation whose result was lost,"
 	case r.Phase == PhaseUnverified || r.Error == NotProved:
 		return "Somebody, or a rotation that no login has verified,"

@@ -173,9 +173,9 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	return d
 }
 
-// keptNote names the commands for a refused account whose valid password Vault has after all. It offers the stored password only if
+// otherPasswordsNote names the commands for a refused account whose valid password Vault has after all. It offers the stored password only if
 // withStored is set, and returns "" if there is nothing to offer.
-func (s Snapshot) keptNote(withStored bool) string {
+func (s Snapshot) otherPasswordsNote(withStored bool) string {
 	r := s.Integration.Rotation
 	var offers []string
 	offer := func(applies bool, action, password string) {
@@ -187,7 +187,7 @@ func (s Snapshot) keptNote(withStored bool) string {
 		}
 	}
 	offer(withStored, "release", "the stored password")
-	offer(r.Kept > 0, string(UsePending), "the last password that was sent to Oracle")
+	offer(r.Candidates > 0, string(UsePending), "the last password that was sent to Oracle")
 	offer(r.Previous, string(UsePrevious), "the last other password that worked")
 	if offers == nil {
 		return ""

@@ -291,7 +291,7 @@ func TestRotationMessages(t *testing.T) {
 	t.Parallel()
 	unresolved, unverified := inPhase(account.PhaseUnresolved), inPhase(account.PhaseUnverified)
 	previous := withRotation(func(r *account.RotationStatus) { r.Previous = true })
-	kept := withRotation(func(r *account.RotationStatus) { r.Kept = 1 })
+	kept := withRotation(func(r *account.RotationStatus) { r.Candidates = 1 })
 	served := withRotation(func(r *account.RotationStatus) { r.Served = true })
 	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
 	refused := accounttest.WithLogin(account.LoginRefused)

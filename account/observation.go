@@ -17,8 +17,8 @@ type Observation struct {
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
-	// RulesKept is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
-	RulesKept bool `json:"rules_kept,omitempty"`
+	// PreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
+	PreviousRules bool `json:"rules_kept,omitempty"`
 }
 
 // Evidence returns the directory's last report about the user, and whether that report is up to date. See Ledger.Revision.
@@ -46,7 +46,7 @@ func (l Ledger) ObservedBy(directory string) Ledger {
 		l.Lifted = time.Time{}
 		l.DirectorySeesLogins = false
 		l.DirectoryCountedRefusal = false
-		l.LoggedInSet = time.Time{}
+		l.AcceptedPasswordSet = time.Time{}
 	}
 	return l
 }
@@ -100,7 +100,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	s.ChargesBefore = len(l.Charges)
 	if s.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
 		s.Status.Rules = l.Observation.Status.Rules // the rules could not be read this time, but still apply
-		s.RulesKept = s.Status.Rules != oracle.Rules{}
+		s.PreviousRules = s.Status.Rules != oracle.Rules{}
 	}
 	l.Observation = &s
 	return l
@@ -178,9 +178,9 @@ func (l Ledger) afterAcceptance() *Observation {
 	if !fresh || !clean(status) {
 		return l.Observation
 	}
-	kept := *l.Observation
-	kept.LedgerRevision, kept.ChargesBefore = l.Revision+1, 0
-	return &kept
+	report := *l.Observation
+	report.LedgerRevision, report.ChargesBefore = l.Revision+1, 0
+	return &report
 }
 
 func clean(v oracle.UserStatus) bool {

@@ -181,7 +181,7 @@ func TestObserved(t *testing.T) {
 			t.Parallel()
 			before := slices.Clone(tt.before.Charges)
 			l := accounttest.SeeUnder(tt.before, tt.view, tt.policy, tt.at)
-			if got := accounttest.Kept(l); got != tt.kept {
+			if got := accounttest.ChargeIDs(l); got != tt.kept {
 				t.Errorf("kept %q, want %q", got, tt.kept)
 			}
 			if l.SeenLocked != tt.locked || l.SeenInactive != tt.idle || l.Lifted.Equal(tt.at) != tt.lifted || l.Lifted.IsZero() == tt.lifted {
@@ -261,7 +261,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	for _, other := range []string{"other", ""} {
 		got := l.ObservedBy(other)
 		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.DirectorySeesLogins ||
-			got.DirectoryCountedRefusal || accounttest.Kept(got) != "a" {
+			got.DirectoryCountedRefusal || accounttest.ChargeIDs(got) != "a" {
 			t.Errorf("seen by %q: %+v", other, got)
 		}
 	}
@@ -269,7 +269,7 @@ func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	if got := lifted.ObservedBy("other"); !got.Lifted.IsZero() {
 		t.Error("an unlock that another directory showed is waited for")
 	}
-	if got := accounttest.Spent(accounttest.EngineRefused).ObservedBy("other"); accounttest.Kept(got) != "a" {
+	if got := accounttest.Spent(accounttest.EngineRefused).ObservedBy("other"); accounttest.ChargeIDs(got) != "a" {
 		t.Error("a ledger that no directory saw changes")
 	}
 }
@@ -305,7 +305,7 @@ func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 	} {
 		got := accounttest.See(l, accounttest.Counted(0), later)
 		if decision := account.Allow(got, account.DefaultPolicy(), account.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.Ping {
-			t.Errorf("%s: left is %q, and the guard says %+v", name, accounttest.Kept(got), decision)
+			t.Errorf("%s: left is %q, and the guard says %+v", name, accounttest.ChargeIDs(got), decision)
 		}
 	}
 	if got := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), later.Add(24*time.Hour)); got.Ping {
@@ -345,7 +345,7 @@ func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	if gone.Revision != l.Revision+1 || gone.NotAnswered().Revision != gone.Revision || (account.Ledger{}).NotAnswered().Revision != 0 {
 		t.Errorf("generation %d", gone.Revision)
 	}
-	if !gone.SeenLocked || gone.Observation == nil || accounttest.Kept(gone) != "a" {
+	if !gone.SeenLocked || gone.Observation == nil || accounttest.ChargeIDs(gone) != "a" {
 		t.Errorf("left %+v", gone)
 	}
 	if back := accounttest.See(gone, accounttest.Counted(0), accounttest.Start.Add(2*time.Hour)); back.Lifted.IsZero() {

@@ -16,14 +16,14 @@ const maxCheckGap = 7 * Day
 // Dated returns the ledger after an accepted login, with the password date that the directory showed just before that login.
 func (l Ledger) Dated(before Ledger) Ledger {
 	if status, fresh := before.Evidence(); fresh {
-		l.LoggedInSet = status.PasswordSet
+		l.AcceptedPasswordSet = status.PasswordSet
 	}
 	return l
 }
 
 // dateChanged reports whether the directory shows another password date than at the last accepted login.
 func (l Ledger) dateChanged(status oracle.UserStatus) bool {
-	return !l.LoggedInSet.IsZero() && !status.PasswordSet.IsZero() && !status.PasswordSet.Equal(l.LoggedInSet)
+	return !l.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero() && !status.PasswordSet.Equal(l.AcceptedPasswordSet)
 }
 
 // interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
@@ -35,7 +35,7 @@ func (r Record) interruptedAt(now time.Time) bool {
 // directory's latest report about the account that is rotated, and stored identifies that account's stored password.
 func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored Fingerprint, now time.Time) bool {
 	target := s.rotating()
-	if l := target.Ledger; stored != "" && l.LoggedIn == stored && !l.LoggedInSet.IsZero() && l.LoggedInSet.Equal(status.PasswordSet) {
+	if l := target.Ledger; stored != "" && l.AcceptedPassword == stored && !l.AcceptedPasswordSet.IsZero() && l.AcceptedPasswordSet.Equal(status.PasswordSet) {
 		return true
 	}
 	return (status.Expired == oracle.Yes || target.expired(now)) && target.ownsExpired(status, now)
@@ -46,7 +46,7 @@ func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored Fingerprint, now
 func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 	r := s.Current()
 	switch {
-	case !s.Ledger.LoggedInSet.IsZero() && !status.PasswordSet.IsZero():
+	case !s.Ledger.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero():
 		return !s.Ledger.dateChanged(status)
 	case status.PasswordSet.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.interruptedAt(now):
 		return false

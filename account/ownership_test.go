@@ -32,7 +32,7 @@ func TestOwnsPassword(t *testing.T) {
 	}
 	for name, test := range tests {
 		s := accounttest.Snapshot()
-		s.Ledger.LoggedIn, s.Ledger.LoggedInSet = test.loggedIn, test.then
+		s.Ledger.AcceptedPassword, s.Ledger.AcceptedPasswordSet = test.loggedIn, test.then
 		status := oracle.UserStatus{Found: oracle.Yes, PasswordSet: test.now, Expired: test.expired}
 		if got := s.OwnsPassword(status, stored, s.Record.LastCheck.Add(test.unchecked)); got != test.want {
 			t.Errorf("%s: OwnsPassword = %v, want %v", name, got, test.want)

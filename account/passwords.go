@@ -69,7 +69,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	case wasProved:
 		p.Previous, p.PreviousSet = before, set
 	default:
-		p = p.kept(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
+		p = p.withCandidate(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
 	}
 	return p
 }
@@ -105,8 +105,8 @@ func (p Passwords) Verified(now time.Time) Passwords {
 	return p
 }
 
-// kept adds c to the candidates, unless its password is empty or is the stored password.
-func (p Passwords) kept(c Candidate) Passwords {
+// withCandidate adds c to the candidates, unless its password is empty or is the stored password.
+func (p Passwords) withCandidate(c Candidate) Passwords {
 	p.Candidates = without(p.Candidates, c.Password)
 	if !c.Password.Equal(p.Stored) && !c.Password.IsZero() {
 		p.Candidates = append(p.Candidates, c)
@@ -168,8 +168,8 @@ func (c Candidate) over(now time.Time) bool {
 // forever is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
 const forever = 100 * 365 * Day
 
-// KeptUntil returns when the last candidate expires. If the list is full, the second result is when it will have room again.
-func KeptUntil(candidates []Candidate) (last, full time.Time) {
+// CandidatesUntil returns when the last candidate expires. If the list is full, the second result is when it will have room again.
+func CandidatesUntil(candidates []Candidate) (last, full time.Time) {
 	for _, c := range candidates {
 		last = clock.Later(last, c.until())
 	}

@@ -35,7 +35,7 @@ func (l Ledger) Reported(r Report, what Subject, chargeID string, now time.Time)
 	charged := r.TestRefused && len(l.Charges) < 2
 	if charged {
 		r.Logins--
-		l = l.Kept(Charge{ID: chargeID, For: what, By: ByEngine, Deadline: now, Reporter: &r.Reporter}, ChargeRefused, now)
+		l = l.Failed(Charge{ID: chargeID, For: what, By: ByEngine, Deadline: now, Reporter: &r.Reporter}, ChargeRefused, now)
 	}
 	before := l.ReaderFailures
 	l.ReaderFailures = max(before, min(r.Logins, maxInARow-1)) // a higher number would change no decision

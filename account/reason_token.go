@@ -70,7 +70,7 @@ func (t messageInput) passwordsEnded() diagnosis {
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
-	return d.note(t.keptNote(false))
+	return d.note(t.otherPasswordsNote(false))
 }
 
 func (s Snapshot) tokenPath() string { return s.Mount.Path("token/" + s.Integration.Name) }

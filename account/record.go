@@ -40,27 +40,27 @@ type Integration struct {
 
 // RotationStatus is the rotation state of an integration, without its secrets.
 type RotationStatus struct {
-	Method    Method
-	Phase     Phase
-	Served    bool // applications read a new password that is not verified yet
-	Deadline  time.Time
-	Sends     int // the number of requests sent to set the new password
-	Begun     time.Time
-	Refusals  int
-	RefusedAt time.Time
-	Retry     Retry     // backoff after failed rotations
-	KeptWait  Retry     // backoff after unanswered logins with candidates
-	Wait      Retry     // backoff after failed attempts to find out which password is valid
-	Last      time.Time // when a rotation last replaced the password
-	Error     Failure
-	Detail    string
+	Method        Method
+	Phase         Phase
+	Served        bool // applications read a new password that is not verified yet
+	Deadline      time.Time
+	Sends         int // the number of requests sent to set the new password
+	Begun         time.Time
+	Refusals      int
+	RefusedAt     time.Time
+	Retry         Retry     // backoff after failed rotations
+	CandidateWait Retry     // backoff after unanswered logins with candidates
+	Wait          Retry     // backoff after failed attempts to find out which password is valid
+	Last          time.Time // when a rotation last replaced the password
+	Error         Failure
+	Detail        string
 	// KnownUser is set once any stored password of this user has worked. LoggedIn is set once the password stored now has worked.
 	KnownUser, LoggedIn bool
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
 	Standby             bool // this is the standby account of a pair
-	Kept                int  // the number of candidate passwords, which Oracle may still set until KeptUntil
-	KeptUntil           time.Time
+	Candidates          int  // the number of candidate passwords, which Oracle may still set until CandidatesUntil
+	CandidatesUntil     time.Time
 	FullUntil           time.Time // when there is room for another candidate, or zero if there is room now
 	Previous            bool      // a previous password is stored
 }

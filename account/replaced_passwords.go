@@ -21,12 +21,12 @@ const maxReplaced = 16
 
 // VerifiedBy records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
 func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
-	if fingerprint == "" || fingerprint == l.LoggedIn {
+	if fingerprint == "" || fingerprint == l.AcceptedPassword {
 		return l
 	}
 	l.Replaced = withoutReplaced(l.Replaced, fingerprint)
-	if l.LoggedIn != "" {
-		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.LoggedIn, Time: now})
+	if l.AcceptedPassword != "" {
+		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.AcceptedPassword, Time: now})
 	}
 	for i, r := range l.Replaced {
 		if rotated && !r.Rotated {
@@ -36,7 +36,7 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
 		l.Replaced = slices.Delete(l.Replaced, maxReplaced/2, maxReplaced/2+extra)
 	}
-	l.LoggedIn, l.LoggedInSet = fingerprint, time.Time{}
+	l.AcceptedPassword, l.AcceptedPasswordSet = fingerprint, time.Time{}
 	return l
 }
 

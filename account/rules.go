@@ -61,7 +61,7 @@ func (s Snapshot) PolicyWarning() string {
 	case status.Rules == oracle.Rules{}:
 		return unread + "password_max_age: " + advice + ", or set password_max_age in the integration's policy to Oracle's value, as in `" +
 			s.Mount.Patch("policies/POLICY", "password_max_age=90d") + "`"
-	case s.Ledger.Observation.RulesKept:
+	case s.Ledger.Observation.PreviousRules:
 		return unread + "the rules that were last read: " + advice
 	}
 	return ""
@@ -88,7 +88,7 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 // showsVerifiedDate reports whether the directory's last date is that of a password that logged in and was not written or rotated since.
 func (s Snapshot) showsVerifiedDate() bool {
 	observation := s.Ledger.Observation
-	return s.Integration.Rotation.LoggedIn && observation.Status.PasswordSet.Equal(s.Ledger.LoggedInSet) &&
+	return s.Integration.Rotation.LoggedIn && observation.Status.PasswordSet.Equal(s.Ledger.AcceptedPasswordSet) &&
 		!observation.Observed.Before(s.Integration.BecameCurrent)
 }
 

@@ -350,7 +350,7 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 }
 
 // After the stored password is refused, a kept candidate is tried at once, unless it was already tried.
-func TestKeptPasswordIsDueAfterRefusal(t *testing.T) {
+func TestCandidateIsDueAfterRefusal(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	stored := account.Subject{IntegrationID: "id", LoginRevision: 1}
@@ -388,7 +388,7 @@ func TestKeptPasswordIsDueAfterRefusal(t *testing.T) {
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		s.Record.Slot = now.Add(time.Hour)
-		s.Ledger, s.Policy.LoginFailureBudget, s.Integration.Rotation.Kept = tt.ledger, tt.budget, tt.kept
+		s.Ledger, s.Policy.LoginFailureBudget, s.Integration.Rotation.Candidates = tt.ledger, tt.budget, tt.kept
 		s.Integration.Rotation.Phase = account.PhaseIdle
 		action, at := s.Due(now)
 		if due := !at.IsZero() && !at.After(now); due != tt.due || action != account.ActionCheck {

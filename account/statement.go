@@ -62,8 +62,8 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	case rotating && c.Progress.Served:
 		return passwords.Stored
 	}
-	if kept := passwords.Others(); len(kept) > 0 {
-		return kept[0].Password
+	if candidates := passwords.Others(); len(candidates) > 0 {
+		return candidates[0].Password
 	}
 	return secret.Value{}
 }

@@ -99,9 +99,9 @@ func (l Ledger) sparesToken() bool {
 	return known && l.DirectorySeesLogins && left > sparedAttempts
 }
 
-// TokenSettled returns the ledger after a token check. An accepted token clears earlier token refusals and allows further tokens.
+// WithTokenOutcome returns the ledger after a token check. An accepted token clears earlier token refusals and allows further tokens.
 // Failed password logins stay in the ledger, because Oracle may still count them.
-func (l Ledger) TokenSettled(charge Charge, login oracle.LoginResult, now time.Time) Ledger {
+func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
 	switch login {
 	case oracle.LoginRefused:

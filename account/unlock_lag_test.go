@@ -82,7 +82,7 @@ func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 			ledger.Charges = append(ledger.Charges, account.Charge{ID: "b", By: account.ByEngine, State: account.ChargeRefused, Time: tried, Deadline: tried})
 			ledger.DirectorySeesLogins, ledger.DirectoryCountedRefusal = true, tt.counted
 			ledger = accounttest.SeeUnder(ledger, accounttest.Counted(tt.shown), p, tried.Add(time.Minute))
-			if got := accounttest.Kept(ledger); got != tt.kept || ledger.SeenLocked {
+			if got := accounttest.ChargeIDs(ledger); got != tt.kept || ledger.SeenLocked {
 				t.Errorf("kept %q, want %q; seen locked %v", got, tt.kept, ledger.SeenLocked)
 			}
 		})

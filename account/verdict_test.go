@@ -476,7 +476,7 @@ var directoryVerdicts = map[string]verdictRow{
 	"unlocked, and a login was refused since": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), func(s *account.Snapshot) {
 			c := account.Charge{ID: "x", By: account.ByEngine, For: s.Integration.Subject(), Time: accounttest.Start.Add(150 * time.Minute)}
-			s.Ledger = s.Ledger.Charged(c).Kept(c, account.ChargeRefused, c.Time)
+			s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, c.Time)
 		}}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and a login was accepted since": {
@@ -775,7 +775,7 @@ func withRefusals(n int) accounttest.Change {
 		for i := range n {
 			at := accounttest.Start.Add(time.Duration(i-n+2) * time.Hour)
 			c := account.Charge{ID: string(rune('a' + i)), By: account.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
-			s.Ledger = s.Ledger.Charged(c).Kept(c, account.ChargeRefused, at)
+			s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, at)
 		}
 	}
 }

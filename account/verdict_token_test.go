@@ -188,14 +188,14 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
 		charge := account.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
-		ledger = ledger.Charged(charge).TokenSettled(charge, oracle.LoginRefused, now)
+		ledger = ledger.Charged(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 	now = now.Add(time.Hour)
 	if got := account.AllowToken(ledger, now); got.Denial != account.DenyInARow {
 		t.Errorf("after four refusals: %q", got.Denial)
 	}
 	last := account.Charge{ID: "last", Token: true, Time: now, Deadline: now}
-	if kept := accounttest.Kept(ledger.Charged(last).TokenSettled(last, oracle.LoginAccepted, now)); kept != "a" {
+	if kept := accounttest.ChargeIDs(ledger.Charged(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
 		t.Errorf("after an accepted token %q is charged", kept)
 	}
 	two := accounttest.Spent()
@@ -223,7 +223,7 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	if got := account.AllowToken(four, now); got.Denial != account.DenyInARow {
 		t.Errorf("before a token was accepted: %q", got.Denial)
 	}
-	accepted := four.TokenSettled(account.Charge{ID: "t", Token: true}, oracle.LoginAccepted, now)
+	accepted := four.WithTokenOutcome(account.Charge{ID: "t", Token: true}, oracle.LoginAccepted, now)
 	if got := account.AllowToken(accepted, now); got.Denial != account.Allowed {
 		t.Errorf("after it: %q", got.Denial)
 	}

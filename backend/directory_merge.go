@@ -37,7 +37,7 @@ func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields,
 		return rotation.DirectoryChange{}, err
 	}
 	m.Verification = m.Changed || f.has(secretField)
-	if err := keepDirectoryPasswords(name, &m, old, found, now); err != nil {
+	if err := carryDirectoryPasswords(name, &m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
 	return m, nil
@@ -60,9 +60,9 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f 
 	return nil
 }
 
-// keepDirectoryPasswords carries the directory's earlier passwords over to the new entry. While a rotation is unfinished, it refuses
+// carryDirectoryPasswords carries the directory's earlier passwords over to the new entry. While a rotation is unfinished, it refuses
 // a write that sends a secret or changes the URL, user or CA certificate.
-func keepDirectoryPasswords(name string, m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
+func carryDirectoryPasswords(name string, m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
 		return usererror.New(usererror.RotationOpen,
 			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
@@ -73,12 +73,12 @@ func keepDirectoryPasswords(name string, m *rotation.DirectoryChange, old store.
 	}
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User
 	same := m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL)
-	kept := store.KeptPasswords(old.Passwords(), m.Entry.Passwords(), moved, same, now)
-	m.Entry.LoggedIn = kept.LoggedIn
-	m.Entry.KnownUser = kept.KnownUser
-	m.Entry.Previous = kept.Previous
-	m.Entry.Candidates = kept.Candidates
-	m.Entry.Own = kept.Own
+	carried := store.CarryPasswords(old.Passwords(), m.Entry.Passwords(), moved, same, now)
+	m.Entry.LoggedIn = carried.LoggedIn
+	m.Entry.KnownUser = carried.KnownUser
+	m.Entry.Previous = carried.Previous
+	m.Entry.Candidates = carried.Candidates
+	m.Entry.Own = carried.Own
 	m.Entry.Rotation.Revision++
 	m.Entry.Rotation.Retry = account.Retry{}
 	m.Entry.Rotation.LastError = account.NoFailure

@@ -25,7 +25,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 		if err != nil {
 			return rotation.DirectoryChange{}, err
 		}
-		m.Unconfirmed = checkLoginsKept(old, m.Entry, sent, "replace_user=true")
+		m.Unconfirmed = checkSameLogins(old, m.Entry, sent, "replace_user=true")
 		m.Warnings = append(m.Warnings, addressWarnings(old, m.Entry)...)
 		return m, nil
 	})

@@ -14,11 +14,11 @@ func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) boo
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
-// keepPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
+// carryPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
 // the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
-func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
+func carryPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
 	trusted := m.Entry.CACert == old.CACert
-	m.Entry.PasswordsEntry = store.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry,
+	m.Entry.PasswordsEntry = store.CarryPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry,
 		otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
 	if m.Entry.Standby != nil {
 		before := store.PasswordsEntry{}
@@ -27,8 +27,8 @@ func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, no
 		}
 		respelled := m.Entry.ServerURL != old.ServerURL || before.Username != m.Entry.Standby.Username
 		same := account.IDOf(before.Username, old.ServerURL) == account.IDOf(m.Entry.Standby.Username, m.Entry.ServerURL)
-		kept := store.KeptPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
-		m.Entry.Standby = &kept
+		carried := store.CarryPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
+		m.Entry.Standby = &carried
 	}
 	if otherAccount(m, old) || !trusted || m.NewPassword || m.NewStandby {
 		m.Entry.Rotation.Revision++

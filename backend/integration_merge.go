@@ -94,7 +94,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 		m.Entry.CredentialVersion = old.CredentialVersion + 1
 	}
 	if !m.Entry.NoPassword {
-		keepPasswords(&m, old, now)
+		carryPasswords(&m, old, now)
 	}
 	err := mergeFormerUsers(name, &m, old, f, now)
 	return m, err

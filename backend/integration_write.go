@@ -41,7 +41,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		if err != nil {
 			return rotation.IntegrationChange{}, err
 		}
-		m.Unconfirmed = checkUsersKept(old, m.Entry, found, req.fields)
+		m.Unconfirmed = checkSameUsers(old, m.Entry, found, req.fields)
 		m.Warnings = append(m.Warnings, addressWarnings(old, m.Entry)...)
 		return m, nil
 	})

@@ -83,7 +83,7 @@ func userFactsAnswer(users []account.UserFacts) []any {
 		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
 		addTimes(row, map[string]time.Time{"password_set_time": u.SetTime, "password_held_since": u.HeldSince, "withdrawn_set_time": u.Withdrawn})
 		addTexts(row, map[string]string{"password_set_source": u.SetSource})
-		flags := map[string]bool{"directory_limit": u.DirectoryLimit, "password_unverified": u.Unverified, "password_retired": u.Retired}
+		flags := map[string]bool{"directory_limit": u.MaxAgeFromDirectory, "password_unverified": u.Unverified, "password_retired": u.Retired}
 		for name, set := range flags {
 			if set {
 				row[name] = true
@@ -117,7 +117,7 @@ func auditRow(e account.AuditEvent) map[string]any {
 	}
 	if e.Before.Policy != "" {
 		before := map[string]any{
-			"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds, "directory_limit": e.Before.DirectoryLimit,
+			"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds, "directory_limit": e.Before.MaxAgeFromDirectory,
 			"rotation_period": e.Before.Period, "rotation_schedule": e.Before.Cron, "rotation_window": e.Before.Window,
 		}
 		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})

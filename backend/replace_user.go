@@ -16,14 +16,14 @@ func replaceUserField() *framework.FieldSchema {
 	}
 }
 
-// checkUsersKept refuses a write that would replace an integration's user and so delete the stored password, unless the request has
+// checkSameUsers refuses a write that would replace an integration's user and so delete the stored password, unless the request has
 // replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
-func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) error {
+func checkSameUsers(old, next store.IntegrationEntry, found bool, f fields) error {
 	if !found || f.has("cas") { // checkCAS has already verified the value of cas
 		return nil
 	}
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
-	err := checkLoginsKept(old, next, f, confirmation)
+	err := checkSameLogins(old, next, f, confirmation)
 	if err != nil && old.Standby != nil && old.Accounts()[1] == next.Account() {
 		return usererror.New(usererror.ReplacesUser,
 			"nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
@@ -32,9 +32,9 @@ func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) erro
 	return err
 }
 
-// checkLoginsKept refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
+// checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
 // tells the operator to send the fields named in confirmation.
-func checkLoginsKept(old, next store.Entry, f fields, confirmation string) error {
+func checkSameLogins(old, next store.Entry, f fields, confirmation string) error {
 	login, lost := store.LostLogin(old, next)
 	if !lost || get(f, "replace_user", false) {
 		return nil

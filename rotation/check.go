@@ -157,7 +157,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 		return decision, nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	_, err = e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) })
+	_, err = e.rotator.TryCandidates(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) })
 	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		return decision, err
 	}
@@ -168,11 +168,11 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	entry, _ := e.cache.EntryOf(name)
-	kept := entry.Kept()
+	candidates := entry.CandidateCount()
 	if side == account.SideStandby && snapshot.Standby != nil {
-		snapshot, kept = *snapshot.Standby, entry.Standby.Kept()
+		snapshot, candidates = *snapshot.Standby, entry.Standby.CandidateCount()
 	}
-	return found && kept > 0 && snapshot.StoredRefused()
+	return found && candidates > 0 && snapshot.StoredRefused()
 }
 
 // Check verifies one account and stores the result. It returns the lockout guard's decision on whether to allow the login. A failure at
@@ -200,7 +200,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	defer cancel()
 	err = c.store.SaveRecord(saveCtx, seen, verification.Ledger, account.Change{
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
-		LoggedIn: verification.LoggedIn(), Decide: func(s account.Snapshot) account.Record {
+		AcceptedAt: verification.AcceptedAt(), Decide: func(s account.Snapshot) account.Record {
 			if !spent {
 				return account.RecordAfterLookup(s, verification, now)
 			}
@@ -247,7 +247,7 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		Login: func(ctx context.Context) oracle.Findings {
 			return c.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0,
+		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0,
 		Permit:   options.Permit, NotIfJustReplaced: options.By == account.ByEngine,
 		Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}

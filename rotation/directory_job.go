@@ -65,7 +65,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
 	case s.StoredRefused():
-		_, err = e.rotator.TryKept(ctx, owner, account.SideCurrent, func() bool { return snapshot().StoredRefused() })
+		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().StoredRefused() })
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)
 	}

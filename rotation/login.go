@@ -207,14 +207,14 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
 	if err := a.beforeSend(ctx); err != nil {
-		_, settleErr := v.settle(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
-		return cmp.Or(settleErr, err)
+		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
+		return cmp.Or(storeErr, err)
 	}
 	findings, pinged := v.ask(ctx, a, verification.Decision.Ping)
 	if a.Permit != nil && a.Look == nil && findings.Login == oracle.LoginAccepted {
 		a.Permit.Leave()
 	}
-	ledger, err := v.settle(ctx, user, a, charge, findings, pinged)
+	ledger, err := v.storeOutcome(ctx, user, a, charge, findings, pinged)
 	verification.Findings, verification.Ledger = findings, ledger
 	return err
 }
@@ -250,17 +250,17 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 	return a.Login(ctx), ping
 }
 
-// settle reads the ledger again and stores the result of a login in it.
-func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
+// storeOutcome reads the ledger again and stores the result of a login in it.
+func (v *Verifier) storeOutcome(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
-		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)
+		return account.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
 	}
 	now := clock.Now()
-	ledger := account.Settled(stored.ObservedBy(a.Directory), charge, f, pinged, now)
+	ledger := account.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c account.Charge) bool { return c.ID == charge.ID })
 	switch {
 	case f.Login == oracle.LoginRefused:
@@ -269,7 +269,7 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now).Dated(stored.ObservedBy(a.Directory))
 	}
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
-		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
+		return account.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
 	return ledger, nil
 }
@@ -311,6 +311,6 @@ func (v *Verifier) VerifyToken(
 	findings := survey(ctx)
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	err = v.amend(saveCtx, user, func(l account.Ledger) account.Ledger { return l.TokenSettled(charge, findings.Login, clock.Now()) })
+	err = v.amend(saveCtx, user, func(l account.Ledger) account.Ledger { return l.WithTokenOutcome(charge, findings.Login, clock.Now()) })
 	return findings, account.Decision{}, err
 }

@@ -67,12 +67,12 @@ func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.
 func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, drawn int) (Outcome, error) {
 	now := clock.Now()
 	var password secret.Value
-	if kept := cred.Rotating().Resendable(now); drawn == 0 && len(kept) > 0 {
-		password = kept[len(kept)-1].Password
+	if candidates := cred.Rotating().Resendable(now); drawn == 0 && len(candidates) > 0 {
+		password = candidates[len(candidates)-1].Password
 	} else {
 		fresh, err := r.draw(ctx, cred, drawn > 0)
 		if err != nil {
-			return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
+			return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 		}
 		password = fresh
 	}
@@ -101,13 +101,13 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		return Outcome{}, err
 	}
 	if outcome.Error != account.NoFailure { // nothing was sent
-		return r.fail(ctx, cred, cred.Settled(), outcome, nil)
+		return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
 	}
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
 	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
-		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.LoginHeldBack}, nil)
+		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
 	if cred.Method == account.MethodDirectory && cred.Progress.By != account.ByPerson {
 		outcome, result, err := r.checkOwnPassword(ctx, cred, seen.Status)
@@ -115,12 +115,12 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 			return Outcome{}, err
 		}
 		if outcome.Error != account.NoFailure {
-			return r.fail(ctx, cred, cred.Settled(), outcome, result)
+			return r.fail(ctx, cred, cred.Abandoned(), outcome, result)
 		}
 	}
 	cred, err = r.regenerateIfRulesChanged(ctx, cred, before, seen.Status)
 	if err != nil {
-		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
+		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 	}
 	if cred.Method == account.MethodSelf { // r.find has just logged in with the stored password, so mark it as verified
 		cred = cred.Cloned()
@@ -225,7 +225,7 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
 		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
 	}
-	return r.fail(ctx, cred, cred.Settled(), outcome, nil)
+	return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
 }
 
 // unanswered records that it is unknown whether a request set the password. The rotation resumes once Oracle has had time to
@@ -315,7 +315,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 			return r.stillUnverified(ctx, cred, outcome)
 		}
 		if cred.Progress.Refusals > 0 {
-			return r.fail(ctx, cred, cred.Settled(), outcome, &result)
+			return r.fail(ctx, cred, cred.Abandoned(), outcome, &result)
 		}
 		step := r.step(cred, nil, true)
 		step.At = now

@@ -61,7 +61,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 		why = account.RotationPaused
 	}
 	if why != account.NoFailure {
-		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: why}, nil)
+		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: why}, nil)
 	}
 	return r.send(ctx, cred)
 }
@@ -90,7 +90,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1 && !cred.Progress.Stale(clock.Now()):
 		return r.sendOnce(ctx, cred, seen.Status)
 	case !cred.Progress.SetBefore.IsZero() && seen.Status.PasswordSet.Equal(cred.Progress.SetBefore):
-		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.NotApplied}, nil)
+		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.NotApplied}, nil)
 	}
 	return r.byLogin(ctx, cred)
 }
@@ -103,7 +103,7 @@ func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome
 // Oracle has already refused during this rotation.
 func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
 	user := cred.Account(*cred.Rotating())
-	if err := r.verifier.amend(ctx, user, account.Ledger.ChangeSettled); err != nil {
+	if err := r.verifier.amend(ctx, user, account.Ledger.ChangesRefunded); err != nil {
 		return Outcome{}, err
 	}
 	passwords, tried := *cred.Rotating(), false
@@ -171,7 +171,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 			outcome, err = r.promote(ctx, cred, password, &result)
 			return outcome, false, err
 		}
-		done := cred.Settled()
+		done := cred.Abandoned()
 		*done.Rotating() = done.Rotating().Verified(result.Began)
 		done.Rotating().LoginRevision = done.NextLoginRevision() // a new revision invalidates earlier check results
 		outcome, err = r.fail(ctx, cred, done, Outcome{Error: account.NotApplied}, &result)
@@ -213,17 +213,17 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 	return outcome, err
 }
 
-// TryKept tries the passwords of earlier unanswered change requests, which Oracle may have applied late. It starts with the newest
+// TryCandidates tries the passwords of earlier unanswered change requests, which Oracle may have applied late. It starts with the newest
 // and stays within the engine's login budget. After locking the account, it calls stillRefused to confirm that the stored password
 // still fails, because an operator may have corrected it in the meantime.
-func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
+func (r *Rotator) TryCandidates(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)
 		if cred.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
 			return Outcome{}, nil
 		}
 		for _, candidate := range passwords.Others() {
-			outcome, next, err := r.tryKept(ctx, cred, side, candidate)
+			outcome, next, err := r.tryCandidate(ctx, cred, side, candidate)
 			if err != nil || !next {
 				return outcome, err
 			}
@@ -232,7 +232,7 @@ func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account
 	})
 }
 
-func (r *Rotator) tryKept(
+func (r *Rotator) tryCandidate(
 	ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate,
 ) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Side(side)

@@ -144,7 +144,7 @@ func unasked(err error) tokenVerification {
 func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, plans []oracle.Plan) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
-	kept := c.tokens.CachedToken(entry)
+	cached := c.tokens.CachedToken(entry)
 	token, err := c.tokens.CheckedToken(limited, name, entry)
 	if err != nil {
 		return withoutToken(err)
@@ -154,7 +154,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 		return verified
 	}
 	c.tokens.ForgetToken(entry, token)
-	if !kept.Token.Equal(token.Token) || kept.Token.IsZero() {
+	if !cached.Token.Equal(token.Token) || cached.Token.IsZero() {
 		return verified
 	}
 	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {

@@ -21,7 +21,7 @@ func Spent(logins ...account.Charge) account.Ledger {
 		c.ID, c.Time, c.Deadline = string(rune('a'+i)), at, at.Add(30*time.Second)
 		l = l.Charged(c)
 		if state != account.ChargePending {
-			l = l.Kept(c, state, at)
+			l = l.Failed(c, state, at)
 		}
 	}
 	return l
@@ -40,8 +40,8 @@ var (
 	PersonRefused    = account.Charge{By: account.ByPerson, State: account.ChargeRefused}
 )
 
-// Kept returns the IDs of the ledger's charges as one string, such as "ab".
-func Kept(l account.Ledger) string {
+// ChargeIDs returns the IDs of the ledger's charges as one string, such as "ab".
+func ChargeIDs(l account.Ledger) string {
 	ids := ""
 	for _, c := range l.Charges {
 		ids += c.ID

@@ -228,7 +228,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 			continue
 		}
 		maxAge := limits.MaxAgeSeconds
-		if maxAge == ownLimit || r.password.DirectoryLimit {
+		if maxAge == ownLimit || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
 		r.cover(end, maxAge)
@@ -316,7 +316,7 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 		Policy: status.Policy, RotationSchedule: v.schedules[status.Policy], ServerURL: status.ServerURL, Users: status.Users,
 	}
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
-		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, DirectoryLimit: a.Rules.Source == "directory"}
+		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, MaxAgeFromDirectory: a.Rules.Source == "directory"}
 		if status.Access != account.AccessToken {
 			user.SetTime, user.SetSource = setTime(a), a.SetSource
 		}

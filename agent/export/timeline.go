@@ -58,7 +58,7 @@ func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users 
 	var user account.UserFacts
 	if facts != nil {
 		user = account.UserFacts{
-			MaxAgeSeconds: facts.MaxAgeSeconds, DirectoryLimit: facts.DirectoryLimit, SetTime: facts.SetTime, SetSource: facts.SetSource,
+			MaxAgeSeconds: facts.MaxAgeSeconds, MaxAgeFromDirectory: facts.MaxAgeFromDirectory, SetTime: facts.SetTime, SetSource: facts.SetSource,
 		}
 	}
 	names := []string{t.username, rotated}

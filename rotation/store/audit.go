@@ -84,7 +84,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 
 // writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
 func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
-	s, pending := tx.store, old.stored().Audit
+	s, pending := tx.store, old.storedHeader().Audit
 	if entry, ok := next.(*IntegrationEntry); ok {
 		former, err := (ageKeeper{s}).carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
 		if err != nil {
@@ -100,7 +100,7 @@ func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next version
 	for _, event := range events {
 		pending = append(pending, s.newEvent(ctx, ref, next, event))
 	}
-	next.stored().Audit = pending
+	next.storedHeader().Audit = pending
 	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
 		s.auditCopied.Store(false) // a failed write may still have stored the events
 		return err
@@ -148,7 +148,7 @@ func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.Aud
 			return nil, err
 		}
 	}
-	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.stored().Audit), event)...)
+	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.storedHeader().Audit), event)...)
 	event.Result = account.ResultDeleted
 	return []account.AuditEvent{event}, err
 }

@@ -24,7 +24,7 @@ func (s *Store) NoteLookup(ctx context.Context, i account.Integration, status or
 		return
 	}
 	snapshot, found := accountSnapshot(s.cache, i.Name, i.Account())
-	if found && !snapshot.Ledger.LoggedInSet.IsZero() && s.firstAnswer(string(i.Account())) {
+	if found && !snapshot.Ledger.AcceptedPasswordSet.IsZero() && s.firstAnswer(string(i.Account())) {
 		s.recordGap(ctx, IntegrationRef(i.Name), i.Username, snapshot.GapAfterLookup(status, s.started, clock.Now()))
 	}
 }
@@ -34,7 +34,7 @@ func (s *Store) NoteLogin(ctx context.Context, user account.ID, password account
 	if result == oracle.LoginAccepted {
 		s.firstAnswer(string(user))
 	}
-	if result != oracle.LoginRefused || password != s.cache.LedgerOf(user).LoggedIn || !s.firstAnswer(string(user)) {
+	if result != oracle.LoginRefused || password != s.cache.LedgerOf(user).AcceptedPassword || !s.firstAnswer(string(user)) {
 		return
 	}
 	now := clock.Now()

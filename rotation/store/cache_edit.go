@@ -93,7 +93,7 @@ func setHealth(name string, health account.Health) cacheEdit {
 			return nil
 		}
 		c.directories[name] = CachedDirectory{cached.Entry, health}
-		if health.State != cached.Health.State { // the messages of its integrations name the directory's trouble
+		if health.State != cached.Health.State { // status messages mention this state, so its integrations have changed too
 			c.revise(c.findLocked(refersTo(DirectoryRef(name))))
 		}
 		return nil

@@ -102,9 +102,9 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 
 // onlyServed returns the entry with only the passwords that applications read.
 func (e IntegrationEntry) onlyServed() IntegrationEntry {
-	kept := e.withoutPassword()
-	kept.Password, kept.ProxyPassword = e.Password, e.ProxyPassword
-	return kept
+	served := e.withoutPassword()
+	served.Password, served.ProxyPassword = e.Password, e.ProxyPassword
+	return served
 }
 
 // write runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.

@@ -74,9 +74,9 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 		if !found {
 			return nil
 		}
-		if !change.LoggedIn.IsZero() {
+		if !change.AcceptedAt.IsZero() {
 			var err error
-			if stored, err = s.noteLogin(ctx, tx, name, seen, stored, change.LoggedIn); err != nil {
+			if stored, err = s.noteLogin(ctx, tx, name, seen, stored, change.AcceptedAt); err != nil {
 				return err
 			}
 		}
@@ -102,7 +102,7 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			return err
 		}
-		if !change.LoggedIn.IsZero() {
+		if !change.AcceptedAt.IsZero() {
 			for _, other := range s.cache.endedAt(stored.Entry.ServerURL) {
 				tx.changed = append(tx.changed, IntegrationRef(other))
 			}

@@ -127,19 +127,19 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 func (k ageKeeper) verifiedDate(ctx context.Context, serverURL string, p *PasswordsEntry) time.Time {
 	user := account.IDOf(p.Username, serverURL)
 	ledger := k.store.cache.LedgerOf(user)
-	if ledger.LoggedInSet.IsZero() {
+	if ledger.AcceptedPasswordSet.IsZero() {
 		return time.Time{}
 	}
-	if fingerprint, err := k.store.fingerprints.of(ctx, user, p.Password); err != nil || fingerprint != ledger.LoggedIn {
+	if fingerprint, err := k.store.fingerprints.of(ctx, user, p.Password); err != nil || fingerprint != ledger.AcceptedPassword {
 		return time.Time{}
 	}
-	return ledger.LoggedInSet
+	return ledger.AcceptedPasswordSet
 }
 
 // lacksDirectoryDate reports whether the login that Oracle just accepted has shown a date that the password's age does not include yet.
 func (k ageKeeper) lacksDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry) bool {
 	age := entry.ageOf(p)
-	dated := age.WithDirectoryDate(k.store.cache.LedgerOf(account.IDOf(p.Username, entry.ServerURL)).LoggedInSet)
+	dated := age.WithDirectoryDate(k.store.cache.LedgerOf(account.IDOf(p.Username, entry.ServerURL)).AcceptedPasswordSet)
 	return dated.Source != age.Source
 }
 
@@ -225,7 +225,7 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []accou
 	for i, age := range currentAges(&entry, user, false) {
 		rules := user.Rules()
 		facts := account.UserFacts{
-			Username: passwords[i].Username, MaxAgeSeconds: int64(rules.MaxAge / time.Second), DirectoryLimit: rules.FromDirectory,
+			Username: passwords[i].Username, MaxAgeSeconds: int64(rules.MaxAge / time.Second), MaxAgeFromDirectory: rules.FromDirectory,
 		}
 		if !age.HeldSince.IsZero() {
 			facts.SetTime = age.SetTime()
@@ -248,7 +248,7 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	snapshot := c.SnapshotOfCached(name, cached)
 	facts := snapshot.Policy.Limits(cached.Entry.Policy)
 	facts.ServerURL, facts.Users = cached.Entry.ServerURL, UserFacts(cached.Entry, snapshot)
-	facts.MaxAgeSeconds, facts.DirectoryLimit = facts.Users[0].MaxAgeSeconds, facts.Users[0].DirectoryLimit
+	facts.MaxAgeSeconds, facts.MaxAgeFromDirectory = facts.Users[0].MaxAgeSeconds, facts.Users[0].MaxAgeFromDirectory
 	if cached.Entry.NoPassword {
 		return facts
 	}

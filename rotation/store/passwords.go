@@ -39,12 +39,12 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	if e.Previous != "" {
 		e.Previous = redacted
 	}
-	kept := e.Candidates
-	e.Candidates = make([]candidateEntry, len(kept))
-	for i, c := range kept {
+	candidates := e.Candidates
+	e.Candidates = make([]candidateEntry, len(candidates))
+	for i, c := range candidates {
 		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
 		if c.Password == e.Password {
-			// Clear this candidate like e.Password below, so that the Kept method still sees the two as equal.
+			// Clear this candidate like e.Password below, so that CandidateCount still sees the two as equal.
 			e.Candidates[i].Password = ""
 		}
 	}
@@ -52,8 +52,8 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	return e
 }
 
-// Kept returns how many passwords from earlier change requests may still be valid, not counting the stored password.
-func (e PasswordsEntry) Kept() int {
+// CandidateCount returns how many passwords from earlier change requests may still be valid, not counting the stored password.
+func (e PasswordsEntry) CandidateCount() int {
 	n := 0
 	for _, c := range e.Candidates {
 		if c.Password != e.Password {
@@ -77,8 +77,8 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 	return passwords
 }
 
-func (e PasswordsEntry) keptUntil() (last, full time.Time) {
-	return account.KeptUntil(e.ToAccount().Candidates)
+func (e PasswordsEntry) candidatesUntil() (last, full time.Time) {
+	return account.CandidatesUntil(e.ToAccount().Candidates)
 }
 
 // with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and LoggedIn flag.
@@ -155,7 +155,7 @@ func progressOf(progress account.Progress) *progressEntry {
 // Revision, so that a running rotation fails with ErrOvertaken.
 func (e rotationEntry) Moved() rotationEntry {
 	e.Revision++
-	e.Retry, e.KeptWait = account.Retry{}, account.Retry{}
+	e.Retry, e.CandidateWait = account.Retry{}, account.Retry{}
 	if e.Progress != nil {
 		e.Progress = new(*e.Progress)
 		e.Progress.Wait = account.Retry{}
@@ -169,12 +169,12 @@ func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 // state returns the rotation status for the account with these passwords.
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
-	last, full := passwords.keptUntil()
+	last, full := passwords.candidatesUntil()
 	return account.RotationStatus{
 		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
-		Retry: e.Retry, KeptWait: e.KeptWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
+		Retry: e.Retry, CandidateWait: e.CandidateWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
 		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: passwords.Previous != "",
-		Kept: passwords.Kept(), KeptUntil: last, FullUntil: full,
+		Candidates: passwords.CandidateCount(), CandidatesUntil: last, FullUntil: full,
 	}
 }
 
@@ -193,10 +193,10 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed. The caller sets
+// CarryPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed. The caller sets
 // renamed if the text of the user name or URL changed. It sets same if the Oracle account and CA certificate are unchanged. Both are true
 // if the write only spells the same account differently.
-func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
+func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false
 	}

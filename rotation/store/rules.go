@@ -15,7 +15,7 @@ import (
 // Otherwise a person with only write access could make the engine send the stored secret to their own server.
 func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	from, to := old.Endpoint(), next.Endpoint()
-	for before, after := range keptLogins(old, next) {
+	for before, after := range matchedLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
 		if moved && after.SecretField != "" && !sent(after.SecretField) {
 			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: "+
@@ -31,9 +31,9 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 // because Oracle's console shows them.
 func LostLogin(old, next Entry) (Login, bool) {
 	from, to := old.Endpoint().URL, next.Endpoint().URL
-	for before, after := range keptLogins(old, next) {
+	for before, after := range matchedLogins(old, next) {
 		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
-		generated := before.Own && before.Password != after.Password || before.Kept() > 0
+		generated := before.Own && before.Password != after.Password || before.CandidateCount() > 0
 		if before.SecretField != "client_secret" && (otherUser || from != to && generated) {
 			return before, true
 		}
@@ -41,8 +41,8 @@ func LostLogin(old, next Entry) (Login, bool) {
 	return Login{}, false
 }
 
-// keptLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.
-func keptLogins(old, next Entry) iter.Seq2[Login, Login] {
+// matchedLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.
+func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
 	return func(yield func(Login, Login) bool) {
 		before, after := old.Logins(), next.Logins()
 		for i := range min(len(before), len(after)) {

@@ -59,18 +59,18 @@ func (e SignerEntry) StateSince() time.Time {
 // WithState returns a copy of the entry updated from s. It drops the keys that are missing from s.Keys, and erases the private key of each
 // key marked Destroyed.
 func (e SignerEntry) WithState(s account.Signer) SignerEntry {
-	var kept []SigningKey
+	var keys []SigningKey
 	for _, k := range e.Keys {
 		if at := slices.IndexFunc(s.Keys, func(d account.SigningKey) bool { return d.Alias == k.Alias }); at >= 0 {
 			k.SigningKey = s.Keys[at]
 			if k.Destroyed {
 				k.Private = ""
 			}
-			kept = append(kept, k)
+			keys = append(keys, k)
 		}
 	}
 	s.Keys = nil
-	e.Signer, e.Keys = s, kept
+	e.Signer, e.Keys = s, keys
 	return e
 }
 

@@ -54,10 +54,10 @@ type header struct {
 	Audit []account.AuditEvent `json:"audit,omitempty"`
 }
 
-func (h *header) stored() *header { return h }
+func (h *header) storedHeader() *header { return h }
 
 // versioned is implemented by every stored struct, through its embedded header.
-type versioned interface{ stored() *header }
+type versioned interface{ storedHeader() *header }
 
 // Settings are the settings of the mount.
 type Settings struct {
@@ -231,8 +231,8 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.Username = e.Standby.Username
 	integration.PasswordSet = e.Standby.PasswordSetTime
 	integration.BecameCurrent, integration.Disabled = e.Standby.PasswordSetTime, false
-	integration.Rotation.Standby, integration.Rotation.Kept = true, e.Standby.Kept()
-	integration.Rotation.KeptUntil, _ = e.Standby.keptUntil()
+	integration.Rotation.Standby, integration.Rotation.Candidates = true, e.Standby.CandidateCount()
+	integration.Rotation.CandidatesUntil, _ = e.Standby.candidatesUntil()
 	integration.Rotation.LoggedIn, integration.Rotation.Previous = e.Standby.LoggedIn, e.Standby.Previous != ""
 	return integration
 }
@@ -254,8 +254,8 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 		passwords = *e.Standby
 	}
 	state := e.Rotation.state(passwords)
-	state.Method, state.Pair, state.Kept = e.Method(), e.Standby != nil, e.Kept()
-	state.KeptUntil, _ = e.keptUntil()
+	state.Method, state.Pair, state.Candidates = e.Method(), e.Standby != nil, e.CandidateCount()
+	state.CandidatesUntil, _ = e.candidatesUntil()
 	state.LoggedIn, state.Previous = e.LoggedIn, e.Previous != ""
 	return state
 }
@@ -305,7 +305,7 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 		// Omit the decoder's error, which may quote a secret.
 		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
 	}
-	if found := target.stored().StorageVersion; found > storageVersion {
+	if found := target.storedHeader().StorageVersion; found > storageVersion {
 		return false, fmt.Errorf("read %s from storage: "+
 			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
 			kind(key), found, storageVersion)
@@ -322,9 +322,9 @@ func (d disk) write(ctx context.Context, key string, value versioned) error {
 }
 
 func (d disk) put(ctx context.Context, key string, value versioned) error {
-	value.stored().StorageVersion = passwordVersion
+	value.storedHeader().StorageVersion = passwordVersion
 	if later, is := value.(interface{ minVersion() int }); is {
-		value.stored().StorageVersion = later.minVersion()
+		value.storedHeader().StorageVersion = later.minVersion()
 	}
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {

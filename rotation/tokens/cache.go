@@ -85,7 +85,7 @@ func slotOf[K comparable, V any](m *map[K]*V, key K) *V {
 	return value
 }
 
-func (t *userTokens) of(owner tokenOwner) *cachedToken {
+func (t *userTokens) entryFor(owner tokenOwner) *cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return slotOf(&t.byUser, owner)

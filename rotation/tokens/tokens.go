@@ -55,7 +55,7 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 			return oracle.UserToken{}, err
 		}
 		owner := ownerOf(signer, entry)
-		cached := m.tokens.of(owner)
+		cached := m.tokens.entryFor(owner)
 		if known := m.tokens.peek(cached); known.serves(atLeast) {
 			return known.token, nil
 		}
@@ -185,7 +185,7 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	if !found {
 		return
 	}
-	cached := m.tokens.of(ownerOf(signer, entry))
+	cached := m.tokens.entryFor(ownerOf(signer, entry))
 	m.tokens.set(cached, func(k *cachedToken) {
 		if k.token.Token.Equal(refused.Token) {
 			k.token = oracle.UserToken{}
@@ -239,7 +239,7 @@ func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 	if !found {
 		return oracle.UserToken{}
 	}
-	return m.tokens.peek(m.tokens.of(ownerOf(signer, entry))).token
+	return m.tokens.peek(m.tokens.entryFor(ownerOf(signer, entry))).token
 }
 
 // LastRequest returns the identity domain's refusal of the user's last token request, and its time. If there was none, it returns the
@@ -249,7 +249,7 @@ func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenErro
 	if !found {
 		return NoTokenError{}, time.Time{}
 	}
-	known := m.tokens.peek(m.tokens.of(ownerOf(signer, entry)))
+	known := m.tokens.peek(m.tokens.entryFor(ownerOf(signer, entry)))
 	if errors.As(known.err, &refusal) && refusal.Refusal != oracle.NotRefused {
 		return refusal, known.failed
 	}

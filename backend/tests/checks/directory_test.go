@@ -184,7 +184,7 @@ func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 func TestLookupMayRetryRefusedSecret(t *testing.T) {
 	t.Parallel()
 	run(t, fusion, func(t *testing.T, f *fixture) {
-		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { *l = l.Rejected(l.LoggedIn, time.Now()) })
+		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { *l = l.Rejected(l.AcceptedPassword, time.Now()) })
 		f.Check()
 		if n := f.passwordsSent(mounttest.AdminUser); n != 1 {
 			t.Errorf("the secret was sent %d times, want 1", n)

@@ -105,7 +105,7 @@ func (s *snapshot) play(t *testing.T, act func(*trial)) {
 	})
 }
 
-// configure writes the configuration, a directory if the way needs one, and the integration gl.
+// configure writes the configuration, a directory if the rotation method needs one, and the integration gl.
 func (tr *trial) configure() {
 	tr.T.Helper()
 	tr.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})

@@ -155,7 +155,7 @@ func TestCheckIsRescheduledWhenOnlyLedgerWasStored(t *testing.T) {
 	})
 }
 
-func TestAcceptedLoginOfRefusedWriteEndsHold(t *testing.T) {
+func TestHoldEndsIfLoginWorksButWriteFails(t *testing.T) {
 	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)

@@ -186,7 +186,7 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 	})
 }
 
-// Changes that time caused while no process ran are recorded with the dates on which they happened.
+// An expiry while Vault was down is recorded with its real date.
 func TestHistoryCatchesUpAfterDowntime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {

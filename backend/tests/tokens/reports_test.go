@@ -27,7 +27,7 @@ func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
 }
 
 // A reader that has tested the password for the engine has used the fourth login, so the engine must not log in.
-func TestReportedTestReplacesTheCheck(t *testing.T) {
+func TestClientLoginCountsAsCheck(t *testing.T) {
 	t.Parallel()
 	want := map[string]any{"state": "rejected", "severity": "critical", "held": true}
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
