@@ -54,6 +54,7 @@
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
 //	a reason                          a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
 //	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
+//	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the password's rules
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
 //	when a login is allowed           guard.go; unlock_lag.go for the time after a lock
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
@@ -64,8 +65,8 @@
 //	restores and copies               ownership.go
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
-//	which passwords are kept          passwords.go and credential.go
-//	token access                      token.go (records), token_verdict.go, token_guard.go (when to check), reason_token.go
+//	candidates, old passwords         passwords.go and credential.go
+//	token access                      token.go (records), token_guard.go (when to check), reason_token.go
 //	the end of password logins        passwords_ended.go
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them

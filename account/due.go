@@ -194,3 +194,12 @@ const (
 	ActionRotate Action = "rotate" // start or resume a rotation
 	ActionSkip   Action = "skip"
 )
+
+// rotatesBeforeExpiry reports whether a scheduled rotation lies between now and the password's expiry, and the last one did not fail.
+func (s Snapshot) rotatesBeforeExpiry(now time.Time) bool {
+	next := s.NextRotation(now)
+	return next.After(now) && next.Before(s.Expiry()) && s.Integration.Rotation.Error == NoFailure
+}
+
+// rotationStopped reports whether the engine has given up scheduled rotations after many failures.
+func (s Snapshot) rotationStopped() bool { return s.rotates() && s.Integration.Rotation.Retry.Stopped }

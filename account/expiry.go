@@ -147,3 +147,13 @@ func ClientCheckAt(h Health, l Ledger, p Policy, modified time.Time) time.Time {
 	}
 	return slices.MaxFunc([]time.Time{h.LastSuccess, h.Checked, l.modified(), modified}, time.Time.Compare).Add(Day)
 }
+
+// DaysUntil returns the number of 24-hour days until expiry, rounded down. It is negative as soon as expiry has passed.
+func DaysUntil(expiry, now time.Time) int {
+	left := expiry.Sub(now)
+	days := int(left / Day)
+	if left < 0 && left%Day != 0 {
+		days--
+	}
+	return days
+}

@@ -27,6 +27,14 @@ import "time"
 //  12. No login is allowed after maxInARow consecutive refused or unanswered logins by any initiator, unless a directory
 //     counted them and shows how many attempts are left. The block ends with an accepted login, a directory's report, or an
 //     operator's statement that Oracle's count is 0 again.
+// 13. Applications report their own failed logins; see reader_report.go. Unless a directory counted a refusal, the engine adds the
+//     highest such count to the charges. If the sum reaches maxInARow, a hold has no end time, and unanswered logins are not
+//     repeated. Above maxInARow, not even a rotation logs in before an unlock or a release. Operators may still log in.
+// 14. A refused test that an application reports is a charge on the engine's budget, and starts a hold.
+// 15. A fresh token is a charge too, which stays only if the pod refuses it. It counts towards maxInARow, but uses no budget and starts
+//     no hold. An accepted token clears the charges of tokens, but not those of passwords.
+// 16. No hold stops a token. Rule 1 does, and so do a directory that shows one attempt left, and maxInARow failures since the last
+//     accepted token; see AllowToken.
 
 // maxInFlight exceeds the timeout of any login, so a login deadline more than maxInFlight away must come from a wrong clock.
 const maxInFlight = 2 * time.Minute

@@ -11,7 +11,7 @@ func tokenReasons() []reasonRow {
 	return []reasonRow{
 		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.passwordsEnded},
 		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t messageInput) diagnosis {
-			token := inputFor(t.Snapshot, judgeToken(t.Snapshot, t.now).classified(), t.now)
+			token := inputFor(t.Snapshot, judgeToken(t.Snapshot, t.now), t.now)
 			return token.ofReason().after("The login works by password, but not by token.")
 		}},
 		{ReasonPasswordTrouble, StateOK, SeverityWarning, messageInput.unusedPassword},
@@ -49,7 +49,7 @@ func (t messageInput) signer() signerInput {
 
 // unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
 func (t messageInput) unusedPassword() diagnosis {
-	v := passwordVerdict(t.Snapshot, t.now)
+	v := judgePassword(t.Snapshot, t.now)
 	v.Expiry = t.Expiry()
 	return inputFor(t.Snapshot, v, t.now).ofReason().
 		after("Tokens work, but the password does not; nobody has read it in the last 35 days.").

@@ -89,6 +89,12 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 	return clock.Earlier(sent.Add(confirmTime), r.Deadline) // a lost answer moves the deadline to the time of the loss
 }
 
+// unconfirmed reports whether the outcome of a single account's password change has been unknown for confirmTime.
+func (r RotationStatus) unconfirmed(now time.Time) bool {
+	from := r.unconfirmedFrom()
+	return !from.IsZero() && !now.Before(from)
+}
+
 // Subject returns the key that links a login's result to the stored password.
 func (i Integration) Subject() Subject {
 	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}

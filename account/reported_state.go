@@ -10,8 +10,18 @@ import (
 // such as a password's expiry, each at the time it occurred. The result thus does not depend on when StateAt is called.
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	reported := walk(s, now, func(ReportedState, time.Time) {})
-	verdict := judge(s, now)
-	return reported.moved(verdict, s.factsModified(now)), verdict.withStorage(s)
+	verdict := judgeForHistory(s, now)
+	reported = reported.moved(verdict, s.factsModified(now))
+	if s.StorageFailing {
+		verdict = judge(s, now)
+	}
+	return reported, verdict
+}
+
+// judgeForHistory is like judge, but ignores a failing storage, because the history cannot be written then either.
+func judgeForHistory(s Snapshot, now time.Time) Verdict {
+	s.StorageFailing = false
+	return judge(s, now)
 }
 
 // factsModified returns when the settings or ledgers last changed, capped at now.
@@ -43,7 +53,7 @@ func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)
 	reported := s.Current().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
 		at := reported.ChangesAt
-		reported = reported.moved(judge(s, at), at)
+		reported = reported.moved(judgeForHistory(s, at), at)
 		note(reported, at)
 	}
 	return reported
@@ -52,12 +62,12 @@ func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)
 // StateAfter returns the reported state when the first snapshot is replaced by the second at the given time.
 func StateAfter(before, after Snapshot, now time.Time) ReportedState {
 	reported, _ := StateAt(before, now)
-	return reported.moved(judge(after, now), now)
+	return reported.moved(judgeForHistory(after, now), now)
 }
 
 // FirstState returns the reported state of a new integration.
 func FirstState(s Snapshot, now time.Time) ReportedState {
-	return ReportedState{}.moved(judge(s, now), now)
+	return ReportedState{}.moved(judgeForHistory(s, now), now)
 }
 
 // Counted returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
@@ -80,4 +90,36 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 	}
 	r.ChangesAt = v.ChangesAt
 	return r
+}
+
+// changesAt returns the next time at which the verdict may change without a check or write, or zero.
+func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
+	// InFlightUntil is included because a login left pending by a crash starts to count as unanswered at that time.
+	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom}
+	if s.Standby != nil {
+		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
+	}
+	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
+	instants = append(instants, s.tokenChangesAt()...)
+	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
+		instants = append(instants, s.NextRotation(now)) // an expiry counts as prevented only until then
+	}
+	if s.Access() == AccessBoth && v.Severity != SeverityOK {
+		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
+	}
+	var first time.Time
+	for _, at := range instants {
+		if at.After(now) && (first.IsZero() || at.Before(first)) {
+			first = at
+		}
+	}
+	return first
+}
+
+// tokenChangesAt returns the times at which the token verdict changes without a check.
+func (s Snapshot) tokenChangesAt() []time.Time {
+	if s.Token == nil {
+		return nil
+	}
+	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds()}
 }

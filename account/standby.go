@@ -2,9 +2,22 @@ package account
 
 import (
 	"slices"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
+
+// standbyInTrouble reports whether a pair's standby has a problem that stops the next rotation.
+func (s Snapshot) standbyInTrouble(now time.Time) bool {
+	if s.Standby == nil {
+		return false
+	}
+	if s.Standby.expired(now) && !s.beginsAt(now).IsZero() {
+		return false // a scheduled rotation will replace the standby's expired password
+	}
+	standby := judge(*s.Standby, now)
+	return standby.critical() || standby.Reason == ReasonLoginsHeld || len(s.StandbyLacks()) > 0
+}
 
 // StandbyLacks returns the standby's findings for the modules that applications would lose, or whose rows they would lose, with the next
 // rotation.

@@ -1,0 +1,184 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// A rule looks for one condition of an account. It returns the verdict for that condition and reports whether the condition holds.
+// The order of the rules is in verdict.go.
+type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
+
+func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
+	return Verdict{Reason: ReasonUnresolved, Confidence: Confirmed},
+		s.Integration.Rotation.Phase == PhaseUnresolved
+}
+
+// passwordsEnded returns a verdict if Oracle seems to have turned off password logins. If tokens fail too, it returns their verdict.
+func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
+	if !s.PasswordLoginsEnded() {
+		return Verdict{}, false
+	}
+	if token := judgeToken(s, now); token.critical() {
+		return token, true
+	}
+	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
+}
+
+// observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
+func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
+	status, fresh := s.Ledger.Evidence()
+	if !fresh {
+		return Verdict{}, false
+	}
+	said := Verdict{Confidence: Confirmed}
+	switch {
+	case status.Locked == oracle.Yes:
+		said.Reason = ReasonLocked
+	case status.Active == oracle.No:
+		said.Reason = ReasonInactive
+	case status.MustChange == oracle.Yes:
+		said.Reason = ReasonMustChange
+	case status.Expired == oracle.Yes:
+		said.Reason = ReasonExpired
+	default:
+		return Verdict{}, false
+	}
+	return said, true
+}
+
+// loginRefused returns a verdict after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
+// and a locked or disabled account, so without a directory only the password's age suggests a cause.
+func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	waits := !s.Ledger.Lifted.IsZero() && !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
+	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
+	switch {
+	case r.Login != LoginRefused && waits: // no login was refused yet, but the next one would be
+		refused.Reason, refused.Confidence = ReasonUnlockedWaiting, Inferred
+		return refused, true
+	case r.Login != LoginRefused:
+		return Verdict{}, false
+	}
+	if s.refusalOnlyReported() {
+		refused.Confidence = Inferred
+	}
+	status, fresh := s.Ledger.Evidence()
+	expiry := s.Expiry()
+	switch {
+	case waits:
+		refused.Reason = ReasonUnlockedWaiting
+	case fresh && status.Found == oracle.No:
+		refused.Reason = ReasonNoSuchUser
+	case fresh && s.setElsewhere():
+		refused.Reason, refused.Confidence = ReasonSetElsewhere, Inferred
+	case fresh && blamesPassword(status):
+		refused.Reason, refused.Confidence = ReasonWrongPassword, Inferred
+	case fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // the directory rules out expiry
+	case !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge():
+		refused.Reason, refused.Confidence = ReasonRefusedPastAge, Inferred
+	}
+	return refused, true
+}
+
+// blamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
+func blamesPassword(v oracle.UserStatus) bool {
+	return v.LoginAttempts != nil && *v.LoginAttempts > 0 && v.Found == oracle.Yes && v.Active == oracle.Yes &&
+		v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
+}
+
+// unverifiedRotation returns a verdict while no login has verified a rotation's new password. The verdict is critical if applications read
+// a password that was replaced or refused, or if the pod does not answer.
+func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool) {
+	r := s.Integration.Rotation
+	v := Verdict{Reason: ReasonUnverified, Confidence: Inferred}
+	switch {
+	case r.Pair:
+		_, unreachable := couldNotAsk(s, record, now)
+		return v, r.Phase == PhaseUnverified && !unreachable
+	case r.Phase == PhaseSent && r.Wait.Failures > 0:
+		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
+	}
+	v.Raised = !r.Served || r.Refusals > 0 || r.Wait.Failures >= s.Policy.FailureThreshold
+	return v, r.Phase == PhaseUnverified
+}
+
+// couldNotAsk reports the pod as unreachable after failure_threshold failures, or at once if retrying cannot help.
+func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	unreachable := Verdict{Confidence: Confirmed}
+	switch {
+	case !s.HostAllowed:
+		unreachable.Reason = ReasonHostNotAllowed
+	case s.Ledger.spentUnanswered(s.Policy, now):
+		unreachable.Reason = ReasonLoginUnanswered
+	case r.Cause == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
+		return Verdict{}, false
+	case r.unreachable(s.Policy):
+		unreachable.Reason = r.Cause
+	default:
+		return Verdict{}, false
+	}
+	return unreachable, true
+}
+
+// unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
+func (r Record) unreachable(p Policy) bool {
+	return r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Cause == ReasonBlocked || r.Failures >= p.FailureThreshold)
+}
+
+func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	if r.Login != LoginAccepted {
+		return Verdict{}, false
+	}
+	limited := Verdict{Confidence: Confirmed}
+	forbidden := countResults(r, oracle.NoPrivilege)
+	switch {
+	case forbidden > 0 && forbidden == len(r.Modules):
+		limited.Reason = ReasonAllModulesForbidden
+	case forbidden > 0:
+		limited.Reason = ReasonModuleForbidden
+	case countResults(r, oracle.Missing) > 0:
+		limited.Reason = ReasonModuleMissing
+	case countResults(r, oracle.ModuleInError) > 0:
+		limited.Reason = ReasonModuleError
+	default:
+		return Verdict{}, false
+	}
+	return limited, true
+}
+
+func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	expiry := s.Expiry()
+	if r.Login != LoginAccepted || len(r.Modules) == 0 || expiry.IsZero() || now.Before(s.WarnFrom()) {
+		return Verdict{}, false
+	}
+	if now.Before(expiry) {
+		return Verdict{Reason: ReasonExpiring, Confidence: Inferred}, true
+	}
+	if s.outlivesMaxAge() {
+		return Verdict{Reason: ReasonPastMaxAge, Confidence: Inferred}, true
+	}
+	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
+}
+
+// loggedIn is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
+func loggedIn(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	if r.Login != LoginAccepted || len(r.Modules) == 0 || len(accessibleModules(r.Modules)) < len(r.Modules) {
+		return Verdict{}, false
+	}
+	verdict := Verdict{Reason: ReasonLoggedIn, Confidence: Confirmed}
+	if countResults(r, oracle.Empty) == len(r.Modules) {
+		verdict.Reason = ReasonNoRows
+	}
+	return verdict, true
+}
+
+func countResults(r Record, result oracle.ModuleResult) int {
+	n := 0
+	for _, finding := range r.Modules {
+		if finding.Result == result {
+			n++
+		}
+	}
+	return n
+}
