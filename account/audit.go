@@ -108,10 +108,11 @@ func (p Policy) Limits(name string) PasswordFacts {
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
 	from, to := before.Progress.InPhase(), after.Progress.InPhase()
 	username = before.Rotating().Username
+	noteworthy := failed || from != to // a step that merely stays in its phase is no event
 	switch ended := before.Progress.open() && to == PhaseIdle; {
-	case to == PhaseUnresolved && (failed || from != to):
+	case to == PhaseUnresolved && noteworthy:
 		return ResultUnresolved, username
-	case to == PhaseUnverified && (failed || from != to || after.Progress.Served != before.Progress.Served):
+	case to == PhaseUnverified && (noteworthy || after.Progress.Served != before.Progress.Served):
 		return ResultUnverified, username
 	case failed || ended && after.LastError != NoFailure:
 		return ResultFailed, username

@@ -60,7 +60,9 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 
 // withoutContradicted drops an accepted login from the record if the directory has since shown a problem or another password.
 func (r Record) withoutContradicted(l Ledger) Record {
-	if status, fresh := l.Evidence(); fresh && r.Login == LoginAccepted && (hasProblem(status) || l.dateChanged(status)) {
+	status, fresh := l.Evidence()
+	contradicted := fresh && (hasProblem(status) || l.dateChanged(status))
+	if r.Login == LoginAccepted && contradicted {
 		r.Login, r.Modules = LoginNever, nil
 	}
 	return r

@@ -35,7 +35,8 @@ func ChecklistOf(s Snapshot) Checklist {
 	case LoginNever:
 	}
 	list.fromDirectory(s)
-	if r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpected || r.Cause == ReasonTLSFailure) {
+	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpected || r.Cause == ReasonTLSFailure
+	if r.Failures > 0 && wrongServer {
 		list.BaseURLConfirmed = Fail
 	}
 	return list

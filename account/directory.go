@@ -67,9 +67,9 @@ func (d Directory) Permits(username, serverURL string) error {
 	if !matchesAny(d.AllowedUsernames, username) {
 		return ErrUserNotAllowed
 	}
-	served := d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) == oracle.Host(d.URL) ||
-		d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL)
-	if !served {
+	ownPod := d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) == oracle.Host(d.URL)
+	listedPod := d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL)
+	if !ownPod && !listedPod {
 		return ErrHostNotServed
 	}
 	return nil
@@ -154,7 +154,8 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	if next.State != h.State {
 		next.Since = now
 	}
-	worth = next.State != h.State || next.Detail != h.Detail || next.LastSuccess.Sub(h.LastSuccess) >= directoryHealthInterval || now.Before(h.LastSuccess)
+	outdated := next.LastSuccess.Sub(h.LastSuccess) >= directoryHealthInterval || now.Before(h.LastSuccess)
+	worth = next.State != h.State || next.Detail != h.Detail || outdated
 	return next, worth
 }
 

@@ -25,7 +25,8 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if candidate := s.candidateDueAt(now); !candidate.IsZero() && (check.IsZero() || candidate.Before(check)) {
 		check = candidate
 	}
-	if !rotate.IsZero() && (check.IsZero() || !rotate.After(check) || !rotate.After(now)) {
+	checkFirst := !check.IsZero() && rotate.After(check) && rotate.After(now) // a rotation that is due precedes an overdue check
+	if !rotate.IsZero() && !checkFirst {
 		return ActionRotate, rotate
 	}
 	return ActionCheck, check
@@ -59,7 +60,8 @@ func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 // waits until a check finds the account healthy.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
-	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed || len(s.StandbyLacks()) > 0 {
+	loginUnsafe := len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed
+	if next.IsZero() || loginUnsafe || len(s.StandbyLacks()) > 0 {
 		return time.Time{}
 	}
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
@@ -84,7 +86,8 @@ func (s Snapshot) StoredRefused() bool {
 // login with any password, candidateDue returns false.
 func (s Snapshot) candidateDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
-	if r.Candidates == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
+	refusedTwice := len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1
+	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
 	last := charges[len(charges)-1]

@@ -15,13 +15,14 @@ import (
 func (s Snapshot) expired(at time.Time) bool {
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
-	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
+	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
+	return byAge || fresh && status.Expired == oracle.Yes
 }
 
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
-	status, fresh := s.Ledger.Evidence()
-	return s.StoredRefused() || fresh && hasProblem(status) || s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
+	expiredSinceLogin := s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
+	return s.StoredRefused() || s.Ledger.showsProblem() || expiredSinceLogin
 }
 
 // ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
@@ -32,9 +33,11 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	if last, _, _ := target.UserStatus(); status.PasswordSet.IsZero() {
 		status.PasswordSet = last.PasswordSet // a date stays true while the directory does not answer
 	}
-	return s.Integration.Rotation.Method == MethodDirectory && target.expired(now) && status.Active != oracle.No &&
-		target.ownsExpired(status, now) &&
-		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
+	if s.Integration.Rotation.Method != MethodDirectory || !target.expired(now) {
+		return false
+	}
+	verifiable := status.Active != oracle.No && Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
+	return verifiable && target.ownsExpired(status, now)
 }
 
 // ReservingLogin returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
@@ -69,7 +72,11 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	if gap >= life {
 		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", formatDuration(life), formatDuration(gap), advice)
 	}
-	if s.Standby != nil && (2*gap >= life || !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())) {
+	if s.Standby == nil {
+		return ""
+	}
+	expiresFirst := !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())
+	if 2*gap >= life || expiresFirst {
 		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice
 	}
 	return ""

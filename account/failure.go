@@ -58,6 +58,7 @@ func (f Failure) ChangedNothing() bool {
 // Oracle's failure count.
 func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 	passwords := *c.Rotating()
+	resetsCount := by == ByPerson && !l.triedStored()
 	switch {
 	case c.Method == MethodNone:
 		return NoWay
@@ -73,7 +74,7 @@ func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 		return LoginHeldBack
 	case by == ByPerson && c.Method == MethodDirectory:
 		return NoFailure
-	case len(l.Charges) > 0 && !c.ReplacesExpired && (by != ByPerson || l.triedStored()):
+	case len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount:
 		return LoginsCharged
 	case l.observedDenial() != Allowed:
 		return LoginHeldBack

@@ -99,7 +99,8 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 		return l.allowPerson(p, ping, now)
 	}
 	decision := l.allowEngine(p, by, ping, now)
-	if by == BySettling || decision.Denial == Allowed || !l.NewPassword || l.Unable() {
+	triesNewPassword := l.NewPassword && by != BySettling && !l.Unable()
+	if decision.Denial == Allowed || !triesNewPassword {
 		return decision
 	}
 	if l.waitsAfterUnlock(p, now) { // Oracle would refuse even the right password, which would start a hold
@@ -169,8 +170,9 @@ func (l Ledger) releaseMayLock() bool { return l.spentWithReaders() && l.Lifted.
 // spentUnanswered reports whether the engine has no login left, at least partly because logins got no answer. It returns false while a
 // login is still in flight.
 func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {
-	spent := l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget || l.spentWithReaders() && l.refusals() == 0
-	return spent && !now.Before(l.InFlightUntil(now))
+	byEngine := l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget
+	withReaders := l.spentWithReaders() && l.refusals() == 0
+	return (byEngine || withReaders) && !now.Before(l.InFlightUntil(now))
 }
 
 // waitsAfterUnlock reports whether Oracle's API may still refuse logins because of a recently lifted lock.

@@ -101,10 +101,11 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	skip := func(complete bool, format string, args ...any) Reset {
 		return t.result(ResetSkipped, complete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
+	replacedSinceLeaving := !t.Current && t.Ledger.replacedAfter(t.Since)
 	switch {
 	case t.Released:
 		return skip(true, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
-	case !t.Current && t.Ledger.replacedAfter(t.Since) && (t.InUse || t.ReplacedOn != ""):
+	case replacedSinceLeaving && (t.InUse || t.ReplacedOn != ""):
 		return skip(true, "was not reset, because it has got another password since it left this integration")
 	case t.InUse:
 		return skip(t.NeverHeld, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+

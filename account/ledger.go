@@ -269,8 +269,9 @@ func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 
 // Empty reports whether the ledger can be deleted without weakening the account's protection.
 func (l Ledger) Empty() bool {
-	return len(l.Charges) == 0 && len(l.Rejections) == 0 && !l.Ping && !slices.ContainsFunc(l.Replaced, Replacement.byRotation) &&
-		!l.SeenLocked && !l.SeenInactive && l.Lifted.IsZero() // needed to delay the first login after an unlock
+	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.Ping
+	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero()
+	return !hasFailures && !needsUnlockDelay && !slices.ContainsFunc(l.Replaced, Replacement.byRotation)
 }
 
 // InFlightUntil returns the latest time at which a pending or unanswered login could still reach Oracle.

@@ -72,7 +72,8 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 // password_end_date and the integration has no signer.
 func (t messageInput) deadlineNote() string {
 	refused := t.verdict.Reason == ReasonRefused || t.verdict.Reason == ReasonWrongPassword
-	if !refused || t.Token != nil || t.PasswordsEnd.IsZero() || t.now.Before(t.PasswordsEnd) || t.othersLoggedIn() {
+	mayHaveEnded := t.pastPasswordsEnd(t.now) && !t.othersLoggedIn()
+	if !refused || t.Token != nil || !mayHaveEnded {
 		return ""
 	}
 	return fmt.Sprintf("password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, "+

@@ -167,9 +167,11 @@ func DirectoryText(l Ledger) string {
 // this user's logins, so that a wrong password would have raised its failure count.
 func (s Snapshot) pointsToSignOnPolicy() bool {
 	status, fresh := s.Ledger.Evidence()
-	well := status.Active == oracle.Yes && status.Locked == oracle.No && status.Expired == oracle.No && status.MustChange == oracle.No
-	uncounted := s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal && status.LoginAttempts != nil && *status.LoginAttempts <= 0
-	return fresh && well && uncounted && !s.refusalOnlyReported()
+	if !fresh || !knownHealthy(status) || s.refusalOnlyReported() {
+		return false
+	}
+	noFailures := status.LoginAttempts != nil && *status.LoginAttempts <= 0
+	return noFailures && s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal
 }
 
 func foreignFailures(r Record) int {

@@ -220,8 +220,9 @@ func (t messageInput) pastMaxAge() diagnosis {
 // renewedInTime returns d with the way to replace a password that still works.
 func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 	r := t.Integration.Rotation
+	lastFailed := r.Error != NoFailure && r.Retry.Failures > 0
 	switch next := t.beginsAt(t.now); {
-	case r.Error != NoFailure && r.Retry.Failures > 0 && t.canRotate() && !t.Integration.NoAutoRotate:
+	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.retried(d)
 	case !next.IsZero() && next.Before(t.Expiry()):
 		return d.do(fmt.Sprintf("The engine rotates it at %s, so there is nothing to do.", clock.Stamp(next)), "")

@@ -55,12 +55,12 @@ func (l Ledger) ObservedBy(directory string) Ledger {
 // login has failed, or to learn whether the directory's failure count covers this user's logins.
 func (l Ledger) NeedsSecondLookup() bool {
 	status, fresh := l.Evidence()
-	return !fresh || len(l.Charges) > 0 || status.LoginAttempts != nil && !l.DirectorySeesLogins
+	countUnproved := status.LoginAttempts != nil && !l.DirectorySeesLogins
+	return !fresh || len(l.Charges) > 0 || countUnproved
 }
 
-// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, Observed drops the
-// failed logins that exceed the directory's count. It does so only after an unlock, or if the count is 0 and no hold is active. A report of
-// a changed password drops none. If the user was reactivated, the engine may log in again, within LoginFailureBudget.
+// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, Observed may drop
+// the charges that exceed the directory's count. A report of a changed password is no reason to do so.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // a login or write overlapped the lookup, or a login is still in flight
@@ -69,29 +69,31 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
 	counts := attempts != nil && l.DirectorySeesLogins
+	countsAll := counts && (l.DirectoryCountedRefusal || l.refusals() == 0)
 	switch {
 	case s.Status.Locked == oracle.Yes:
 		l.SeenLocked, l.Lifted = true, time.Time{}
-	case s.Status.Locked == oracle.No && l.SeenLocked && l.triedAfterLock(p):
+	case s.Status.Locked != oracle.No: // the directory does not say
+	case l.SeenLocked && l.triedAfterLock(p): // the lock ended by time, and its one retry has failed already
 		l.SeenLocked = false
 		if counts && l.DirectoryCountedRefusal {
 			l.Charges = newest(l.Charges, *attempts)
 		} else if counts { // the directory's count may omit the engine's failed logins, so keep all since the lock ended
 			l.Charges = newest(l.Charges, max(*attempts, l.chargesSince(l.lockEnds())))
 		}
-	case s.Status.Locked == oracle.No && l.SeenLocked:
+	case l.SeenLocked: // unlocked, so one login follows after UnlockDelay
 		l.SeenLocked, l.Lifted, l.Rejections = false, now, nil
 		if counts {
 			l.Charges = newest(l.Charges, *attempts)
 		}
-	case s.Status.Locked == oracle.No && counts && *attempts == 0 && !held && (l.DirectoryCountedRefusal || l.refusals() == 0):
+	case countsAll && *attempts == 0 && !held: // Oracle counts none of the charges any more
 		l.Charges = nil
 	}
 	l.DirectoryCountedRefusal = l.DirectoryCountedRefusal && l.refusals() > 0
 	switch {
 	case s.Status.Active == oracle.No:
 		l.SeenInactive, l.Lifted = true, time.Time{}
-	case s.Status.Active == oracle.Yes && l.SeenInactive:
+	case s.Status.Active == oracle.Yes && l.SeenInactive: // reactivated, so the engine may log in again within its budget
 		l.SeenInactive = false
 		if l.Lifted.IsZero() && !l.SeenLocked {
 			l.Lifted = now
@@ -121,8 +123,8 @@ func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginRe
 	counted := before.LoginAttempts != nil && after.LoginAttempts != nil
 	switch login {
 	case oracle.LoginAccepted:
-		l.DirectorySeesLogins = l.DirectorySeesLogins || after.LastLogin.After(before.LastLogin) ||
-			counted && *before.LoginAttempts > 0 && *after.LoginAttempts == 0
+		countReset := counted && *before.LoginAttempts > 0 && *after.LoginAttempts == 0
+		l.DirectorySeesLogins = l.DirectorySeesLogins || after.LastLogin.After(before.LastLogin) || countReset
 	case oracle.LoginRefused:
 		if counted && *after.LoginAttempts > *before.LoginAttempts {
 			l.DirectorySeesLogins, l.DirectoryCountedRefusal = true, true
@@ -190,6 +192,17 @@ func clean(v oracle.UserStatus) bool {
 // hasProblem reports whether v shows a reason for Oracle to refuse a login.
 func hasProblem(v oracle.UserStatus) bool {
 	return v.Found == oracle.No || v.Active == oracle.No || v.Locked == oracle.Yes || v.Expired == oracle.Yes || v.MustChange == oracle.Yes
+}
+
+// showsProblem reports whether the directory's last report is up to date and shows a reason for Oracle to refuse a login.
+func (l Ledger) showsProblem() bool {
+	status, fresh := l.Evidence()
+	return fresh && hasProblem(status)
+}
+
+// knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
+func knownHealthy(v oracle.UserStatus) bool {
+	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
 }
 
 // attemptsLeft returns how many more refused logins would lock the account, allowing for the engine's logins since the lookup. It

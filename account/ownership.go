@@ -35,7 +35,9 @@ func (r Record) interruptedAt(now time.Time) bool {
 // directory's latest report about the account that is rotated, and stored identifies that account's stored password.
 func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored Fingerprint, now time.Time) bool {
 	target := s.rotating()
-	if l := target.Ledger; stored != "" && l.AcceptedPassword == stored && !l.AcceptedPasswordSet.IsZero() && l.AcceptedPasswordSet.Equal(status.PasswordSet) {
+	workedLast := stored != "" && target.Ledger.AcceptedPassword == stored
+	sameDate := !status.PasswordSet.IsZero() && status.PasswordSet.Equal(target.Ledger.AcceptedPasswordSet)
+	if workedLast && sameDate {
 		return true
 	}
 	return (status.Expired == oracle.Yes || target.expired(now)) && target.ownsExpired(status, now)
@@ -67,9 +69,10 @@ func (l Ledger) refusedBefore(what Subject, at time.Time) bool {
 // RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
 // replace. Otherwise it returns "".
 func (s Snapshot) RotationBlocked(now time.Time) string {
-	next := s.NextRotation(now)
-	if next.IsZero() || next.After(now) || !s.rotating().StoredRefused() || s.Integration.Rotation.Method != MethodDirectory ||
-		s.Integration.Rotation.Phase != PhaseIdle || s.ReplacesExpired(now) {
+	r, next := s.Integration.Rotation, s.NextRotation(now)
+	due := r.Phase == PhaseIdle && !next.IsZero() && !next.After(now)
+	blocked := r.Method == MethodDirectory && s.rotating().StoredRefused() && !s.ReplacesExpired(now)
+	if !due || !blocked {
 		return ""
 	}
 	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"

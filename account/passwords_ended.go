@@ -14,15 +14,32 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	}
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
-	token := s.TokenRecord()
-	worked := token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)) ||
-		token.LastSuccess.After(at) // the token worked after the password was refused, even if it fails now
-	past := !s.PasswordsEnd.IsZero() && !token.LastSuccess.Before(s.PasswordsEnd)
-	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) ||
-		s.setElsewhere() || s.othersLoggedIn() {
+	switch {
+	case !refused || !s.tokenWorkedAround(at):
+		return false
+	case s.Ledger.showsProblem(), s.setElsewhere(): // the directory explains the refusal
+		return false
+	case s.othersLoggedIn():
+		return false
+	case s.pastPasswordsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
+		return true
+	case s.Ledger.awaitsRetry(s.Policy):
+		return false
+	case s.own().UserRefused: // tokens failed along with the password, which points to the account
 		return false
 	}
-	return past || !s.own().UserRefused && !s.expired(at)
+	return !s.expired(at)
+}
+
+// tokenWorkedAround reports whether a token worked after the given time, or shortly before it with no refusal since.
+func (s Snapshot) tokenWorkedAround(at time.Time) bool {
+	token := s.TokenRecord()
+	return token.LastSuccess.After(at) || token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry))
+}
+
+// pastPasswordsEnd reports whether password_end_date had been reached at the given time.
+func (s Snapshot) pastPasswordsEnd(at time.Time) bool {
+	return !s.PasswordsEnd.IsZero() && !at.Before(s.PasswordsEnd)
 }
 
 // othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.
@@ -32,11 +49,9 @@ func (s Snapshot) othersLoggedIn() bool {
 	})
 }
 
-// explained reports whether a refused password has an ordinary explanation: a directory shows a problem with the account, or the
-// account was unlocked and the login has yet to be retried. If noRetry is set, an unlock does not count.
-func (l Ledger) explained(noRetry bool) bool {
-	status, fresh := l.Evidence()
-	return fresh && hasProblem(status) || !noRetry && !l.Lifted.IsZero()
+// awaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
+func (l Ledger) awaitsRetry(p Policy) bool {
+	return !l.Lifted.IsZero() && !l.budgetSpent(p) && !l.inARowSpent(time.Time{})
 }
 
 // triedAgainAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the

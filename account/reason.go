@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// State is the overall condition of an integration. If several states apply, the first in the list below is reported.
+// State is the overall condition of an integration. If several apply, verdict.go decides which is reported.
 type State string
 
 // The states, most severe first.

@@ -62,7 +62,7 @@ func (t messageInput) passwordsEnded() diagnosis {
 	cause := fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works, so ",
 		t.Integration.Username, refusedOn(t.Snapshot, t.record))
 	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
-	if !t.PasswordsEnd.IsZero() && !t.now.Before(t.PasswordsEnd) || t.newPasswordRefused() {
+	if t.pastPasswordsEnd(t.now) || t.newPasswordRefused() {
 		d = t.orRotated(because(cause+"Oracle has probably ended password logins here.").
 			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
 			note(orRun("If other users still log in by password, which shows that only this one has changed", t.target().storeFile())))
@@ -89,8 +89,8 @@ func (s Snapshot) newPasswordRefused() bool {
 // tokenNote returns moveNote if tokens work and Oracle refused even a new password, whatever the apparent cause.
 func (t messageInput) tokenNote() string {
 	v := t.verdict
-	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !t.newPasswordRefused() ||
-		t.TokenRecord().Login != LoginAccepted {
+	otherPasswordProblem := v.critical() && !v.byToken && v.Reason != ReasonPasswordsEnded
+	if !otherPasswordProblem || !t.newPasswordRefused() || t.TokenRecord().Login != LoginAccepted {
 		return ""
 	}
 	return t.moveNote()

@@ -76,7 +76,8 @@ func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	since := now.Add(-p.OperatorLoginWindow)
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {
-		return c.State != ChargePending && (c.Token || c.By == ByPerson && !c.Time.After(since))
+		outsideBudgets := c.Token || c.By == ByPerson && !c.Time.After(since)
+		return c.State != ChargePending && outsideBudgets
 	})
 	l.Rejections = slices.DeleteFunc(slices.Clone(l.Rejections), func(r Rejection) bool { return !r.Time.After(since) })
 	return l

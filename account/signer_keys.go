@@ -131,7 +131,7 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		}
 	case s.Stale(next, now): // the next key's certificate was not imported in time
 		first(MakeKey, time.Time{})
-	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()):
+	case s.canImport() && (!next.Imported || !next.Tried.IsZero()):
 		// Import again after a failed key test, in case the certificate was removed from the domain.
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
@@ -217,6 +217,9 @@ func afterTry(tried, now time.Time) time.Time {
 	return tried.Add(keyRetry)
 }
 
+// canImport reports whether the engine can add a certificate to the identity domain by itself.
+func (s Signer) canImport() bool { return s.Directory != "" && s.Configured() && !s.domainFull() }
+
 // Promoted returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
 func (s Signer) Promoted(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
@@ -267,7 +270,8 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 	if next.State != h.State || h.Since.After(now) {
 		next.Since = now
 	}
-	worth = next.State != h.State || next.Refusal != h.Refusal || next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
+	outdated := next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
+	worth = next.State != h.State || next.Refusal != h.Refusal || outdated
 	return next, worth || h.NeedsUser || next.Throttled != h.Throttled
 }
 

@@ -32,7 +32,7 @@ func (s Snapshot) StandbyLacks() []oracle.Finding {
 // nothing to lose.
 func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	record := s.Current()
-	if status, fresh := s.Ledger.Evidence(); record.Login == LoginRefused || fresh && hasProblem(status) {
+	if record.Login == LoginRefused || s.Ledger.showsProblem() {
 		return nil
 	}
 	current := map[oracle.Module]oracle.ModuleResult{}

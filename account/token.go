@@ -66,7 +66,8 @@ func (s Snapshot) TokenRecord() Record {
 // signerRecovered reports whether the last check failed to get a token and the signer has started working since.
 func (s Snapshot) signerRecovered() bool {
 	r, health := s.Token.Record, s.Token.Signer.Health
-	return (r.AtDomain || r.Cause == ReasonTokenDenied) && health.State == SignerOK && health.Since.After(r.LastCheck)
+	gotNoToken := r.AtDomain || r.Cause == ReasonTokenDenied
+	return gotNoToken && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
 // tokenRecordOver returns the record of a token-only integration. The results come from the token checks. The schedule and the

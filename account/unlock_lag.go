@@ -80,7 +80,8 @@ func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) L
 func (l Ledger) refusedAfterRelease(p Policy) bool {
 	last := l.storedRefusal()
 	return l.LagsOn || slices.ContainsFunc(l.Charges, func(c Charge) bool {
-		return c.By == ByPerson && c.State == ChargeRefused && !c.Other && !last.Before(c.Time.Add(p.UnlockDelay))
+		refusedRelease := c.By == ByPerson && c.State == ChargeRefused && !c.Other
+		return refusedRelease && !last.Before(c.Time.Add(p.UnlockDelay))
 	})
 }
 

@@ -51,7 +51,8 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 // loginRefused returns a verdict after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
 // and a locked or disabled account, so without a directory only the password's age suggests a cause.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	waits := !s.Ledger.Lifted.IsZero() && !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
+	loginLeft := !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
+	waits := !s.Ledger.Lifted.IsZero() && loginLeft
 	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
 	switch {
 	case r.Login != LoginRefused && waits: // no login was refused yet, but the next one would be
@@ -83,8 +84,8 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // blamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
 func blamesPassword(v oracle.UserStatus) bool {
-	return v.LoginAttempts != nil && *v.LoginAttempts > 0 && v.Found == oracle.Yes && v.Active == oracle.Yes &&
-		v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
+	counted := v.LoginAttempts != nil && *v.LoginAttempts > 0
+	return counted && v.Found == oracle.Yes && knownHealthy(v)
 }
 
 // unverifiedRotation returns a verdict while no login has verified a rotation's new password. The verdict is critical if applications read
@@ -123,7 +124,8 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
 func (r Record) unreachable(p Policy) bool {
-	return r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Cause == ReasonBlocked || r.Failures >= p.FailureThreshold)
+	permanent := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonBlocked
+	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
 }
 
 func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
@@ -149,7 +151,8 @@ func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 
 func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	expiry := s.Expiry()
-	if r.Login != LoginAccepted || len(r.Modules) == 0 || expiry.IsZero() || now.Before(s.WarnFrom()) {
+	verified := r.Login == LoginAccepted && len(r.Modules) > 0
+	if !verified || expiry.IsZero() || now.Before(s.WarnFrom()) {
 		return Verdict{}, false
 	}
 	if now.Before(expiry) {

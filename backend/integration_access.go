@@ -11,8 +11,7 @@ import (
 
 // mergeAccess determines whether the integration uses a password, tokens or both, and which of them need verification.
 func mergeAccess(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
-	value, sent := f["password"]
-	removes := found && sent && value == nil && !old.NoPassword
+	removes := found && clearsPassword(f) && !old.NoPassword
 	switch {
 	case m.Entry.Signer == "" && (m.Entry.NoPassword || removes):
 		return usererror.New(usererror.PasswordNeeded, "an integration needs a password or a signer: send one of them")
@@ -39,6 +38,12 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 	m.TokenVerification = m.Entry.Signer != "" &&
 		(!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert || m.NewProbes)
 	return nil
+}
+
+// clearsPassword reports whether the request sends password=null.
+func clearsPassword(f fields) bool {
+	value, sent := f["password"]
+	return sent && value == nil
 }
 
 // mergeFormerUsers remembers the users that leave the integration, and applies forget_former_users.

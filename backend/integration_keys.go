@@ -14,6 +14,11 @@ func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) boo
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
+// changesLogin reports whether the write changes a password, or who receives it.
+func changesLogin(m *rotation.IntegrationChange, old store.IntegrationEntry) bool {
+	return m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert
+}
+
 // carryPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
 // the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
 func carryPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
@@ -30,7 +35,7 @@ func carryPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, n
 		carried := store.CarryPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
 		m.Entry.Standby = &carried
 	}
-	if otherAccount(m, old) || !trusted || m.NewPassword || m.NewStandby {
+	if changesLogin(m, old) {
 		m.Entry.Rotation.Revision++
 		m.Entry.Rotation.Retry = account.Retry{}
 		m.Entry.Rotation.LastError = account.NoFailure
@@ -47,8 +52,9 @@ func checkPhase(name string, m *rotation.IntegrationChange, old store.Integratio
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil
 	}
-	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
-		m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
+	changesMethod := m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged
+	changesPairing := (m.Entry.Standby == nil) != (old.Standby == nil)
+	if changesLogin(m, old) || changesMethod || changesPairing {
 		return errRotationOpen(name, old.Rotation.Phase())
 	}
 	if m.Verification {
@@ -69,13 +75,15 @@ func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f f
 	password, passwordSent := f["standby_password"].(string)
 	_, nameTold := f["standby_username"]
 	_, passwordTold := f["standby_password"]
+	nameCleared, passwordCleared := nameTold && name == "", passwordTold && password == ""
+	noStandbyUser := nameCleared || !nameTold && old.Standby == nil
 	switch {
 	case !nameTold && !passwordTold:
 		return checkStandby(m)
-	case name == "" && password == "" && (nameTold || old.Standby == nil):
+	case noStandbyUser && password == "":
 		m.Entry.Standby = nil
 		return nil
-	case passwordTold && password == "" || nameTold && name == "":
+	case nameCleared || passwordCleared:
 		return usererror.BadRequest("standby_username and standby_password belong together: send both, or clear both to end the pair")
 	}
 	standby := store.PasswordsEntry{}

@@ -46,8 +46,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 		return rotation.IntegrationChange{}, err
 	}
 	// If the write removes the password, abandon a stuck rotation. Such a rotation could never finish after Oracle ends password logins.
-	password, sent := f["password"]
-	if phase := old.Rotation.Phase(); sent && password == nil && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
+	if phase := old.Rotation.Phase(); clearsPassword(f) && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
 		old.Rotation.Progress = nil
 		old.Rotation.Revision++
 	}
@@ -105,7 +104,8 @@ func required(f fields, found bool) error {
 	for _, name := range []string{"server_url", "username", "password"} {
 		value, sent := f[name]
 		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess later requires a password or a signer
-		if sent && (value == "" || value == nil && !optional) {
+		empty := value == "" || value == nil && !optional
+		if sent && empty {
 			return usererror.BadRequest("%s is required and must not be empty", name)
 		}
 		if !sent && !found && !optional {
@@ -234,9 +234,9 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	}
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")
-	emptied := (untilSent && m.Entry.PausedUntil.IsZero()) || (reasonSent && m.Entry.PauseReason == "" && !untilSent)
-	if emptied || !m.Entry.PausedUntil.After(now) {
-		if reasonSent && m.Entry.PauseReason != "" && !untilSent {
+	onlyReason := reasonSent && !untilSent
+	if onlyReason && m.Entry.PauseReason == "" || !m.Entry.PausedUntil.After(now) {
+		if onlyReason && m.Entry.PauseReason != "" {
 			return usererror.BadRequest("pause_reason needs paused_until: send both")
 		}
 		m.Entry.PausedUntil, m.Entry.PauseReason = time.Time{}, ""

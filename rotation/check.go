@@ -114,10 +114,12 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	switch {
-	case !found || snapshot.Token == nil || options.By == account.ByPerson && !snapshot.Integration.NoPassword:
+	case !found || snapshot.Token == nil:
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
+	case options.By == account.ByPerson:
+		return true
 	case !options.Scheduled && !snapshot.PasswordLoginsEnded():
 		return true
 	}

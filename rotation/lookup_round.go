@@ -79,7 +79,8 @@ func (r *round) lookUpAccounts(ctx context.Context, name string) (done bool) {
 func (r *round) accountsOf(name string, since time.Time) []account.Snapshot {
 	settings := r.engine.cache.Settings()
 	s, found := r.engine.cache.Snapshot(name)
-	if !found || settings.DisableSweep || settings.LookupEvery() == 0 && r.started.IsZero() {
+	turnedOff := settings.DisableSweep || settings.LookupEvery() == 0 && r.started.IsZero() // the round after a start needs no period
+	if !found || turnedOff {
 		return nil
 	}
 	return s.AccountsToLookUp(since, time.Now())

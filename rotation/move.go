@@ -231,7 +231,9 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 		}
 		left = account.IDOf(user, move.To)
 	}
-	if ledger := w.cache.LedgerOf(left); w.cache.UsesAccount(left) || len(ledger.Charges) == 0 && (moved || ledger.Observation == nil) {
+	ledger := w.cache.LedgerOf(left)
+	nothingToClear := len(ledger.Charges) == 0 && (moved || ledger.Observation == nil)
+	if w.cache.UsesAccount(left) || nothingToClear {
 		return nil
 	}
 	return w.verifier.update(ctx, left, func(l account.Ledger) account.Ledger {

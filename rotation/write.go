@@ -337,16 +337,17 @@ func (w *Writer) replaced(
 		return account.Decision{}, err
 	}
 	at, replaced := ledger.ReplacedOn(fingerprint)
-	if !replaced && old.Own && old.LoggedIn && next.Password == old.Previous && account.IDOf(old.Username, oldURL) == user {
-		at, replaced = old.PasswordSetTime, true
+	previous := next.Password == old.Previous
+	rotated := old.Own && old.LoggedIn && account.IDOf(old.Username, oldURL) == user
+	switch {
+	case replaced:
+		return account.Decision{Denial: account.DenyReplaced, Since: at}, nil
+	case previous && rotated:
+		return account.Decision{Denial: account.DenyReplaced, Since: old.PasswordSetTime}, nil
+	case req.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)):
+		return account.Decision{Denial: account.DenyReplaced}, nil
 	}
-	if !replaced && req.IfRefused && (next.Password == old.Previous || ledger.WorkedEarlier(fingerprint)) {
-		replaced = true
-	}
-	if !replaced {
-		return account.Decision{}, nil
-	}
-	return account.Decision{Denial: account.DenyReplaced, Since: at}, nil
+	return account.Decision{}, nil
 }
 
 // errReplaced returns the error for writing a password that a rotation has replaced. The message says how to store the password anyway.

@@ -16,7 +16,8 @@ import (
 func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
 	stored, _ := w.cache.Snapshot(req.Name)
 	// Removing a password cannot be undone, so verify the token again even if it worked before.
-	tested := m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule()
+	again := m.RemovesPassword && req.Verify && stored.OpenedModule()
+	tested := m.TokenVerification || again
 	if tested {
 		if verified, err = w.verifyToken(ctx, req, m); err != nil {
 			return nil, err
@@ -91,7 +92,10 @@ func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *t
 	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
 	outdated := m.TokenVerification || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.after(snapshot, time.Now())
-	return (verified != nil || !outdated) && !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
+	if outdated && verified == nil {
+		return false
+	}
+	return !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
 }
 
 // after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.

@@ -63,7 +63,8 @@ func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.Integra
 		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
 	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
-	if err != nil && verification != nil && verification.Accepted() && subject != (account.Subject{}) {
+	storedWorks := subject != (account.Subject{}) && verification != nil && verification.Accepted()
+	if err != nil && storedWorks {
 		w.checkSoon(ctx, req.Name, verification.Ledger)
 	}
 	return verification, err

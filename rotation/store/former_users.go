@@ -45,7 +45,8 @@ func (e IntegrationEntry) retired() bool { return e.NoPassword && e.LoginRevisio
 // WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
 	users := old.FormerUsers()
-	if old.ID != "" && (!old.NoPassword || old.retired() && !old.Invalidated && !old.Forgotten) {
+	retiredMayWork := old.retired() && !old.Invalidated && !old.Forgotten
+	if old.ID != "" && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
 	if old.Standby != nil {

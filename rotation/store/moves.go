@@ -133,7 +133,10 @@ func (s *Store) TargetChanges(ctx context.Context, move Move) (changes TargetCha
 	for _, former := range targets {
 		otherCA := former.CA != move.CA()
 		changes.Any = changes.Any || otherCA || former.To != move.To
-		changes.OnlyCA = changes.OnlyCA || otherCA && addsTrust && cmp.Or(former.To, move.To) == move.To
+		sameURL := cmp.Or(former.To, move.To) == move.To
+		if sameURL && otherCA && addsTrust {
+			changes.OnlyCA = true
+		}
 	}
 	return changes, err
 }

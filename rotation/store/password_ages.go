@@ -71,7 +71,8 @@ func currentAges(entry *IntegrationEntry, user *account.Snapshot, verifiedOnly b
 			if progress := entry.Rotation.progress(); user.Standby == nil && !progress.Served && !progress.SetBefore.IsZero() {
 				set, byDirectory = progress.SetBefore, true
 			}
-			if byDirectory && (p.LoggedIn || !verifiedOnly) && !set.After(age.HeldSince) { // a later date may be that of the next password
+			trusted := byDirectory && (p.LoggedIn || !verifiedOnly)
+			if trusted && !set.After(age.HeldSince) { // a later date may be that of the next password
 				age = age.WithDirectoryDate(set)
 			}
 			user = user.Standby

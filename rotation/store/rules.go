@@ -34,7 +34,8 @@ func LostLogin(old, next Entry) (Login, bool) {
 	for before, after := range matchedLogins(old, next) {
 		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
 		generated := before.Own && before.Password != after.Password || before.CandidateCount() > 0
-		if before.SecretField != "client_secret" && (otherUser || from != to && generated) {
+		lost := otherUser || from != to && generated
+		if lost && before.SecretField != "client_secret" {
 			return before, true
 		}
 	}

@@ -69,7 +69,8 @@ func (k cachedToken) valid() bool { return k.token.Left(time.Now()) > 0 }
 func (k cachedToken) serves(atLeast time.Duration) bool {
 	left := k.token.Left(time.Now())
 	enough := left >= atLeast && left > k.token.Expires.Sub(k.received)/refreshDivisor
-	return left > 0 && (enough || time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval)
+	justRequested := time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval
+	return left > 0 && (enough || justRequested)
 }
 
 // slotOf returns the value for key, adding a zero value if there is none. If the map is full, slotOf empties it before adding.

@@ -129,9 +129,10 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 			continue
 		}
 		failures++
-		transient := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout ||
-			answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a truncated body
-		if refusal != oracle.NotRefused || !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
+		outage := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout
+		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a truncated body
+		transient := refusal == oracle.NotRefused && (outage || damaged)
+		if !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
 			return oracle.UserToken{}, NoTokenError{refusal, answer}
 		}
 	}
