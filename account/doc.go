@@ -59,6 +59,7 @@
 //	when a login is allowed           guard.go; unlock_lag.go for the time after a lock
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
+//	what a write must verify          RequireVerifications in rotation/write_verify.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses

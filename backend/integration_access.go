@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// mergeAccess determines whether the integration uses a password, tokens or both, and which of them need verification.
+// mergeAccess determines whether the integration uses a password, tokens or both.
 func mergeAccess(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
 	removes := found && clearsPassword(f) && !old.NoPassword
 	switch {
@@ -29,15 +29,9 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 		m.Entry.SelfManaged = false
 	}
 	if m.Entry.NoPassword {
-		m.Verification = false
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource, m.AgeAssumed = time.Time{}, "", false
 	}
-	if err := mergeProxy(m, old, f); err != nil {
-		return err
-	}
-	m.TokenVerification = m.Entry.Signer != "" &&
-		(!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert || m.NewProbes)
-	return nil
+	return mergeProxy(m, old, f)
 }
 
 // clearsPassword reports whether the request sends password=null.

@@ -2,8 +2,6 @@ package backend
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -74,15 +72,13 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	if err := mergeSelfManaged(&m, old, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	m.NewProbes = !sameModules(m.Entry.Modules, old.Modules) || !maps.Equal(m.Entry.Probes, old.Probes)
-	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert || m.NewProbes
 	if err := mergeAccess(name, &m, old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	m.StandbyVerification = m.Entry.Standby != nil && (m.NewStandby || m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert)
+	m.RequireVerifications(old)
 	if err := checkPhase(name, &m, old); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
@@ -201,11 +197,6 @@ func mergeLine(f fields, name string, target *string, limit int) error {
 		return usererror.BadRequest("%s must have at most %d characters, and no control characters", name, limit)
 	}
 	return nil
-}
-
-// sameModules reports whether a and b contain the same modules in any order.
-func sameModules(a, b []oracle.Module) bool {
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
 func mergeModules(f fields, m *rotation.IntegrationChange) error {

@@ -170,18 +170,20 @@ func (w *Writer) movedIntegration(move store.Move, name string, old store.Integr
 	if !changed {
 		return IntegrationChange{}, errNotOnPod
 	}
-	idle := old.Rotation.Phase() == account.PhaseIdle
-	s, _ := w.cache.Snapshot(name)
-	change := IntegrationChange{
-		Entry: old.Clone(), Moves: true,
-		// A pair rotates its standby, so the current account can be tested meanwhile.
-		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()),
-		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),
-		TokenVerification:   old.Signer != "",
-	}
+	change := IntegrationChange{Entry: old.Clone(), Moves: true}
 	change.Entry.ServerURL = target.URL
 	change.Entry.CACert = target.CACert
 	change.Entry.Rotation = old.Rotation.Moved()
+	change.RequireVerifications(old)
+
+	s, _ := w.cache.Snapshot(name)
+	rotating := old.Rotation.Phase() != account.PhaseIdle
+	if rotating && old.Standby == nil || s.PasswordUnusable(time.Now()) { // a pair rotates only its standby
+		change.Verification = false
+	}
+	if rotating || s.Standby == nil || s.Standby.PasswordUnusable(time.Now()) {
+		change.StandbyVerification = false
+	}
 	return change, nil
 }
 

@@ -39,7 +39,7 @@ type IntegrationChange struct {
 	Entry        store.IntegrationEntry
 	NewPassword  bool // the password differs from the stored one
 	NewStandby   bool // the standby password differs from the stored one
-	NewProbes    bool // the modules or their probes differ from the stored ones
+	newProbes    bool // the modules or their probes differ from the stored ones
 	Verification bool // a check is needed, because a field that affects the login has changed
 	// StandbyVerification is like Verification, for the standby account.
 	StandbyVerification bool

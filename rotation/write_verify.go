@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,6 +21,24 @@ import (
 type verifications struct {
 	current, standby *account.Verification
 	token            *tokenVerification
+}
+
+// RequireVerifications decides what must be verified before m.Entry replaces old, which is zero for a new integration. Callers may then
+// leave out a login that cannot be sent, or add one that an operator asks for.
+func (m *IntegrationChange) RequireVerifications(old store.IntegrationEntry) {
+	next := m.Entry
+	m.newProbes = !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
+	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
+	newRequests := newEndpoint || next.Username != old.Username || m.newProbes
+
+	m.Verification = !next.NoPassword && (m.NewPassword || newRequests)
+	m.StandbyVerification = next.Standby != nil && (m.NewStandby || newEndpoint) // for new probes alone, see probeStandby
+	m.TokenVerification = next.Signer != "" && (next.Signer != old.Signer || newRequests)
+}
+
+// sameModules reports whether a and b contain the same modules in any order.
+func sameModules(a, b []oracle.Module) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
 
 // verifyWrite sends the password logins that a write needs.
@@ -46,7 +66,7 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 		if made.standby, err = w.verifyStandby(ctx, req, m, account.Subject{}); err != nil {
 			return verifications{}, err
 		}
-	} else if m.NewProbes && m.Entry.Standby != nil {
+	} else if m.newProbes && m.Entry.Standby != nil {
 		made.standby, err = w.probeStandby(ctx, req, m)
 	}
 	return made, err
