@@ -56,7 +56,8 @@
 //	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the password's rules
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
-//	when a login is allowed           guard.go; unlock_lag.go for the time after a lock
+//	when a login is allowed           guard.go
+//	whether a lock has ended          Ledger.lockEnded in unlock_lag.go
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
 //	what a write must verify          RequireVerifications in rotation/write_verify.go

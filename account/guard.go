@@ -86,12 +86,11 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
 	}
-	unlocked := l.lockEnds()
 	l = l.at(p, now)
 	if denial := l.observedDenial(); denial != Allowed {
 		return Decision{Denial: denial}
 	}
-	if l.inARowSpent(unlocked) {
+	if l.inARowSpent() {
 		return Decision{Denial: DenyInARow}
 	}
 	ping := l.Ping || l.anyPending()
@@ -139,10 +138,10 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 
 // inARowSpent reports whether maxInARow logins have failed since the last lock ended, so that one more could lock the account. It returns
 // false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
-func (l Ledger) inARowSpent(unlocked time.Time) bool {
+func (l Ledger) inARowSpent() bool {
 	status, fresh := l.Evidence()
 	counted := fresh && l.DirectoryCountedRefusal && status.LoginAttempts != nil && status.Rules.LockAfter != nil
-	return l.chargesSince(unlocked) >= maxInARow && !counted
+	return l.chargesSince(l.lockEnds()) >= maxInARow && !counted
 }
 
 func (l Ledger) chargesSince(at time.Time) int {

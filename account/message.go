@@ -21,6 +21,7 @@ type messageInput struct {
 
 // inputFor returns the facts for a verdict about the password or the token.
 func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
+	s = s.asOf(now)
 	if v.byToken {
 		return messageInput{s, s.TokenRecord(), v, now}
 	}
@@ -167,10 +168,10 @@ func refusedOn(s Snapshot, r Record) string {
 func (t messageInput) unlocked() diagnosis {
 	user := t.Integration.Username
 	status, observed, seen := t.UserStatus()
-	lifted := t.Ledger.at(t.Policy, t.now).Lifted
+	lifted := t.Ledger.Lifted
 	known := fmt.Sprintf("The hold on %s was released on %s", user, clock.Stamp(lifted))
 	switch {
-	case seen && status.Locked == oracle.Yes && !lifted.IsZero():
+	case t.Ledger.lockEnded(t.Policy, t.now), status.Locked == oracle.Yes: // an outdated report keeps its lock
 		known = fmt.Sprintf("By the domain's rules the lock of %s ended on %s, although some domains show it until the next login",
 			user, clock.Stamp(lifted))
 	case seen:

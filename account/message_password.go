@@ -167,7 +167,7 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 		d.step = must + "one more failed login locks it: " + signIn
 	case status.Active == oracle.No:
 		d.step = must + "it is not active: activate or unlock the user first."
-	case l.inARowSpent(l.lockEnds()):
+	case l.inARowSpent():
 		return d.do(must+"its last four logins failed: "+signIn, s.Standby.target().releaseFromZero())
 	}
 	return d

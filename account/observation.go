@@ -19,6 +19,8 @@ type Observation struct {
 	Status            oracle.UserStatus `json:"view"`
 	// PreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
 	PreviousRules bool `json:"rules_kept,omitempty"`
+
+	lockCleared bool // the directory showed a lock, which Ledger.at has cleared from Status; not stored
 }
 
 // Evidence returns the directory's last report about the user, and whether that report is up to date. See Ledger.Revision.

@@ -33,7 +33,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 			return PasswordRefused
 		}
 	}
-	s.Ledger = s.Ledger.at(s.Policy, now)
+	s = s.asOf(now)
 	record := s.Current()
 	if _, unable := observedProblem(s, record, now); unable || record.Login == LoginRefused || s.Ledger.StoredRejected {
 		return PasswordRefused

@@ -51,7 +51,7 @@ func (s Snapshot) othersLoggedIn() bool {
 
 // awaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
 func (l Ledger) awaitsRetry(p Policy) bool {
-	return !l.Lifted.IsZero() && !l.budgetSpent(p) && !l.inARowSpent(time.Time{})
+	return !l.Lifted.IsZero() && !l.budgetSpent(p) && !l.inARowSpent()
 }
 
 // triedAgainAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the

@@ -134,7 +134,7 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 	if s.Ledger.HasFutureTimestamps(now) {
 		return now // check at once, to correct the times written by a clock that was ahead
 	}
-	s.Ledger = s.Ledger.at(s.Policy, now)
+	s = s.asOf(now)
 	due := s.NextSlot(now)
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {

@@ -18,7 +18,10 @@ const longestLock = 24 * time.Hour
 // defines lockoutDuration only for failed logins, and a policy without it has no automatic unlock.
 func (l Ledger) lockEnds() time.Time {
 	status, fresh := l.Evidence()
-	if !fresh || status.Locked != oracle.Yes || status.LockedSince.IsZero() {
+	if !fresh || status.LockedSince.IsZero() {
+		return time.Time{}
+	}
+	if status.Locked != oracle.Yes && !l.Observation.lockCleared {
 		return time.Time{}
 	}
 	if status.LockReason != oracle.LockedByPassword && status.LockReason != oracle.LockReasonNotKnown {
@@ -37,17 +40,31 @@ func (l Ledger) lockEnds() time.Time {
 	return status.LockedSince.Add(lasts + clock.MaxStep) // allow for the domain's clock being behind Vault's
 }
 
-// at returns the ledger as of now: if the account's lock has expired, it clears the lock and the directory's failure count. This
-// is needed because a directory may show an expired lock until the next login. The login budgets are unchanged.
-func (l Ledger) at(p Policy, now time.Time) Ledger {
+// lockEnded reports whether the lock that the directory shows has expired, and no login since suggests otherwise. A directory may show
+// an expired lock until the next login.
+func (l Ledger) lockEnded(p Policy, now time.Time) bool {
 	end := l.lockEnds()
-	if end.IsZero() || now.Before(end) || l.refusedFrom(end.Add(p.UnlockDelay)) {
+	return !end.IsZero() && !now.Before(end) && !l.triedAfterLock(p)
+}
+
+// at returns the ledger as of now. If the lock has ended, it clears the lock and the directory's failure count, but not the charges.
+// lockEnds, lockEnded and Allow give the same answers for the result as for l. The result must not be stored.
+func (l Ledger) at(p Policy, now time.Time) Ledger {
+	if !l.lockEnded(p, now) {
 		return l
 	}
-	lifted := *l.Observation
-	lifted.Status.Locked, lifted.Status.LoginAttempts = oracle.No, nil
-	l.Observation, l.SeenLocked, l.Lifted = &lifted, false, end
+	cleared := *l.Observation
+	cleared.Status.Locked, cleared.Status.LoginAttempts, cleared.lockCleared = oracle.No, nil, true
+	l.Lifted = l.lockEnds()
+	l.Observation, l.SeenLocked = &cleared, false
 	return l
+}
+
+// asOf returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.
+// A rotation or a move does not, because it trusts an unlock only when the directory or a login has shown it.
+func (s Snapshot) asOf(now time.Time) Snapshot {
+	s.Ledger = s.Ledger.at(s.Policy, now)
+	return s
 }
 
 func (l Ledger) refusedFrom(at time.Time) bool {

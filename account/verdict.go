@@ -33,7 +33,7 @@ func Judge(s Snapshot, now time.Time) Verdict {
 
 // judge is like Judge but leaves out the advice, which most callers do not need.
 func judge(s Snapshot, now time.Time) Verdict {
-	s.Ledger = s.Ledger.at(s.Policy, now)
+	s = s.asOf(now)
 	a := assess(s, now)
 	v := a.shown(a.problem())
 	v.Expiry = s.Expiry()
@@ -211,7 +211,7 @@ func (a assessment) expectedInPause(v Verdict) bool {
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
 func TokenVerdict(s Snapshot, now time.Time) Verdict {
-	s.Ledger = s.Ledger.at(s.Policy, now)
+	s = s.asOf(now)
 	v := judgeToken(s, now)
 	v.Advice = inputFor(s, v, now).ofReason().after(failedCheckText(s, s.TokenRecord(), v)).advice()
 	return v
