@@ -181,14 +181,31 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 	return modules
 }
 
-// NeverVerified returns the record for a password stored without a login. The first check waits for the schedule, because the
+// neverVerified returns the record for a password stored without a login. The first check waits for the schedule, because the
 // operator may have wanted to avoid a login now.
-func NeverVerified(s Snapshot, now time.Time) Record {
+func neverVerified(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	return Record{
 		Of: s.Integration.Subject(), Reported: r.Reported,
 		SlotBase: now, SlotKey: s.Policy.ScheduleKey(), Slot: s.Policy.NextSlot(s.Integration.Name, now),
 	}
+}
+
+// StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
+// password is the same as before. A refusal then still holds, and so do the facts that explain it.
+func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.Time) Snapshot {
+	after.Record = neverVerified(after, now)
+	sameAccount := before.Integration.ID == after.Integration.ID && before.Integration.Account() == after.Integration.Account()
+	switch {
+	case newPassword != "": // the write's event needs the mark, which the stored ledger gets only afterwards
+		_, after.Ledger.StoredRejected = after.Ledger.KnowsRejected(newPassword, after.Policy, now)
+		after.Record = after.Current()
+	case sameAccount && before.Refusal().Refused:
+		r, old := &after.Record, before.Current()
+		r.Login, r.LastCheck, r.LastSuccess = old.Login, old.LastCheck, old.LastSuccess
+		r.UserRefused, r.Interrupted = old.UserRefused, old.interruptedAt(now)
+	}
+	return after
 }
 
 // A Verification is the result of a login attempt.

@@ -9,9 +9,11 @@
 //	account, user    a user name on a pod, whichever entry uses it                        ID
 //	directory        a service that looks up a pod's users and sets their passwords       Directory
 //	observation      a directory's report about a user at one time                        Observation
+//	previous rules   a domain's password policy as last read, while it is unreadable      Observation.PreviousRules
 //	ledger           an account's logins that Oracle may count towards a lock             Ledger
 //	charge           one login in the ledger                                              Charge
 //	guard            the rules that decide whether a login may be sent                    Allow
+//	refusal          a 401 for the stored password, with no accepted login since          Snapshot.Refusal
 //	hold             the time after a refusal in which the engine does not log in         HoldOf
 //	ping             a request without a password, to see whether a pod answers           Decision.Ping
 //	verification     a login that tests a password, and its result                        Verification
@@ -29,6 +31,7 @@
 //	method           whether a directory or the user itself sets the password             Method
 //	progress         the state of a running rotation                                      Progress
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
+//	abandon          to end a rotation without changing the stored password               Credential.Abandoned
 //	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, Subject
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
 //	move             an administrator's approval of a pod's new URL or CA                 store.Move
@@ -57,6 +60,7 @@
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the password's rules
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
 //	when a login is allowed           guard.go
+//	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.lockEnded in unlock_lag.go
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations

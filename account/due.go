@@ -75,12 +75,6 @@ func (s Snapshot) rotating() Snapshot {
 	return s
 }
 
-// StoredRefused reports whether Oracle refused the stored password and has not accepted a login since.
-func (s Snapshot) StoredRefused() bool {
-	_, refused := s.Ledger.refusalOf(s.Integration.Subject())
-	return refused
-}
-
 // candidateDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
 // stored password, it may have applied that change late, so the candidate is worth one login even during a hold. After a second refused
 // login with any password, candidateDue returns false.
@@ -90,8 +84,7 @@ func (s Snapshot) candidateDue(now time.Time) bool {
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
-	last := charges[len(charges)-1]
-	return last.State == ChargeRefused && last.For == s.Integration.Subject() && Allow(s.Ledger, s.Policy, BySettling, now).Denial == Allowed
+	return s.refusesStored(charges[len(charges)-1]) && Allow(s.Ledger, s.Policy, BySettling, now).Denial == Allowed
 }
 
 func (s Snapshot) rotates() bool {

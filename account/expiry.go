@@ -22,7 +22,7 @@ func (s Snapshot) expired(at time.Time) bool {
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	expiredSinceLogin := s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
-	return s.StoredRefused() || s.Ledger.showsProblem() || expiredSinceLogin
+	return s.Refusal().Charged || s.Ledger.showsProblem() || expiredSinceLogin
 }
 
 // ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
@@ -43,8 +43,9 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 // ReservingLogin returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
 // replace. Only a few failed logins are allowed, and the rotation needs one attempt to verify the new password.
 func (s Snapshot) ReservingLogin() Snapshot {
-	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
-	if refused && s.rotates() && s.Integration.Rotation.Method == MethodDirectory && s.expired(at) {
+	refusal := s.Refusal()
+	refusedAsExpired := refusal.Charged && s.expired(refusal.last)
+	if refusedAsExpired && s.rotates() && s.Integration.Rotation.Method == MethodDirectory {
 		s.Policy.HoldPeriod = 0
 	}
 	return s

@@ -182,7 +182,7 @@ func (l Ledger) waitsAfterUnlock(p Policy, now time.Time) bool {
 // hold reports whether the engine must still wait after Oracle refused the stored password, and until when (zero means indefinitely).
 // It ignores refusals up to UnlockDelay after the account was unlocked or reactivated, because Oracle's API may not have caught up.
 func (l Ledger) hold(p Policy, now time.Time) (end time.Time, held bool) {
-	last := l.storedRefusal()
+	last := l.holdStart()
 	switch {
 	case last.IsZero() || last.Before(l.Lifted.Add(p.UnlockDelay)):
 		return time.Time{}, false

@@ -132,7 +132,7 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 			add(next, timeKind(at, next), when, ActorEngine, Entity{})
 		})
 		current, _ := StateAt(before, change.At)
-		if reader := before.Ledger.reporterOf(before.Integration.Subject()); reader != nil && before.own().Login != LoginRefused {
+		if reader := before.Refusal().reporter; reader != nil && !before.refusalRecorded() {
 			add(current, EventHold, before.factsModified(change.At), reader.Actor, reader.Entity)
 		} else {
 			add(current, timeKind(at, current), before.factsModified(change.At), ActorEngine, Entity{})

@@ -286,16 +286,6 @@ func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	return end
 }
 
-// refusalOf returns when Oracle last refused this credential. Only refusals since the last accepted login are known.
-func (l Ledger) refusalOf(what Subject) (time.Time, bool) {
-	for _, c := range slices.Backward(l.Charges) {
-		if c.State == ChargeRefused && c.For == what {
-			return c.Time, true
-		}
-	}
-	return time.Time{}, false
-}
-
 // triedStored reports whether any failed or pending login used the stored password.
 func (l Ledger) triedStored() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.Other })
@@ -335,11 +325,13 @@ func (l Ledger) refusals() int {
 	return n
 }
 
-// storedRefusal returns when the stored password was last refused, or zero if it was not refused since the last accepted login.
-func (l Ledger) storedRefusal() time.Time {
+// holdStart returns the time of the last refusal that starts a hold, or zero. A hold belongs to the account, and outlasts the write of
+// another password.
+func (l Ledger) holdStart() time.Time {
 	var last time.Time
 	for _, c := range l.Charges {
-		if c.State == ChargeRefused && (!c.Other || l.StoredRejected) && c.Time.After(last) {
+		wasStored := !c.Other || l.StoredRejected
+		if c.State == ChargeRefused && wasStored && c.Time.After(last) {
 			last = c.Time
 		}
 	}

@@ -154,14 +154,14 @@ func storageFailing(messageInput) diagnosis {
 // refusedOn formats the time when Oracle last refused the password. Later checks that got no usable answer do not change that time.
 // If the engine has not seen the refusal, the text says so.
 func refusedOn(s Snapshot, r Record) string {
-	at, found := s.Ledger.refusalOf(s.Integration.Subject())
+	refusal := s.Refusal()
 	switch {
-	case !found:
+	case !refusal.Charged:
 		return clock.Stamp(r.LastCheck)
-	case s.refusalOnlyReported():
-		return clock.Stamp(at) + " (as an application reported)"
+	case refusal.onlyReported():
+		return clock.Stamp(refusal.last) + " (as an application reported)"
 	}
-	return clock.Stamp(at)
+	return clock.Stamp(refusal.last)
 }
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.

@@ -167,7 +167,7 @@ func DirectoryText(l Ledger) string {
 // this user's logins, so that a wrong password would have raised its failure count.
 func (s Snapshot) pointsToSignOnPolicy() bool {
 	status, fresh := s.Ledger.Evidence()
-	if !fresh || !knownHealthy(status) || s.refusalOnlyReported() {
+	if !fresh || !knownHealthy(status) || s.Refusal().onlyReported() {
 		return false
 	}
 	noFailures := status.LoginAttempts != nil && *status.LoginAttempts <= 0

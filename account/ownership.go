@@ -53,17 +53,9 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 	case status.PasswordSet.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.interruptedAt(now):
 		return false
 	}
-	return status.Expired == oracle.Yes || !s.Ledger.refusedBefore(s.Integration.Subject(), s.Expiry().Add(-Day))
-}
-
-// refusedBefore reports whether Oracle refused this credential before the given time, and has accepted no login since.
-func (l Ledger) refusedBefore(what Subject, at time.Time) bool {
-	for _, c := range l.Charges {
-		if c.State == ChargeRefused && c.For == what && c.Time.Before(at) {
-			return true
-		}
-	}
-	return false
+	refusal := s.Refusal()
+	refusedEarly := refusal.Charged && refusal.first.Before(s.Expiry().Add(-Day))
+	return status.Expired == oracle.Yes || !refusedEarly
 }
 
 // RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
@@ -71,7 +63,7 @@ func (l Ledger) refusedBefore(what Subject, at time.Time) bool {
 func (s Snapshot) RotationBlocked(now time.Time) string {
 	r, next := s.Integration.Rotation, s.NextRotation(now)
 	due := r.Phase == PhaseIdle && !next.IsZero() && !next.After(now)
-	blocked := r.Method == MethodDirectory && s.rotating().StoredRefused() && !s.ReplacesExpired(now)
+	blocked := r.Method == MethodDirectory && s.rotating().Refusal().Charged && !s.ReplacesExpired(now)
 	if !due || !blocked {
 		return ""
 	}

@@ -34,8 +34,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 		}
 	}
 	s = s.asOf(now)
-	record := s.Current()
-	if _, unable := observedProblem(s, record, now); unable || record.Login == LoginRefused || s.Ledger.StoredRejected {
+	if _, unable := observedProblem(s, s.Current(), now); unable || s.Refusal().Refused {
 		return PasswordRefused
 	}
 	return PasswordUsable

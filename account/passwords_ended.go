@@ -1,7 +1,6 @@
 package account
 
 import (
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -10,12 +9,14 @@ import (
 // PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts the user's
 // token, and nothing else explains the refusal. This can be true before password_end_date, and false after it.
 func (s Snapshot) PasswordLoginsEnded() bool {
-	if s.Token == nil || s.Integration.NoPassword || s.refusalOnlyReported() {
+	if s.Token == nil {
 		return false
 	}
-	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
+	refusal := s.Refusal()
 	switch {
-	case !refused || !s.tokenWorkedAround(at):
+	case !refusal.Charged, refusal.onlyReported(): // the engine must have seen the refusal
+		return false
+	case !s.tokenWorkedAround(refusal.last):
 		return false
 	case s.Ledger.showsProblem(), s.setElsewhere(): // the directory explains the refusal
 		return false
@@ -28,7 +29,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	case s.own().UserRefused: // tokens failed along with the password, which points to the account
 		return false
 	}
-	return !s.expired(at)
+	return !s.expired(refusal.last)
 }
 
 // tokenWorkedAround reports whether a token worked after the given time, or shortly before it with no refusal since.
@@ -44,9 +45,8 @@ func (s Snapshot) pastPasswordsEnd(at time.Time) bool {
 
 // othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.
 func (s Snapshot) othersLoggedIn() bool {
-	return slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool {
-		return c.State == ChargeRefused && c.For == s.Integration.Subject() && s.PodLogin.After(c.Time)
-	})
+	refusal := s.Refusal()
+	return refusal.Charged && s.PodLogin.After(refusal.first)
 }
 
 // awaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
@@ -57,8 +57,7 @@ func (l Ledger) awaitsRetry(p Policy) bool {
 // triedAgainAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the
 // same symptoms, so the retry waits until even the longest lock would have expired.
 func (s Snapshot) triedAgainAt() time.Time {
-	at, _ := s.Ledger.refusalOf(s.Integration.Subject())
-	return at.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
+	return s.Refusal().last.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
 }
 
 // PasswordChecksSuspended reports whether Oracle seems to have turned off password logins and now refuses the user's tokens too. The

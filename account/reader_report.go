@@ -1,9 +1,6 @@
 package account
 
-import (
-	"cmp"
-	"time"
-)
+import "time"
 
 // A Reporter is the reader of creds/ that sent a Report.
 type Reporter struct {
@@ -40,25 +37,4 @@ func (l Ledger) Reported(r Report, what Subject, chargeID string, now time.Time)
 	before := l.ReaderFailures
 	l.ReaderFailures = max(before, min(r.Logins, maxInARow-1)) // a higher number would change no decision
 	return l, charged || l.ReaderFailures != before
-}
-
-// reporterOf returns the application that reported a refusal of this credential. It returns nil if there is none, or if the engine has
-// seen a refusal itself.
-func (l Ledger) reporterOf(what Subject) *Reporter {
-	var first *Reporter
-	for _, c := range l.Charges {
-		if c.State != ChargeRefused || c.For != what {
-			continue
-		}
-		if c.Reporter == nil {
-			return nil
-		}
-		first = cmp.Or(first, c.Reporter)
-	}
-	return first
-}
-
-// refusalOnlyReported reports whether the stored password counts as refused on the word of applications alone.
-func (s Snapshot) refusalOnlyReported() bool {
-	return s.Ledger.reporterOf(s.Integration.Subject()) != nil
 }

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -41,17 +42,16 @@ const UsageWindow = 35 * Day
 func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
-// results that belong to the previous password. It adds a refused login that was written to the ledger but not to the record.
+// results that belong to the previous password. Its Login agrees with Refusal.
 func (s Snapshot) Current() Record {
 	r := s.own()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
-	// An accepted login clears the ledger, so a refusal found in the ledger must be newer than the record's last success.
-	if at, refused := s.Ledger.refusalOf(s.Integration.Subject()); refused && r.Login != LoginRefused {
+	if refusal := s.Refusal(); refusal.Refused && r.Login != LoginRefused {
 		r.Login = LoginRefused
-		if !s.refusalOnlyReported() {
-			r.LastCheck = at
+		if !refusal.onlyReported() {
+			r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)
 		}
 		r.Modules = nil
 		r.Failures = 0

@@ -95,7 +95,7 @@ func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) L
 
 // refusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
 func (l Ledger) refusedAfterRelease(p Policy) bool {
-	last := l.storedRefusal()
+	last := l.holdStart()
 	return l.LagsOn || slices.ContainsFunc(l.Charges, func(c Charge) bool {
 		refusedRelease := c.By == ByPerson && c.State == ChargeRefused && !c.Other
 		return refusedRelease && !last.Before(c.Time.Add(p.UnlockDelay))
@@ -127,7 +127,7 @@ func (l Ledger) faultEnds() time.Time {
 	if left, limited := l.attemptsLeft(); limited && left <= sparedAttempts+1 {
 		return time.Time{}
 	}
-	return l.storedRefusal().Add(faultTime)
+	return l.holdStart().Add(faultTime)
 }
 
 // holdUntil is like hold, but shortens the hold if an outage may have caused the refusal and a retry is safe; see faultEnds.

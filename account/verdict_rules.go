@@ -61,7 +61,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	case r.Login != LoginRefused:
 		return Verdict{}, false
 	}
-	if s.refusalOnlyReported() {
+	if s.Refusal().onlyReported() {
 		refused.Confidence = Inferred
 	}
 	status, fresh := s.Ledger.Evidence()

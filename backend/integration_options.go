@@ -23,10 +23,8 @@ func hidePasswords(old store.IntegrationEntry, f fields) store.IntegrationEntry 
 	return old
 }
 
-// passwordRefused reports whether Oracle refused the last login with an account's stored password.
-func passwordRefused(s *account.Snapshot) bool {
-	return s != nil && !s.Integration.NoPassword && s.Current().Login == account.LoginRefused
-}
+// standbyRefused reports whether the integration is a pair whose standby password Oracle refuses.
+func standbyRefused(s account.Snapshot) bool { return s.Standby != nil && s.Standby.Refusal().Refused }
 
 // checkRefused returns an error unless a write with if_refused sends one password, for an account whose stored password Oracle refuses.
 func checkRefused(s account.Snapshot, f fields) error {
@@ -34,7 +32,7 @@ func checkRefused(s account.Snapshot, f fields) error {
 	switch {
 	case current == standby:
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
-	case current && !passwordRefused(&s), standby && !passwordRefused(s.Standby):
+	case current && !s.Refusal().Refused, standby && !standbyRefused(s):
 		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: "+
 			"to see the state, run `vault read MOUNT/status/%s`", s.Integration.Name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:

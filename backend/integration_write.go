@@ -108,11 +108,11 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 				"set a new one in Fusion, or correct password_set_time or the policy's password_max_age")
 		}
 	}
-	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Current().Login == account.LoginRefused {
+	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Refusal().Refused {
 		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" action=release`")
 	}
-	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && snapshot.Standby != nil && snapshot.Standby.StoredRefused() {
+	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && standbyRefused(snapshot) {
 		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" account=standby action=release`")
 	}

@@ -156,7 +156,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 		"rules": rulesAnswer(snapshot.Rules()),
 	}
 	addAdvice(data, verdict.Advice)
-	if passwordRefused(&snapshot) {
+	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
 	}
 	addDirectory(data, snapshot)

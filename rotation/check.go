@@ -174,7 +174,7 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	if side == account.SideStandby && snapshot.Standby != nil {
 		snapshot, candidates = *snapshot.Standby, entry.Standby.CandidateCount()
 	}
-	return found && candidates > 0 && snapshot.StoredRefused()
+	return found && candidates > 0 && snapshot.Refusal().Charged
 }
 
 // Check verifies one account and stores the result. It returns the lockout guard's decision on whether to allow the login. A failure at

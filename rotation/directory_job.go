@@ -64,8 +64,8 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		err = e.directories.checkClient(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
-	case s.StoredRefused():
-		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().StoredRefused() })
+	case s.Refusal().Charged:
+		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().Refusal().Charged })
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)
 	}

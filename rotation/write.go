@@ -9,7 +9,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -150,11 +149,11 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		tx.AfterUnlock(func() {
 			w.tokens.TryPinPod(ctx, m.Entry.Signer)
 			w.store.TryPinPods(ctx, m.Entry.Directory)
-			if m.NewPassword && verifications.current == nil {
-				w.permitTry(ctx, m.Entry.PasswordsEntry, m, name)
+			if verifications.untried != "" {
+				w.permitTry(ctx, m.Entry.Username, verifications.untried, m, name)
 			}
-			if m.NewStandby && verifications.standby == nil {
-				w.permitTry(ctx, *m.Entry.Standby, m, name+" account=standby")
+			if verifications.untriedStandby != "" {
+				w.permitTry(ctx, m.Entry.Standby.Username, verifications.untriedStandby, m, name+" account=standby")
 			}
 		})
 		change := account.Change{At: now, Kind: account.EventWrite, Actor: req.Actor}
@@ -184,15 +183,10 @@ func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store
 
 // permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
 // operator's login budget. In advice, target selects the account after reconcile/.
-func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange, target string) {
+func (w *Writer) permitTry(ctx context.Context, username string, password account.Fingerprint, m *IntegrationChange, target string) {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(m.Entry.Policy)
-	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
-	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(passwords.Password))
-	tried := false
-	if err == nil {
-		tried, err = w.verifier.PasswordWritten(ctx, user, fingerprint, policy)
-	}
+	tried, err := w.verifier.PasswordWritten(ctx, account.IDOf(username, m.Entry.ServerURL), password, policy)
 	switch {
 	case err != nil:
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new password: if the status shows a hold, run "+release)
@@ -263,14 +257,10 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	case verification != nil:
 		after.Ledger = verification.Ledger
 		after.Record = account.Checked(after, *verification, false, now)
-	case m.Verification: // stored without a login
-		after.Record = account.NeverVerified(after, now)
-		if existed && !m.NewPassword && before.Integration.Account() == after.Integration.Account() && old.Login == account.LoginRefused {
-			// Keep the refusal, because the password is unchanged.
-			after.Record.Login, after.Record.LastCheck = old.Login, old.LastCheck
-		}
+	case m.Verification:
+		after = account.StoredUnverified(before, after, verifications.untried, now)
 	}
-	w.afterStandby(&after, m, verifications, now)
+	m.updateStandby(before.Standby, after.Standby, verifications, now)
 	if after.Token != nil {
 		access := *after.Token
 		access.Record = verifications.token.after(after, now)
@@ -284,16 +274,18 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	return after
 }
 
-func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) {
+// updateStandby adds the result of the write to the snapshot of a pair's standby. Without a standby, before or after is nil.
+func (m *IntegrationChange) updateStandby(before, after *account.Snapshot, verifications verifications, now time.Time) {
 	switch {
-	case after.Standby == nil:
+	case after == nil:
 	case verifications.standby != nil:
-		after.Standby.Ledger = verifications.standby.Ledger
-		after.Standby.Record = account.Checked(*after.Standby, *verifications.standby, false, now)
+		after.Ledger = verifications.standby.Ledger
+		after.Record = account.Checked(*after, *verifications.standby, false, now)
 	case m.StandbyVerification:
-		after.Standby.Record = account.NeverVerified(*after.Standby, now)
+		before = cmp.Or(before, &account.Snapshot{})
+		*after = account.StoredUnverified(*before, *after, verifications.untriedStandby, now)
 	default:
-		after.Standby.Record = after.Standby.Current()
+		after.Record = after.Current()
 	}
 }
 

@@ -21,6 +21,8 @@ import (
 type verifications struct {
 	current, standby *account.Verification
 	token            *tokenVerification
+	// untried and untriedStandby identify new passwords that are stored without a login.
+	untried, untriedStandby account.Fingerprint
 }
 
 // RequireVerifications decides what must be verified before m.Entry replaces old, which is zero for a new integration. Callers may then
@@ -50,8 +52,8 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 		return verifications{}, err
 	}
 	if !req.Verify {
-		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
-		return verifications{}, nil
+		m.Warnings = append(m.Warnings, "stored without a login: the password is not verified until a check logs in with it")
+		return w.untried(ctx, req, m)
 	}
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
@@ -68,6 +70,18 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 		}
 	} else if m.newProbes && m.Entry.Standby != nil {
 		made.standby, err = w.probeStandby(ctx, req, m)
+	}
+	return made, err
+}
+
+// untried returns the result of a write that sends no login.
+func (w *Writer) untried(ctx context.Context, req Write, m *IntegrationChange) (made verifications, err error) {
+	if m.NewPassword {
+		made.untried, err = w.fingerprint(ctx, req, m.Entry.Account(), m.Entry.Password)
+	}
+	if m.NewStandby && err == nil {
+		standby := m.Entry.Standby
+		made.untriedStandby, err = w.fingerprint(ctx, req, account.IDOf(standby.Username, m.Entry.ServerURL), standby.Password)
 	}
 	return made, err
 }

@@ -141,18 +141,22 @@ func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	}
 	mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": "Wrong-Horse-9", "credential_version": 2})
 	for range 3 {
-		mounttest.AssertFields(t, "held", m.Check(), map[string]any{"state": "unchecked", "held": true, "refused_logins": 1})
+		m.CheckAndAssert("held", map[string]any{"state": "rejected", "password_refused": true, "held": true, "refused_logins": 1})
 		m.SkipTime(10 * time.Minute)
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("%d logins tried it by themselves", n)
 	}
+	events := m.ConsistentEvents("held")
+	mounttest.AssertFields(t, "the last event", events[len(events)-1], map[string]any{"kind": "write", "to_state": "rejected"})
 	// A different password is tried, on the budget of the operator who wrote it.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	answer = m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, knownRefused) {
 		t.Errorf("another password is told %q", text)
 	}
+	mounttest.AssertFields(t, "before its check", m.Read("status/gl"), map[string]any{"state": "unchecked"})
+	m.ConsistentEvents("before its check")
 	mounttest.AssertFields(t, "another", m.Check(), map[string]any{"state": "ok"})
 }
 

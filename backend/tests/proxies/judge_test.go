@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -174,8 +175,9 @@ func (w *world) failedRow(last *visit) (row []*visit) {
 	return row
 }
 
-// judgeRecovery sends requests to each replica, and checks property 3.
+// judgeRecovery sends requests to each replica, and checks properties 3 and 4.
 func (w *world) judgeRecovery() {
+	defer w.judgeAgreement()
 	valid := w.tokens || w.pod.HasPassword(w.stored())
 	err := w.callEachReplica()
 	w.locked(func() { valid = valid && w.lock == "" })
@@ -195,6 +197,16 @@ func (w *world) judgeRecovery() {
 		w.locked(func() {
 			w.fail(3, "requests still fail (budget spent: %t): %v\nthe status says: %s", spent, err, message)
 		})
+	}
+}
+
+// judgeAgreement checks property 4.
+func (w *world) judgeAgreement() {
+	synctest.Wait() // no check may end between the two reads
+	creds, err := w.request(w.t.Context(), logical.ReadOperation, "creds/gl", fields{"watch": true})
+	mounttest.Must(w.t, err)
+	if err := mounttest.CompareRefusal(w.read("status/gl"), creds.Data); err != nil {
+		w.locked(func() { w.fail(4, "%v", err) })
 	}
 }
 

@@ -48,6 +48,7 @@ const (
 //     exception is the refused login of a self-managed user's password change whose answer was lost.
 //  16. The engine and operators together never lock an account whose lock threshold is five or more.
 //  17. A write never spends a login on a password that a rotation has replaced, unless the writer insists with cas.
+//  18. status/ and creds/ agree on whether the password is refused.
 //
 // Each of the five subtests plays 100 sequences. They are the same in every run, so that a failure points to the change under
 // test. With RAPID_CHECKS (make soak), it plays that many new random ones instead. To reproduce a failure, use the -rapid.seed

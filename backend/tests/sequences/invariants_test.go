@@ -19,6 +19,7 @@ func (w *world) invariants(rt *rapid.T) {
 	if status != nil {
 		w.shared.Counters.Add("status "+status["state"].(string), 1)
 		w.checkConfirmed(w.current(), status)
+		w.checkRefusal(status)
 		if standby, found := status["standby"].(map[string]any); found {
 			w.checkConfirmed(standby["username"].(string), standby)
 		}
@@ -57,6 +58,26 @@ func (w *world) status() map[string]any {
 		return nil
 	}
 	return got.data
+}
+
+// checkRefusal compares the status with creds/ (promise 18). It skips a healthy account without refused logins, because a read with watch
+// delays the next rotation, and most sequences should rotate without that delay.
+func (w *world) checkRefusal(status map[string]any) {
+	if status["state"] == "ok" && status["refused_logins"] == 0 {
+		return
+	}
+	if _, armed := w.injector.state(); armed {
+		return // a read would trigger the armed fault
+	}
+	creds := w.ask(logical.ReadOperation, "creds/gl", map[string]any{"watch": true}, nil)
+	w.revive()
+	if !creds.ok {
+		return
+	}
+	w.shared.Counters.Add("creds "+creds.data["password_state"].(string), 1)
+	if err := mounttest.CompareRefusal(status, creds.data); err != nil {
+		w.checker.failf("promise 18: %v", err)
+	}
 }
 
 // checkConfirmed compares a state that the status reports as confirmed with the model (promise 4).

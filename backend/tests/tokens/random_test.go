@@ -101,6 +101,18 @@ func (h *history) advance(d time.Duration) {
 	}
 }
 
+// compareRefusal checks that status/ and creds/ agree on whether the password is refused, if both can be read. From then on, the
+// password counts as in use.
+func (h *history) compareRefusal() {
+	creds, err := h.m.Do(logical.ReadOperation, "creds/gl", map[string]any{"watch": true})
+	if err != nil || creds.IsError() {
+		return
+	}
+	if err := mounttest.CompareRefusal(h.m.Read("status/gl"), creds.Data); err != nil && h.failure == "" {
+		h.failure = err.Error()
+	}
+}
+
 // repair ends all faults outside the engine, and lets an operator follow the advice in the status once.
 func (h *history) repair() {
 	pod, all := h.m.SharedPod.Pod, events()
@@ -108,6 +120,7 @@ func (h *history) repair() {
 		all[what](h)
 	}
 	h.m.Storage.(*mounttest.ProcessStorage).Disarm()
+	h.compareRefusal()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.advance(2 * day)
 	if text := fmt.Sprint(h.m.Read("status/gl")["action"]); strings.Contains(text, "action=release") {
@@ -152,6 +165,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 				h.advance(e.Then)
 			}
 			h.repair()
+			h.compareRefusal()
 			failure = h.failure
 			if failure == "" {
 				failure = findProblem(h.m, true)

@@ -1,0 +1,71 @@
+package account
+
+import (
+	"cmp"
+	"time"
+)
+
+// A Refusal says whether Oracle refuses an account's stored password, and what the ledger knows about that.
+type Refusal struct {
+	// Refused is set if Oracle refused the stored password and has not accepted it since. status/ and creds/ both show it.
+	Refused bool
+	// Charged is set while the ledger holds a refused login with that password. After an unlock or a reset of Oracle's count it may
+	// hold none, and the password is worth another login.
+	Charged     bool
+	first, last time.Time // the times of those charges
+	reporter    *Reporter // the first application that reported one, or nil if the engine has seen one itself
+}
+
+// Refusal returns the answer to whether the stored password is refused. The record alone does not have it, because the logins of writes
+// and of applications reach only the ledger, and a crash may come between the two.
+func (s Snapshot) Refusal() Refusal {
+	if s.Integration.NoPassword {
+		return Refusal{}
+	}
+	var r Refusal
+	seenByEngine := false
+	for _, c := range s.Ledger.Charges {
+		if !s.refusesStored(c) {
+			continue
+		}
+		if !r.Charged || c.Time.Before(r.first) {
+			r.first = c.Time
+		}
+		r.Charged, r.last, r.reporter = true, c.Time, cmp.Or(r.reporter, c.Reporter)
+		seenByEngine = seenByEngine || c.Reporter == nil
+	}
+	if seenByEngine {
+		r.reporter = nil
+	}
+	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
+	r.Refused = r.Charged || s.refusalRecorded() || s.refusedBeforeStored()
+	return r
+}
+
+// refusesStored reports whether c is a refused login with the stored password.
+func (s Snapshot) refusesStored(c Charge) bool {
+	switch {
+	case c.State != ChargeRefused || c.Token:
+		return false
+	case c.For == s.Integration.Subject():
+		return true
+	case s.refusedBeforeStored(): // a charge does not say which password it tried
+		return true
+	}
+	// A write of other fields, such as the modules, starts a new revision with the same password, and carries the record's refusal over.
+	return s.refusalRecorded() && c.For.IntegrationID == s.Integration.ID && !c.Time.Before(s.Integration.BecameCurrent)
+}
+
+func (s Snapshot) refusalRecorded() bool {
+	return s.Record.Of == s.Integration.Subject() && s.Record.Login == LoginRefused
+}
+
+// refusedBeforeStored reports whether an operator stored the password without a login, although Oracle had refused it. The ledger's mark
+// does not apply to a password that a rotation has set since, or to the verified password of another entry with the same user.
+func (s Snapshot) refusedBeforeStored() bool {
+	r := s.Integration.Rotation
+	return s.Ledger.StoredRejected && !r.Served && !r.LoggedIn
+}
+
+// onlyReported reports whether the password counts as refused on the word of applications alone.
+func (r Refusal) onlyReported() bool { return r.reporter != nil }

@@ -1,0 +1,49 @@
+package account_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+)
+
+func TestRefusal(t *testing.T) {
+	t.Parallel()
+	stored := accounttest.Start
+	now := stored.Add(time.Hour)
+	current, earlier := account.Subject{IntegrationID: "gl", LoginRevision: 2}, account.Subject{IntegrationID: "gl", LoginRevision: 1}
+	refused := func(subject account.Subject, at time.Time) account.Ledger {
+		return account.Ledger{}.Failed(account.Charge{For: subject, Other: subject == account.Subject{}}, account.ChargeRefused, at)
+	}
+	storedAnyway := refused(account.Subject{}, stored).Rejected("wrong", stored).PasswordWritten("wrong", account.DefaultPolicy(), stored)
+	for name, tt := range map[string]struct {
+		recorded         account.LoginKnown
+		ledger           account.Ledger
+		rotation         account.RotationStatus
+		refused, charged bool
+	}{
+		"only in the ledger":      {recorded: account.LoginAccepted, ledger: refused(current, now), refused: true, charged: true},
+		"only in the record":      {recorded: account.LoginRefused, refused: true},
+		"before an edit":          {recorded: account.LoginRefused, ledger: refused(earlier, now), refused: true, charged: true},
+		"charge of an older one":  {recorded: account.LoginRefused, ledger: refused(earlier, stored.Add(-time.Hour)), refused: true},
+		"charge of another entry": {recorded: account.LoginRefused, ledger: refused(account.Subject{IntegrationID: "ap"}, now), refused: true},
+		"late for an older one":   {ledger: refused(earlier, now)},
+		"mistyped and not stored": {recorded: account.LoginAccepted, ledger: refused(account.Subject{}, now)},
+		"stored anyway":           {ledger: storedAnyway, refused: true, charged: true},
+		"stored, then rotated":    {ledger: storedAnyway, rotation: account.RotationStatus{Phase: account.PhaseUnverified, Served: true}},
+		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{LoggedIn: true}},
+	} {
+		s := account.Snapshot{
+			Integration: account.Integration{ID: "gl", LoginRevision: 2, BecameCurrent: stored, Rotation: tt.rotation},
+			Policy:      account.DefaultPolicy(), Record: account.Record{Of: current, Login: tt.recorded}, Ledger: tt.ledger, HostAllowed: true,
+		}
+		if got := s.Refusal(); got.Refused != tt.refused || got.Charged != tt.charged {
+			t.Errorf("%s: got %+v", name, got)
+		}
+		status, creds := account.Judge(s, now).State, s.PasswordState(now)
+		if (status == account.StateRejected) != tt.refused || (creds == account.PasswordRefused) != tt.refused {
+			t.Errorf("%s: the status is %s, and the password %s", name, status, creds)
+		}
+	}
+}

@@ -1,0 +1,27 @@
+package mounttest
+
+import (
+	"fmt"
+	"slices"
+)
+
+// CompareRefusal returns an error unless a status and a read of creds/ with watch agree on whether the password is refused. creds/ also
+// says refused for a problem that a directory shows, and for a new password that fails its rotation's login.
+func CompareRefusal(status, creds map[string]any) error {
+	reason, _ := status["reason"].(string)
+	refused, _ := status["password_refused"].(bool)
+	shownByDirectory := []string{"account_locked", "inactive", "password_must_change", "password_expired"}
+	agree := true
+	switch creds["password_state"] {
+	case "usable", "verified":
+		agree = !refused
+	case "refused":
+		explained := refused || slices.Contains(shownByDirectory, reason) || status["state"] == "unverified"
+		agree = explained && (status["severity"] == "critical" || status["token"] != nil)
+	}
+	if agree {
+		return nil
+	}
+	return fmt.Errorf("creds/ says %v, but status/ says %s (%v) with password_refused=%t",
+		creds["password_state"], reason, status["severity"], refused)
+}
