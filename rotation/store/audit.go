@@ -27,11 +27,18 @@ const auditIDLayout = time.DateOnly + "/150405.000000000"
 // auditWorkers is the number of concurrent storage reads in ReadAudit.
 const auditWorkers = 16
 
+// An auditEntry is stored under audit/ and the ID of its event:
+//
+//	{"storage_version": 1, "event": {"id": "2027-01-04/090000.000000000-0000000d-EBIRXV", "time": "2027-01-04T09:00:00Z",
+//	 "kind": "rotation", "entry_type": "integration", "name": "gl", "actor": "engine", "result": "rotated", "account": "API_GL"}}
 type auditEntry struct {
 	header
 	Event account.AuditEvent `json:"event"`
 }
 
+// An auditSinceEntry holds the time from which the audit record is complete, under audit_since:
+//
+//	{"storage_version": 1, "since": "2027-01-04T09:00:00Z"}
 type auditSinceEntry struct {
 	header
 	Since time.Time `json:"since"`

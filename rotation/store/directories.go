@@ -16,7 +16,10 @@ import (
 // directoryRetries is the number of retries for a directory request. It is low: retries delay a check, and the next check asks again.
 const directoryRetries = 1
 
-// DirectoryEntry is the stored form of a directory.
+// DirectoryEntry is the stored form of a directory, under directory/NAME:
+//
+//	{"storage_version": 1, "id": "YAEJ", "basis": 2, "type": "fusion", "url": "https://pod.example", "user": "VAULT_ADMIN",
+//	 "secret": "Current-1", "logged_in": true, "allowed_usernames": ["API_*"], "timeout": 30000000000, "writes": 4}
 type DirectoryEntry struct {
 	header
 	ID                 string               `json:"id"`

@@ -18,7 +18,11 @@ import (
 // remembers the target of a permission that has ended.
 const MoveLifetime = 7 * account.Day
 
-// A Move is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords.
+// A Move is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords. It is stored
+// under move/NAME:
+//
+//	{"storage_version": 1, "id": "P2XA", "server_url": "https://pod.example", "new_server_url": "https://new.example",
+//	 "expiry_time": "2027-01-04T09:00:00Z"}
 type Move struct {
 	header
 	Name    string    `json:"-"`
@@ -89,6 +93,9 @@ type formerTarget struct {
 	Ended time.Time `json:"end_time"`
 }
 
+// A formerTargetsEntry is stored under move_target/NAME:
+//
+//	{"storage_version": 1, "targets": [{"new_server_url": "https://new.example", "end_time": "2027-01-04T09:00:00Z"}]}
 type formerTargetsEntry struct {
 	header
 	Targets []formerTarget `json:"targets"`

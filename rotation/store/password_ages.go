@@ -19,6 +19,10 @@ import (
 // An ageKeeper is the part of a Store that keeps these ages.
 type ageKeeper struct{ store *Store }
 
+// A formerPasswordEntry is stored under former_password/ and the fingerprint of the password:
+//
+//	{"storage_version": 1, "age": {"held_since": "2026-12-05T09:00:00Z", "source": "engine"},
+//	 "event_id": "2027-01-04/090000.000000000-0000000d-EBIRXV"}
 type formerPasswordEntry struct {
 	header
 	Age     account.AuditAge `json:"age"`

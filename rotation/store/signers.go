@@ -13,7 +13,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// SignerEntry is the stored form of a signer and its keys.
+// SignerEntry is the stored form of a signer and its keys, under signer/NAME:
+//
+//	{"storage_version": 2, "writes": 3,
+//	 "signer": {"id": "FDKO", "url": "https://domain.example", "client_id": "app-0a1b2c", "health": {"state": "ok"}},
+//	 "keys": [{"alias": "vault-fin-7ldzbf2g", "phase": "current", "not_after": "2028-01-04T09:00:00Z",
+//	  "certificate": "MIIC", "private": "MIIE"}]}
 type SignerEntry struct {
 	header
 	Signer   account.Signer `json:"signer"`

@@ -47,7 +47,8 @@ const (
 	probeKey             = "probe" // written and deleted to test whether storage accepts writes again
 )
 
-// header is part of every stored struct.
+// header is part of every stored struct. The comment of each has a sample, which leaves out some fields and shortens IDs and hashes.
+// Durations are nanoseconds.
 type header struct {
 	StorageVersion int `json:"storage_version"`
 	// Audit holds the audit events of the entry's last change, so that a single write stores both the change and its events.
@@ -59,7 +60,10 @@ func (h *header) storedHeader() *header { return h }
 // versioned is implemented by every stored struct, through its embedded header.
 type versioned interface{ storedHeader() *header }
 
-// Settings are the settings of the mount.
+// Settings are the settings of the mount, stored under config:
+//
+//	{"storage_version": 1, "allowed_hosts": ["*.oraclecloud.com"], "password_end_date": "2027-03-31",
+//	 "max_concurrent_checks": 16, "max_concurrent_checks_per_host": 4, "disable_automated_sweep": false}
 type Settings struct {
 	header
 	AllowedHosts     []string       `json:"allowed_hosts"`
@@ -72,12 +76,22 @@ type Settings struct {
 	Modified         time.Time      `json:"modified,omitzero"`
 }
 
+// A policyEntry is stored under policy/NAME:
+//
+//	{"storage_version": 1, "policy": {"check_period": 3600000000000, "login_failure_budget": 2, "password_length": 24}}
 type policyEntry struct {
 	header
 	Policy account.Policy `json:"policy"`
 }
 
-// IntegrationEntry is the stored form of an integration. All its passwords change in one write.
+// IntegrationEntry is the stored form of an integration, under integration/NAME. All its passwords change in one write. In this
+// sample, a rotation is running. "basis" is the login revision, "step" the revision of the rotation state, and "turn" its progress:
+//
+//	{"storage_version": 1, "id": "MW4O", "server_url": "https://pod.example", "username": "API_GL",
+//	 "password": "Current-1", "logged_in": true, "known_user": true, "previous": "Older-1", "basis": 3,
+//	 "candidates": [{"password": "Unanswered-1", "deadline": "2027-01-04T08:00:00Z", "own": true}],
+//	 "rotation": {"step": 4, "basis_made": 3, "turn": {"phase": "sent", "password": "Next-1", "sends": 1, "by": "engine"}},
+//	 "credential_version": 2, "modules": ["GL"], "policy": "default", "directory": "idm", "writes": 6}
 type IntegrationEntry struct {
 	header
 	ID                string            `json:"id"`
@@ -124,6 +138,14 @@ type IntegrationEntry struct {
 	Revision int64 `json:"writes"`
 }
 
+// A recordEntry holds the results of an integration's checks, under record/NAME. "of" is the credential that they apply to, "slot"
+// the next scheduled check, and "shown" the reported state:
+//
+//	{"storage_version": 1,
+//	 "record": {"of": {"integration_id": "MW4O", "basis": 3}, "login": "accepted", "last_check": "2027-01-04T09:00:00Z",
+//	  "modules": [{"module": "GL", "result": "accessible", "http_status": 200}],
+//	  "slot": "2027-01-04T10:00:00Z", "slot_key": "period 1h0m0s", "shown": {"state": "ok", "reason": "logged_in", "seq": 1}},
+//	 "events": [{"seq": 1, "time": "2027-01-04T09:00:00Z", "kind": "write", "reason": "logged_in"}]}
 type recordEntry struct {
 	header
 	Record     account.Record  `json:"record"`
@@ -146,17 +168,30 @@ func (e recordEntry) results() checkResults {
 	}
 }
 
+// A historyEntry holds the events that precede those of the recordEntry, under history/NAME:
+//
+//	{"storage_version": 1, "history": {"integration_id": "MW4O", "events": [{"seq": 1, "kind": "write", "reason": "logged_in"}]}}
 type historyEntry struct {
 	header
 	History account.History `json:"history"`
 }
 
+// A healthEntry holds the result of a directory's last use, under health/NAME:
+//
+//	{"storage_version": 1, "directory_id": "YAEJ", "health": {"basis": 2, "state": "ok", "since": "2027-01-04T09:00:00Z"}}
 type healthEntry struct {
 	header
 	DirectoryID string         `json:"directory_id"`
 	Health      account.Health `json:"health"`
 }
 
+// A ledgerEntry is stored under ledger/ and the SHA-256 of its account. "knock" asks for a ping, "logged_in" is the fingerprint of the
+// last accepted password, "generation" the ledger's revision, and "sighting" the directory's observation:
+//
+//	{"storage_version": 1, "account": "api_gl@pod.example", "ledger": {
+//	 "charges": [{"id": "K7QD", "for": {"integration_id": "MW4O", "basis": 3}, "by": "engine", "state": "unanswered"}],
+//	 "knock": true, "logged_in": "8e34", "generation": 3, "counts": true,
+//	 "sighting": {"directory": "YAEJ", "generation": 3, "view": {"found": "yes", "locked": "no", "login_attempts": 0}}}}
 type ledgerEntry struct {
 	header
 	Account account.ID     `json:"account"`
