@@ -20,6 +20,8 @@
 //	record           the results of an integration's checks                               Record
 //	verdict          the state of an integration, with its reason and advice              Judge
 //	reason           the machine-readable cause of a state                                Reason
+//	severity         how urgent a reason is: critical, warning, unknown or ok             Severity
+//	pause            a time without scheduled checks, set by an operator                  Integration.PausedUntil
 //	advice           a message, the command that repairs the state, and warnings          Advice
 //	reported state   the last stored verdict; each change of it is a history event        ReportedState
 //	snapshot         all inputs of a decision about an integration                        Snapshot

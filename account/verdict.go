@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// This file decides which of several problems a status shows. Read it from top to bottom: in each list, the first case that holds is
-// final. judgePassword and tokenReason each pick one reason for their credential, and the numbered cases rank those two among all
-// other problems. The conditions of the password's rules are in verdict_rules.go, and the state and severity of each reason in reason.go.
+// This file decides which of several problems a status shows: the first of the numbered cases that holds. Only a pause can hide it; see
+// shown. judgePassword and tokenReason each give that list one reason for their credential, again the first that holds, even if a later
+// one is more severe. The conditions of the password's rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
 
 // A Verdict is the engine's assessment of an integration.
 type Verdict struct {
@@ -44,35 +44,35 @@ func judge(s Snapshot, now time.Time) Verdict {
 	return v
 }
 
-// problem returns the integration's most urgent problem. If there is none, it returns logged_in, no_rows or never_checked.
+// problem returns the integration's first problem. If there is none, it returns logged_in, no_rows or never_checked.
 func (a assessment) problem() Verdict {
 	switch {
 	// These are critical.
 	case a.Integration.Disabled: // 1. An operator has disabled the integration.
 		return verdictOf(ReasonDisabled, Confirmed)
-	case a.password.critical() && !a.tokensReplacePassword(): // 2. The password fails.
+	case a.password.critical() && !a.tokensReplacePassword(): // 2. The password has a critical reason.
 		return a.password
 	case a.token.critical() && a.tokensUsed(): // 3. Tokens fail, and applications use them.
 		return a.token
 
 	// These are warnings.
-	case a.password.critical(): // 4. The password fails, but applications use only tokens.
+	case a.password.critical(): // 4. As case 2, but applications use only tokens, which work.
 		return verdictOf(ReasonPasswordTrouble, a.password.Confidence)
 	case a.password.warning() && !a.expiryPrevented: // 5. The password has a warning, other than that of case 13.
 		return a.password
-	case a.passwordWorks && a.Ledger.stopped(a.now): // 6. One more failed login locks the account.
+	case a.passwordOK && a.Ledger.stopped(a.now): // 6. One more failed login locks the account.
 		return verdictOf(ReasonForeignFailures, Inferred)
-	case a.passwordWorks && foreignFailures(a.Current()) > 0: // 7. Another client's logins fail.
+	case a.passwordOK && foreignFailures(a.Current()) > 0: // 7. Another client's logins fail.
 		return verdictOf(ReasonForeignFailures, Confirmed)
-	case a.passwordWorks && a.heldIndefinitely(a.now): // 8. The engine's logins wait for an operator.
+	case a.passwordOK && a.heldIndefinitely(a.now): // 8. The engine's logins wait for an operator.
 		return verdictOf(ReasonLoginsHeld, Inferred)
-	case a.passwordWorks && a.rotationStopped(): // 9. Rotations have failed too often.
+	case a.passwordOK && a.rotationStopped(): // 9. Rotations have failed too often.
 		return verdictOf(ReasonRotationStopped, Confirmed)
-	case a.passwordWorks && a.standbyInTrouble(a.now): // 10. The standby fails, is held, or lacks a module or its rows.
+	case a.passwordOK && a.standbyInTrouble(a.now): // 10. The standby fails, is held, or lacks a module or its rows.
 		return verdictOf(ReasonStandby, Confirmed)
 	case a.token.warning() && a.tokensUsed() && a.password.Reason != ReasonNeverChecked: // 11. Tokens in use have a warning.
 		return a.token
-	case a.passwordWorks && a.token.critical(): // 12. Tokens fail, but no application uses them.
+	case a.passwordOK && a.token.critical(): // 12. Tokens fail, but no application uses them.
 		return verdictOf(ReasonTokenTrouble, Confirmed)
 	case a.expiryPrevented: // 13. The password is expiring, but a scheduled rotation comes first.
 		return a.password
@@ -82,13 +82,14 @@ func (a assessment) problem() Verdict {
 	return a.primary()
 }
 
-// shown returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
+// shown returns the problem, unless there is none or a pause hides it, as it does a warning or an unreachable pod. Then the list
+// continues with the cases that no pause hides.
 func (a assessment) shown(problem Verdict) Verdict {
 	paused := a.now.Before(a.Integration.PausedUntil)
+	found := problem.critical() || problem.warning()
+	hidden := paused && (problem.warning() || a.expectedInPause(problem))
 	switch {
-	case problem.warning() && !paused: // A pause hides every warning above.
-		return problem
-	case problem.critical() && (!paused || !a.expectedInPause(problem)): // It hides no critical problem but an unreachable pod.
+	case found && !hidden: // Cases 1 to 14.
 		return problem
 
 	// These are warnings.
@@ -170,7 +171,7 @@ type assessment struct {
 	now             time.Time
 	password, token Verdict // neither critical nor a warning if the integration has no such credential
 	expiryPrevented bool    // the password's verdict is password_expiring, but a scheduled rotation precedes the expiry
-	passwordWorks   bool    // the password's verdict is ok, or expiryPrevented is set
+	passwordOK      bool    // the password's verdict is ok, or expiryPrevented is set
 }
 
 func assess(s Snapshot, now time.Time) assessment {
@@ -179,7 +180,7 @@ func assess(s Snapshot, now time.Time) assessment {
 		a.password = judgePassword(s, now)
 	}
 	a.expiryPrevented = a.password.Reason == ReasonExpiring && s.rotatesBeforeExpiry(now)
-	a.passwordWorks = a.password.Severity == SeverityOK || a.expiryPrevented
+	a.passwordOK = a.password.Severity == SeverityOK || a.expiryPrevented
 	return a
 }
 
@@ -203,8 +204,8 @@ func (a assessment) tokensReplacePassword() bool {
 	return onlyPassword && onlyTokensUsed && tokensWork
 }
 
-// expectedInPause reports whether v is an unreachable pod, which is usual during maintenance. It returns false if an application's
-// failed logins have stopped it until an operator acts.
+// expectedInPause reports whether v is an unreachable pod, which is usual during maintenance. It returns false if applications
+// have reported so many failed logins that they wait for an operator.
 func (a assessment) expectedInPause(v Verdict) bool {
 	return v.State == StateUnreachable && v.Reason != ReasonSigner && !a.Ledger.spentWithReaders()
 }
