@@ -197,8 +197,8 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 	after.Record = neverVerified(after, now)
 	sameAccount := before.Integration.ID == after.Integration.ID && before.Integration.Account() == after.Integration.Account()
 	switch {
-	case newPassword != "": // the write's event needs the mark, which the stored ledger gets only afterwards
-		_, after.Ledger.StoredRejected = after.Ledger.KnowsRejected(newPassword, after.Policy, now)
+	case newPassword != "": // the stored ledger learns of it only after the write's event
+		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy, now)
 		after.Record = after.Current()
 	case sameAccount && before.Refusal().Refused:
 		r, old := &after.Record, before.Current()

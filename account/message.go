@@ -178,11 +178,15 @@ func (t messageInput) unlocked() diagnosis {
 		known = fmt.Sprintf("The directory %s reported on %s that %s is neither locked nor inactive",
 			t.Integration.Directory, clock.Stamp(observed), user)
 	}
+	const lag = "Oracle's API can refuse the right password for about an hour after an unlock."
+	if t.setElsewhere() { // a release would spend the login that the new password needs
+		return t.setBySomebodyElse().note(known+".", lag)
+	}
 	try := "with the next check"
 	if at := lifted.Add(t.Policy.UnlockDelay); t.now.Before(at) {
 		try = "at " + clock.Stamp(at)
 	}
-	d := because("Oracle's API can refuse the right password for about an hour after an unlock.").after(known + ".")
+	d := because(lag).after(known + ".")
 	return t.orRotated(t.afterRelease(d).do("The engine logs in "+try+", or at once if you release the hold.", t.target().release()).
 		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
 }

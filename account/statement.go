@@ -32,7 +32,9 @@ type ReconcileOptions struct {
 // DateOf returns the best estimate of when the password that an operator chose was set.
 func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) time.Time {
 	passwords := c.Side(o.Side)
-	if o.Statement == UsePrevious && !passwords.PreviousSet.IsZero() {
+	// Nothing shows that Oracle ever had a password that an operator stored and that never logged in, so the previous one keeps its age.
+	undoesWrite := password.Equal(passwords.Previous) && !passwords.LoggedIn && !passwords.Own
+	if (o.Statement == UsePrevious || undoesWrite) && !passwords.PreviousSet.IsZero() {
 		return passwords.PreviousSet
 	}
 	for _, candidate := range passwords.Candidates {
