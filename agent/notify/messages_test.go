@@ -123,7 +123,11 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 	} {
 		_, told := notify.Next(notify.Ledger{}, notify.Look(row.before, nil, start), defaultReceiver(), start)
 		now := start.Add(row.at)
-		messages, _ := notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
+		messages, told := notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
+		if strings.Contains(row.want, "unchecked") { // the agent waits for a check
+			now = now.Add(2 * time.Minute)
+			messages, _ = notify.Next(told, notify.Look(row.after, nil, now), defaultReceiver(), now)
+		}
 		said := ""
 		for _, m := range messages {
 			if m.Kind == receiver.Resolved {

@@ -55,13 +55,33 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		"expiries deleted":  {many(12, ok, 1, soon), nil, receiver.Deleted, "12 deleted"},
 		"expiry renewed":    {many(1, ok, 1, soon), many(1, ok, 2), "", "no longer applies"},
 	} {
-		sent := sentFor(t, row.before, row.after)
+		minutes := [][]estate.Status{row.before, row.after}
+		if row.outcome == receiver.Unchecked { // the agent waits for a check
+			minutes = append(minutes, row.after, row.after)
+		}
+		sent := sentFor(t, minutes...)
 		end := sent[len(sent)-1]
 		if end.Kind != receiver.Resolved || end.Outcome != row.outcome || !strings.Contains(end.Text, row.says) {
 			t.Errorf("%s: got %s, outcome %q: %s", name, end.Kind, end.Outcome, end.Text)
 		}
 		if strings.Contains(end.Text, "all of them") && (row.outcome != "" || len(row.before) == 1) {
 			t.Errorf("%s: %s", name, end.Text)
+		}
+	}
+}
+
+func TestEndOfProblemWaitsForCheck(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int{1, 12} {
+		for state, want := range map[account.State]receiver.Outcome{ok: "", account.StateUnchecked: receiver.Unchecked} {
+			expect := newRestartingPlanner(t, defaultReceiver())
+			expect(1, 0, many(n, locked, 1)...)
+			expect(0, time.Hour, many(n, account.StateUnchecked, 2)...)
+			expect(0, time.Hour+time.Minute, many(n, account.StateUnchecked, 2)...)
+			end := expect(1, time.Hour+2*time.Minute, many(n, state, 2)...)[0]
+			if end.Kind != receiver.Resolved || end.Outcome != want {
+				t.Errorf("%d %s: got %s with outcome %q, want resolved with %q", n, state, end.Kind, end.Outcome, want)
+			}
 		}
 	}
 }

@@ -22,6 +22,10 @@ const (
 
 	// FlapCooldown is how long a problem that keeps coming back must stay away before its incident is resolved.
 	FlapCooldown = 4 * time.Hour
+
+	// uncheckedAfter is how long the end of an incident waits for the result of a check. The engine stores a login before that result, and
+	// an account that has recovered is unchecked between the two writes. At the default interval, the agent reads it again in this time.
+	uncheckedAfter = 2 * time.Minute
 )
 
 // planner holds the state of one call of Next.
@@ -154,8 +158,8 @@ func (p *planner) stillExpires(key string, e Entry) bool {
 	return e.Reason == string(account.ReasonExpiring) && e.Severity != account.SeverityCritical && p.seen.States[key] == e.State
 }
 
-// end resolves an incident whose problem has disappeared. It leaves the incident open for now if the problem keeps coming back, or was last
-// resolved within Cooldown. A non-critical incident also stays open during the receiver's quiet hours.
+// end resolves an incident whose problem has disappeared. It leaves the incident open for now if the problem keeps coming back, was last
+// resolved within Cooldown, or awaits a check. A non-critical incident also stays open during the receiver's quiet hours.
 func (p *planner) end(key string, e Entry) {
 	if e.Gone.IsZero() {
 		e.Gone = p.now
@@ -165,6 +169,8 @@ func (p *planner) end(key string, e Entry) {
 	case p.quiet && e.Severity != account.SeverityCritical, e.inCooldown(resolvedFingerprint, account.SeverityCritical, p.now):
 		return
 	case e.flapping() && elapsed(e.Gone, p.now) < FlapCooldown:
+		return
+	case p.awaitsCheck(key, e):
 		return
 	}
 	e = p.rearmed(key, e).markSent(resolvedFingerprint, p.now)
@@ -176,6 +182,12 @@ func (p *planner) end(key string, e Entry) {
 	if p.to.SendResolved {
 		p.messages = append(p.messages, p.resolved(key, e))
 	}
+}
+
+// awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
+func (p *planner) awaitsCheck(key string, e Entry) bool {
+	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
+	return elapsed(e.Gone, p.now) < uncheckedAfter && slices.ContainsFunc(e.subjects(key), unchecked)
 }
 
 // groups resolves each group of incidents in which no member has the problem any more. For other groups it adds the due reminders.
