@@ -69,8 +69,7 @@ func (l *receivers) messages(kind, title string, resolved bool) []receiverfake.D
 	var heard []receiverfake.Delivery
 	for _, d := range l.fakes[kind].Delivered() {
 		same := func(other receiverfake.Delivery) bool { return identity(d) != "" && identity(other) == identity(d) }
-		// A chat says "unchecked" if the problem ends between a directory's report and the login after it.
-		if (d.Resolved || d.Severity == "unchecked") == resolved && l.hasTitle(kind, d, title) && !slices.ContainsFunc(heard, same) {
+		if d.Resolved == resolved && l.hasTitle(kind, d, title) && !slices.ContainsFunc(heard, same) {
 			heard = append(heard, d)
 		}
 	}

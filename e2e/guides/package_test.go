@@ -42,7 +42,7 @@ func TestTutorialFromPackage(t *testing.T) {
 		case b.kind == "text":
 			wantShown(t, b, output)
 		case b.kind == "email":
-			wantMail(t, b, awaitMail(t, inbox, mails))
+			wantShown(t, b, awaitMail(t, inbox, mails))
 			mails++
 		}
 	}

@@ -71,15 +71,6 @@ func awaitMail(t *testing.T, inbox func() []string, n int) string {
 	return mail
 }
 
-// wantMail is like wantShown for a mail. If the agent reads the status during the login that follows a release, it reports that
-// moment's state in place of the end of the problem.
-func wantMail(t *testing.T, b block, mail string) {
-	t.Helper()
-	if !strings.Contains(b.text, "[resolved]") || !strings.Contains(mail, "(unlocked_waiting)") {
-		wantShown(t, b, mail)
-	}
-}
-
 func wantShown(t *testing.T, b block, output string) {
 	t.Helper()
 	if !shows(b.text, output) {
@@ -126,7 +117,7 @@ func TestTutorialOnMakeDev(t *testing.T) {
 		case b.kind == "email":
 			mail := awaitMail(t, inbox, mails)
 			mails++
-			wantMail(t, b, mail)
+			wantShown(t, b, mail)
 			if strings.Contains(mail, lockoutSubject) {
 				lockoutMail = mail
 				t.Logf("the lockout mail took %d commands", commands)
@@ -171,7 +162,7 @@ func TestTutorialOnOwnPod(t *testing.T) {
 			b.text = values.Replace(r.withValues(b.text))
 			term.enter(b, strings.Repeat(r.password+"\n", 3))
 		case b.kind == "email":
-			wantMail(t, b, awaitMail(t, inbox, mails))
+			wantShown(t, b, awaitMail(t, inbox, mails))
 			mails++
 		}
 	}
