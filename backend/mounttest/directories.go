@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -193,21 +194,34 @@ func (m *Mount) AssertSameAfterRestart(what string) {
 	after := m.readAll()
 	for path, was := range before {
 		is := after[path]
-		if was["reason"] == "storage_failing" && (is["severity"] == "ok" || is["severity"] == "unknown") {
-			for _, field := range []string{"state", "severity", "reason", "confidence"} {
-				was[field] = is[field]
-			}
-		}
-		if strings.Contains(was["message"]+was["warnings"], "Vault's storage refuses") {
-			for _, field := range []string{"message", "action", "warnings"} {
+		switch {
+		case was["reason"] == "storage_failing" && (is["severity"] == "ok" || is["severity"] == "unknown"):
+			// The warning has replaced the verdict and its repair.
+			for _, field := range []string{"state", "severity", "reason", "confidence", "message", "action"} {
 				delete(was, field)
 				delete(is, field)
 			}
+		case strings.Contains(was["message"]+was["warnings"], storageWarning):
+			dropStorageWarning(was)
+			dropStorageWarning(is)
 		}
 	}
 	if diff := cmp.Diff(before, after); diff != "" {
 		m.T.Errorf("%s: memory and storage differ:\n%s", what, diff)
 	}
+}
+
+// storageWarning begins the sentence that a status has while writes fail.
+const storageWarning = "Vault's storage refuses"
+
+// dropStorageWarning removes the sentence about failing storage from a status that readAll returned. That sentence can push any but the
+// first from the message into the warnings, so it leaves the first in the message and sorts the others into the warnings.
+func dropStorageWarning(status map[string]string) {
+	text := strings.TrimSpace(status["message"] + " " + strings.Trim(status["warnings"], "[]"))
+	sentences := strings.SplitAfter(text+" ", ". ")
+	others := slices.DeleteFunc(sentences[1:], func(s string) bool { return strings.HasPrefix(s, storageWarning) })
+	slices.Sort(others)
+	status["message"], status["warnings"] = sentences[0], strings.Join(others, "")
 }
 
 // readAll returns the fields of each directory, integration and status by path, without those that are kept only in memory.

@@ -3,6 +3,7 @@
 package engine_test
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -75,8 +76,9 @@ func TestMovedMountKeepsEverything(t *testing.T) {
 	})
 	m.Read("creds/gl").Want(http.StatusNotFound)
 	// The advice has the new mount.
-	kept["status/gl"]["action"] = strings.Replace(kept["status/gl"]["action"].(string), m.Path, moved.Path, 1)
-	delete(kept["status/gl"], "warnings")
+	for _, field := range []string{"action", "warnings"} {
+		kept["status/gl"][field] = strings.ReplaceAll(fmt.Sprint(kept["status/gl"][field]), m.Path, moved.Path)
+	}
 	kept.Compare(moved)
 	moved.Write("check/gl", nil).Want(http.StatusOK).HasMessage("no login was sent")
 }
