@@ -82,5 +82,5 @@ func (h storedEntry) validActions(keys storedUser, live string) []string {
 	case under:
 		return []string{string(account.Adopt)}
 	}
-	return []string{actWrite, string(account.Adopt)}
+	return []string{actWrite}
 }
