@@ -115,6 +115,9 @@ func (w *world) play(atLeast time.Duration) {
 		w.endPasswordLogins()
 	}
 	w.retirePasswords()
+	if w.access != "password" {
+		w.outliveCertificate()
+	}
 	w.t.Logf("%d days, %d events, %d commands pasted, %d of them from action", time.Since(w.began)/day, played, w.commandsRun, w.actionsRun)
 }
 

@@ -119,12 +119,7 @@ func (w *world) ignoreExpiryWarnings() {
 
 // ignoreCertificateWarnings lets nobody import a signer's next certificate before the pager calls. It skips a long wait.
 func (w *world) ignoreCertificateWarnings() {
-	var expiry time.Time
-	for _, c := range w.readStatus("signers/fin").Certificates {
-		if c.Phase == "current" {
-			expiry = c.NotAfter
-		}
-	}
+	expiry := w.certificateExpiry()
 	if left := time.Until(expiry); left < 4*day || left > 90*day {
 		return
 	}
