@@ -31,8 +31,7 @@ func (tr *trial) follow() string {
 	}
 	message := mounttest.AdviceOf(status) + " " + mounttest.AdviceOf(shown)
 	for _, action := range h.validActions(keys, live) {
-		if strings.Contains(message, action) && strings.Contains(message, "/gl") ||
-			action == actWrite && strings.Contains(message, "patch oracle-financials/integrations/gl") {
+		if offers(message, action) {
 			tr.needsCountReset = strings.Contains(message, "count_reset=true")
 			tr.perform(action, user, live)
 			return action
@@ -40,6 +39,16 @@ func (tr *trial) follow() string {
 	}
 	tr.failf("a person would have to say one of %v, and the message does not tell: %s", h.validActions(keys, live), message)
 	return ""
+}
+
+// offers reports whether the advice for gl names an action.
+func offers(advice, action string) bool {
+	if action == actWrite { // the word alone would match every "vault write"
+		return slices.ContainsFunc(mounttest.CommandsIn(advice), func(c mounttest.Command) bool {
+			return c.Path == "integrations/gl" && c.Secret != ""
+		})
+	}
+	return strings.Contains(advice, action) && strings.Contains(advice, "/gl")
 }
 
 func (tr *trial) perform(action, user, live string) {
