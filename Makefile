@@ -15,7 +15,7 @@ SOAK_SEEDS ?= 20
 SOAK_USERS ?= 100
 SOAK_STORIES ?= 20000
 BENCH ?=
-COMPAT ?=
+COMPAT ?= 2.0.1 1.19.0
 VULNDB ?=
 MODULE := vault-plugin-secrets-oracle-financials
 BUILT = version=$(VERSION) commit=$(COMMIT) buildTime=$(BUILD_TIME)
@@ -40,12 +40,12 @@ TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-brow
 SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir='.?*' '^func TestSmoke' .)))
 
 # These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
-$(TIERS) demo dev consumers vet chart-check: export CGO_ENABLED = 0
-$(TIERS) demo dev consumers vet chart-check: export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false
+$(TIERS) compat demo dev consumers vet chart-check: export CGO_ENABLED = 0
+$(TIERS) compat demo dev consumers vet chart-check: export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false
 # Tests open thousands of short connections, and post-quantum key exchanges would take a seventh of their time.
-$(TIERS) race: export GODEBUG = tlsmlkem=0
+$(TIERS) compat race: export GODEBUG = tlsmlkem=0
 # Compilers and tests are short-lived. Collecting their garbage less often saves an eighth of the processor time.
-$(TIERS) race: export GOGC = 400
+$(TIERS) compat race: export GOGC = 400
 
 # The tiers skip go test's own vet, because make vet runs all of it. Tests that build or start programs need -count=1, because the
 # test cache does not see those programs.
@@ -163,12 +163,16 @@ fuzz: ## Run each fuzz target for FUZZTIME (20s)
 pod-test: ## Run the pod test from the source (ARGS=--help says how)
 	go run -ldflags '$(LDFLAGS)' ./cmd/oracle-financials-podtest $(ARGS)
 
-# Building an older Vault takes about ten minutes, once, and the tests take about four on each. The modules are checked here and not by
-# tidy-check, which would have to download them all.
+# COMPAT omits the version in tools/vault/release, because test-all runs on that one.
 .PHONY: compat
-compat: ## Run the tests that need a Vault on each version that tools/vault and tools/compat pin (COMPAT=2.0,1.18 for some)
-	for module in tools/compat/*/go.mod; do dir=$$(dirname "$$module"); echo "go mod tidy -diff in $$dir"; go mod tidy -C "$$dir" -diff; done
-	scripts/tool.sh promtool prometheus -- go run ./scripts/compat -only '$(COMPAT)'
+compat: ## Run the tests that need a Vault on each version in COMPAT, from conda-forge, or on the program that VAULT_BIN names
+	failed=; for vault in $(if $(VAULT_BIN),vault,$(addprefix vault-,$(COMPAT))); do \
+		echo "compat $$vault"; \
+		scripts/tool.sh "$$vault" promtool prometheus -- \
+			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./e2e/... ./agent/engine ./agent/login ./internal/vaultdev || \
+			failed="$$failed $$vault"; \
+	done; \
+	if [[ -n $$failed ]]; then echo "failed on:$$failed" >&2; exit 1; fi
 
 # Each test prints its seed. The SOAK variables at the top set the sizes.
 .PHONY: soak

@@ -48,7 +48,7 @@ cached_path() {
         go version
         printf '%s\n' "$4"
     } | cksum)
-    printf '%s/%s-%s-%08x/%s\n' "$cache" "${dir//\//-}" "$version" "${key%% *}" "${3##*/}"
+    printf '%s/%s-%s-%08x/%s\n' "$cache" "$dir" "$version" "${key%% *}" "${3##*/}"
 }
 
 # get_build TARGET TITLE DIR PACKAGE TAGS builds the package with tools/DIR's go.mod into TARGET.
@@ -92,22 +92,21 @@ watch() {
     wait "$ended"
 }
 
-# --- From conda-forge, where micromamba is installed. tools/DIR/release names the version.
+# --- From conda-forge, where micromamba is installed.
 
-# released DIR prints the path in the cache of the Vault release that tools/DIR names.
-released() { printf '%s/vault-%s-release/vault\n' "$cache" "$(<"tools/$1/release")"; }
+# released prints the path in the cache of the Vault that tools/vault/release names.
+released() { printf '%s/vault-%s-release/vault\n' "$cache" "$(<tools/vault/release)"; }
 
 # get_vault is like get_build, but first tries to get the released program, which takes seconds instead of minutes.
 get_vault() {
-    if command -v micromamba >/dev/null && (get_release vault); then
+    local version
+    version=$(<tools/vault/release)
+    if command -v micromamba >/dev/null && (get_conda "$(released)" "Vault $version" "vault=$version"); then
         return
     fi
     say "What is built is for tests and demos only: it knows no clouds."
     get_build "$@"
 }
-
-# get_release DIR gets the Vault that tools/DIR/release names.
-get_release() { get_conda "$(released "$1")" "Vault $(<"tools/$1/release")" "vault=$(<"tools/$1/release")"; }
 
 # get_conda TARGET TITLE PACKAGE=VERSION takes the program with TARGET's file name out of the package.
 get_conda() {
@@ -115,8 +114,8 @@ get_conda() {
     command -v micromamba >/dev/null || die "$title comes from conda-forge: install micromamba${variable:+, or set $variable}"
     begin "$target" "$title" || return 0
     say "Downloading $title from conda-forge, once"
-    MAMBA_ROOT_PREFIX=$scratch micromamba create --yes --prefix "$scratch/env" --channel conda-forge "$3" >"$log" 2>&1 ||
-        fail_with_log "could not get $title from conda-forge: is it reachable?"
+    MAMBA_ROOT_PREFIX=$scratch micromamba create --yes --prefix "$scratch/env" --channel conda-forge "$3" --override-channels \
+        >"$log" 2>&1 || fail_with_log "could not get $title from conda-forge: is it reachable?"
     mv "$(find "$scratch/env" -type f -perm -100 -name "${target##*/}")" "$target"
 }
 

@@ -30,17 +30,15 @@ describe() {
         title=Vault variable=VAULT_BIN commands=vault
         built vault github.com/hashicorp/vault '' minimal
         get[0]=get_vault
-        [[ ! -f $(released vault) ]] || cached=$(released vault)
+        [[ ! -f $(released) ]] || cached=$(released)
         ;;
-    tools/*) # the Vault that this folder pins, and no other
-        title="Vault ${1##*/}"
-        if [[ -f $1/go.mod ]]; then
-            built "${1#tools/}" github.com/hashicorp/vault '' minimal
-        elif [[ -f $1/release ]]; then
-            cached=$(released "${1#tools/}") get=(get_release "${1#tools/}")
-        else
-            die "there is no $1/go.mod and no $1/release: name a folder that pins a Vault"
-        fi
+    vault-[0-9]*) # a released version, such as vault-2.0.1
+        title=Vault variable=VAULT_BIN
+        conda vault "${1#vault-}" vault
+        ;;
+    tools/vault) # the build from source, and no other Vault
+        title=Vault
+        built vault github.com/hashicorp/vault '' minimal
         ;;
     golangci-lint)
         title=golangci-lint

@@ -23,6 +23,8 @@ func TestToolLookupOrder(t *testing.T) {
 	plain := file(t, folder, "own/plain", 0o644)
 	onPath := file(t, folder, "path/promtool", 0o755)
 	cached := file(t, folder, "home/"+cacheFolder+"/prometheus-package/usr/bin/promtool", 0o755)
+	release := file(t, folder, "home/"+cacheFolder+"/vault-1.19.0-release/vault", 0o755)
+	file(t, folder, "path/vault", 0o755)
 	for name, tc := range map[string]struct {
 		args, environ []string
 		path, home    string
@@ -33,6 +35,9 @@ func TestToolLookupOrder(t *testing.T) {
 		"then the cache":         {args: []string{"promtool"}, home: "home", out: cached},
 		"several at once":        {args: []string{"promtool", "axe"}, environ: []string{"AXE_PATH=" + plain}, path: "path", out: onPath + "\n" + plain},
 		"handed on to a command": {args: []string{"promtool", "--", "printenv", "PROMTOOL_BIN"}, home: "home", out: cached},
+		"a version of Vault ignores the path": {
+			args: []string{"vault-1.19.0", "--", "printenv", "VAULT_BIN"}, path: "path", home: "home", out: release,
+		},
 		"a variable that is no program": {
 			args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + plain},
 			path: "path", err: "PROMTOOL_BIN=" + plain + " is not",
