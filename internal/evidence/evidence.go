@@ -1,6 +1,7 @@
 // Package evidence decides what an exchange with a pod shows about the login that was sent with it.
 //
 // It reads status codes, SOAP fault codes and the structure of a body. It never reads the text of a fault, which quotes business data.
+// The engine, package client and the proxy share its rule for a 403.
 package evidence
 
 import (
