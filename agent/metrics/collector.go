@@ -11,7 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Source provides the data for the metrics.
+// Source provides the data for the metrics. Its strings must be valid UTF-8, as Prometheus requires of labels. Package config accepts
+// only ASCII in the names of mounts and receivers, and encoding/json replaces invalid bytes in the engine's reports.
 type Source interface {
 	Snapshot() estate.Snapshot
 	ReloadedOK() bool
@@ -67,14 +68,14 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 	s := scrape{collector: c, into: into, now: now}
 	mounts := labels{}
 	for _, mount := range c.source.Snapshot().Mounts {
-		if label, isNew := mounts.add(mount.Path); isNew {
+		if label := mount.Path; mounts.add(label) {
 			s.mount(label, mount)
 		}
 	}
 	s.notifications(c.source.Notifications())
 	receivers, waiting := labels{}, c.source.Waiting()
 	for _, backlog := range waiting {
-		if name, isNew := receivers.add(backlog.Receiver); isNew {
+		if name := backlog.Receiver; receivers.add(name) {
 			s.gauge(c.descs.pending, float64(backlog.Count), name)
 			s.timestamp(c.descs.pendingSince, &backlog.Since, name)
 		}
@@ -86,7 +87,7 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 		s.timestamp(c.descs.tokenExpiry, &at)
 	}
 	s.gauge(c.descs.reloaded, boolValue(c.source.ReloadedOK()))
-	s.gauge(c.descs.build, 1, validLabel(c.version.Version), validLabel(c.version.Commit), runtime.Version())
+	s.gauge(c.descs.build, 1, c.version.Version, c.version.Commit, runtime.Version())
 }
 
 // scrape holds the state of one call of Collect.
@@ -103,13 +104,13 @@ func (s scrape) mount(label string, mount estate.Mount) {
 	}
 	names := labels{}
 	for _, status := range mount.Statuses {
-		if name, isNew := names.add(status.Name); isNew {
+		if name := status.Name; names.add(name) {
 			s.credential(label, name, status)
 		}
 	}
 	directories := labels{}
 	for _, directory := range mount.Directories {
-		if name, isNew := directories.add(directory.Name); isNew {
+		if name := directory.Name; directories.add(name) {
 			for _, state := range estate.DirectoryStates() {
 				s.gauge(s.descs.directory, boolValue(directory.Standing() == state), label, name, string(state))
 			}
@@ -129,8 +130,8 @@ func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
 	signers, severities := labels{}, mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
-		name, isNew := signers.add(signer.Name)
-		if !isNew {
+		name := signer.Name
+		if !signers.add(name) {
 			continue
 		}
 		for _, state := range account.SignerStates() {
@@ -147,10 +148,10 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 		s.gauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))
 	}
 	if status.Reason != "" {
-		s.gauge(s.descs.reason, 1, mount, name, validLabel(string(status.Reason)))
+		s.gauge(s.descs.reason, 1, mount, name, string(status.Reason))
 	}
 	if status.Severity != "" {
-		s.gauge(s.descs.severity, 1, mount, name, validLabel(string(status.Severity)))
+		s.gauge(s.descs.severity, 1, mount, name, string(status.Severity))
 	}
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
 	if status.OutlivesMaxAge() {
@@ -165,11 +166,8 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
 	s.gauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
-	modules := labels{}
 	for code, module := range status.Modules {
-		if label, isNew := modules.add(code); isNew {
-			s.gauge(s.descs.module, boolValue(module.Accessible()), mount, name, label)
-		}
+		s.gauge(s.descs.module, boolValue(module.Accessible()), mount, name, code)
 	}
 }
 
@@ -177,7 +175,7 @@ func (s scrape) notifications(all []Notification) {
 	type series struct{ receiver, result string }
 	counts := map[series]int64{}
 	for _, n := range all {
-		counts[series{validLabel(n.Receiver), validLabel(n.Result)}] += n.Count
+		counts[series{n.Receiver, n.Result}] += n.Count
 	}
 	for key, count := range counts {
 		s.into <- prometheus.MustNewConstMetric(s.descs.notifications, prometheus.CounterValue, float64(count), key.receiver, key.result)

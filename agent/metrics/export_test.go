@@ -1,7 +1,4 @@
 package metrics
 
-// These are exported for the tests in package metrics_test.
-var (
-	SweepLag = sweepLag
-	Valid    = validLabel
-)
+// SweepLag is exported for the tests in package metrics_test.
+var SweepLag = sweepLag

@@ -1,10 +1,7 @@
 package metrics
 
 import (
-	"fmt"
-	"strings"
 	"time"
-	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
@@ -25,28 +22,9 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 // labels is the set of label values that were already emitted. It prevents duplicate series, which would fail the whole scrape.
 type labels map[string]bool
 
-// add returns the label for value, and reports whether the label is new.
-func (l labels) add(value string) (label string, isNew bool) {
-	label = validLabel(value)
-	isNew = !l[label]
-	l[label] = true
-	return label, isNew
-}
-
-// validLabel escapes each byte that is not valid UTF-8 as \xNN, so that different names remain different.
-func validLabel(text string) string {
-	if utf8.ValidString(text) {
-		return text
-	}
-	var escaped strings.Builder
-	for len(text) > 0 {
-		r, size := utf8.DecodeRuneInString(text)
-		if r == utf8.RuneError && size == 1 {
-			fmt.Fprintf(&escaped, `\x%02x`, text[0])
-		} else {
-			escaped.WriteString(text[:size])
-		}
-		text = text[size:]
-	}
-	return escaped.String()
+// add adds value to the set, and reports whether it is new.
+func (l labels) add(value string) bool {
+	isNew := !l[value]
+	l[value] = true
+	return isNew
 }

@@ -3,9 +3,6 @@ package metrics_test
 import (
 	"testing"
 	"time"
-	"unicode/utf8"
-
-	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
@@ -33,22 +30,4 @@ func TestSweepLagOfDownMountGrowsWithReportAge(t *testing.T) {
 			t.Errorf("%s: got %s, %t", name, lag, known)
 		}
 	}
-}
-
-func TestValidLabelEscapesInvalidUTF8(t *testing.T) {
-	t.Parallel()
-	for text, want := range map[string]string{
-		"": "", "gl-prod": "gl-prod", "日本\uFFFD": "日本\uFFFD", "a\xffb": `a\xffb`, "\uFFFD\xff": "\uFFFD" + `\xff`,
-		"\xe6\x97": `\xe6\x97`, "\xed\xa0\x80": `\xed\xa0\x80`,
-	} {
-		if got := metrics.Valid(text); got != want {
-			t.Errorf("%q: got %q, want %q", text, got, want)
-		}
-	}
-	rapid.Check(t, func(t *rapid.T) {
-		text := string(rapid.SliceOf(rapid.Byte()).Draw(t, "text"))
-		if got := metrics.Valid(text); !utf8.ValidString(got) || utf8.ValidString(text) && got != text {
-			t.Fatalf("%q is shown as %q", text, got)
-		}
-	})
 }
