@@ -48,7 +48,7 @@ func NewAt(source Source, history History, log hclog.Logger, now func() time.Tim
 	mux.HandleFunc("/integrations/{path...}", p.integration)
 	mux.HandleFunc("/assets/{file}", p.asset)
 	mux.HandleFunc("/", p.notFound)
-	return readOnly(mux)
+	return readOnly(compressed(mux))
 }
 
 // readOnly sets the security headers and rejects all methods except GET and HEAD.

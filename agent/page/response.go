@@ -7,7 +7,8 @@ import (
 	"encoding/hex"
 	"net/http"
 	"strconv"
-	"strings"
+
+	"github.com/klauspost/compress/gzhttp"
 )
 
 // policy is the Content-Security-Policy. It allows only styles, images and form targets of the same origin.
@@ -37,10 +38,9 @@ func (p *pages) render(w http.ResponseWriter, r *http.Request, status int, name 
 	p.write(w, r, status, replaceHidden(body.Bytes()))
 }
 
-// write sends body, compressed if the client accepts gzip. It sends 304 instead if the client's ETag matches.
+// write sends body, or 304 if the client's ETag matches.
 func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body []byte) {
 	h := w.Header()
-	h.Add("Vary", "Accept-Encoding")
 	tag := `W/"` + digest(body) + `"`
 	if status == http.StatusOK {
 		h.Set("ETag", tag)
@@ -48,10 +48,6 @@ func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body [
 			w.WriteHeader(http.StatusNotModified)
 			return
 		}
-	}
-	if acceptsGzip(r.Header.Get("Accept-Encoding")) {
-		h.Set("Content-Encoding", "gzip")
-		body = compressed(body)
 	}
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
@@ -65,24 +61,9 @@ func digest(content []byte) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// acceptsGzip reports whether an Accept-Encoding header lists gzip with a nonzero weight.
-func acceptsGzip(accepted string) bool {
-	for _, part := range strings.Split(accepted, ",") {
-		coding, weight, _ := strings.Cut(part, ";")
-		if strings.TrimSpace(coding) == "gzip" {
-			value, err := strconv.ParseFloat(strings.TrimPrefix(strings.TrimSpace(weight), "q="), 64)
-			return err != nil || value > 0
-		}
-	}
-	return false
-}
-
-// compressed returns body gzipped at the fastest level, because higher levels save little more.
-func compressed(body []byte) []byte {
-	var packed bytes.Buffer
-	// These calls cannot fail: the level is valid, and writes to a buffer always succeed.
-	packer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed)
-	_, _ = packer.Write(body)
-	_ = packer.Close()
-	return packed.Bytes()
+// compressed gzips the responses of next for clients that accept it. It uses the fastest level, because higher ones save little more.
+func compressed(next http.Handler) http.Handler {
+	// NewWrapper fails only for invalid options.
+	wrap, _ := gzhttp.NewWrapper(gzhttp.CompressionLevel(gzip.BestSpeed), gzhttp.MinSize(0), gzhttp.EnableZstd(false))
+	return wrap(next)
 }

@@ -127,6 +127,7 @@ func TestPageIsCompressedIfAccepted(t *testing.T) {
 	plain := f.get(t, "/").Body.String()
 	for accepted, packed := range map[string]bool{
 		"": false, "gzip": true, "br, gzip;q=0.8": true, "gzip;q=0": false, "gzip; q=0.0": false, "br": false, "deflate, gzip": true, "xgzip": false,
+		"gzip, deflate, br, zstd": true,
 	} {
 		got := f.send(t, http.MethodGet, "/", map[string]string{"Accept-Encoding": accepted})
 		if (got.Header().Get("Content-Encoding") == "gzip") != packed || got.Header().Get("Vary") != "Accept-Encoding" {
