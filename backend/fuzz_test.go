@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
+
+// explainedName matches where an error names a misspelt or misplaced field, which it does on purpose.
+var explainedName = regexp.MustCompile(`(unknown field;|Also,) [A-Za-z_-]+(:| belongs to)`)
 
 // For any input, the engine stores the policy or returns an error that repeats no value of the request.
 func FuzzPolicyWrite(f *testing.F) {
@@ -25,6 +29,7 @@ func FuzzPolicyWrite(f *testing.F) {
 		`{"password_policy":"../../Canary-7Qx9"}`, `{"password_policy":"Canary-7Qx9-long"}`, `{"password_length":1e9}`,
 		`{"rotation_period":60,"rotation_schedule":"* * * * *"}`,
 		`{"Canary-7Qx9-long":"Canary-7Qx9-long"}`, `{"check_schedule":"*/0 * * * *"}`, `{"check_period":null}`, `{"login_failure_budget":true}`,
+		`{"rotAtion_period":"Canary-7Qx9-long"}`, `{"check_schedul_":1,"retry_attempts":1}`, `{"check_period1":1}`, `{"CanaryOfLetters":1}`,
 	} {
 		f.Add(seed)
 	}
@@ -44,11 +49,16 @@ func FuzzPolicyWrite(f *testing.F) {
 		if !answer.IsError() {
 			return
 		}
+		message := answer.Error().Error()
+		if strings.Contains(message, "Canary") {
+			t.Errorf("error repeats a secret: %q", message)
+		}
+		rest := explainedName.ReplaceAllString(message, "")
 		for name, value := range data {
 			for _, said := range []any{name, value} {
 				// Short strings can appear in an error by chance, and field names are meant to appear.
-				if word, ok := said.(string); ok && len(word) > 12 && strings.Contains(answer.Error().Error(), word) && !isField(word) {
-					t.Errorf("it repeats what was sent: %q", answer.Error())
+				if word, ok := said.(string); ok && len(word) > 12 && strings.Contains(rest, word) && !isField(word) {
+					t.Errorf("error repeats %q: %q", word, message)
 				}
 			}
 		}
