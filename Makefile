@@ -152,11 +152,9 @@ consumers: ## Run the shipped examples on Vault Agent, Vault Proxy, OpenTofu, Al
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME (20s)
-	go list ./... | while read -r package; do \
-		go test -list '^Fuzz' "$$package" | { grep '^Fuzz' || true; } | while read -r target; do \
-			echo "fuzz $$package $$target for $(FUZZTIME)"; \
-			go test -run '^$$' -fuzz "^$$target\$$" -fuzztime '$(FUZZTIME)' "$$package" </dev/null; \
-		done; \
+	grep -ro --include='*_test.go' --exclude-dir='.?*' '^func Fuzz[[:alnum:]_]*' . | sort | while IFS=': ' read -r file _ target; do \
+		echo "fuzz $${file%/*} $$target for $(FUZZTIME)"; \
+		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime '$(FUZZTIME)' "$${file%/*}" </dev/null; \
 	done
 
 .PHONY: pod-test
