@@ -29,8 +29,6 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 			return PasswordRotating
 		case !r.Served:
 			return PasswordReplaced
-		case r.Refusals > 0:
-			return PasswordRefused
 		}
 	}
 	s = s.asOf(now)

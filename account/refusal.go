@@ -14,6 +14,7 @@ type Refusal struct {
 	Charged     bool
 	first, last time.Time // the times of those charges
 	reporter    *Reporter // the first application that reported one, or nil if the engine has seen one itself
+	inRotation  bool      // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
 }
 
 // Refusal returns the answer to whether the stored password is refused. The record alone does not have it, because the logins of writes
@@ -39,6 +40,9 @@ func (s Snapshot) Refusal() Refusal {
 	}
 	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
 	r.Refused = r.Charged || s.refusalRecorded() || s.refusedBeforeStored()
+	if !r.Refused && s.refusedInRotation() {
+		r.Refused, r.inRotation = true, true
+	}
 	return r
 }
 
@@ -65,6 +69,12 @@ func (s Snapshot) refusalRecorded() bool {
 func (s Snapshot) refusedBeforeStored() bool {
 	r := s.Integration.Rotation
 	return s.Ledger.StoredRejected && !r.Served && !r.LoggedIn
+}
+
+// refusedInRotation reports whether applications already read a rotation's new password, and Oracle refused the login that should verify it.
+func (s Snapshot) refusedInRotation() bool {
+	r := s.Integration.Rotation
+	return s.Barred() && r.Served && r.Refusals > 0
 }
 
 // onlyReported reports whether the password counts as refused on the word of applications alone.

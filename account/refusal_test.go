@@ -47,3 +47,13 @@ func TestRefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalOfServedPasswordLeavesRotationUnverified(t *testing.T) {
+	t.Parallel()
+	s, now := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
+	s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, Served: true, Refusals: 1}
+	refused, reason, creds := s.Refusal().Refused, account.Judge(s, now).Reason, s.PasswordState(now)
+	if !refused || reason != account.ReasonUnverified || creds != account.PasswordRefused {
+		t.Errorf("refused is %t, the reason %s, and the password %s", refused, reason, creds)
+	}
+}

@@ -42,13 +42,13 @@ const UsageWindow = 35 * Day
 func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
-// results that belong to the previous password. Its Login agrees with Refusal.
+// results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
 func (s Snapshot) Current() Record {
 	r := s.own()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
-	if refusal := s.Refusal(); refusal.Refused && r.Login != LoginRefused {
+	if refusal := s.Refusal(); refusal.Refused && !refusal.inRotation && r.Login != LoginRefused {
 		r.Login = LoginRefused
 		if !refusal.onlyReported() {
 			r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)

@@ -6,17 +6,18 @@ import (
 )
 
 // CompareRefusal returns an error unless a status and a read of creds/ with watch agree on whether the password is refused. creds/ also
-// says refused for a problem that a directory shows, and for a new password that fails its rotation's login.
+// says refused for a problem that a directory shows.
 func CompareRefusal(status, creds map[string]any) error {
 	reason, _ := status["reason"].(string)
 	refused, _ := status["password_refused"].(bool)
 	shownByDirectory := []string{"account_locked", "inactive", "password_must_change", "password_expired"}
+	hidesDirectory := reason == "rotation_unresolved" || reason == "password_trouble"
 	agree := true
 	switch creds["password_state"] {
 	case "usable", "verified":
 		agree = !refused
 	case "refused":
-		explained := refused || slices.Contains(shownByDirectory, reason) || status["state"] == "unverified"
+		explained := refused || slices.Contains(shownByDirectory, reason) || hidesDirectory
 		agree = explained && (status["severity"] == "critical" || status["token"] != nil)
 	}
 	if agree {
