@@ -251,7 +251,9 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 }
 
 // storeOutcome reads the ledger again and stores the result of a login in it.
-func (v *Verifier) storeOutcome(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
+func (v *Verifier) storeOutcome(
+	ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool,
+) (account.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
