@@ -123,8 +123,11 @@ func (h *history) repair() {
 	h.compareRefusal()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.advance(2 * day)
-	if text := fmt.Sprint(h.m.Read("status/gl")["action"]); strings.Contains(text, "action=release") {
+	switch text := fmt.Sprint(h.m.Read("status/gl")["action"]); {
+	case strings.Contains(text, "action=release"):
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
+	case strings.Contains(text, "action=adopt"): // no event changes the password
+		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
 	}
 	h.advance(2 * day)
 }
