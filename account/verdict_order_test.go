@@ -54,3 +54,29 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 		}
 	}
 }
+
+func TestPreventedExpiryGivesWayToOtherWarnings(t *testing.T) {
+	t.Parallel()
+	for rotateBefore, want := range map[time.Duration]account.Reason{0: "password_expiring", 2 * account.Day: "foreign_failed_logins"} {
+		s := accounttest.Snapshot()
+		s.Policy.RotateBeforeExpiry, s.Integration.BecameCurrent = rotateBefore, accounttest.Start
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
+		accounttest.WithForeign(1)(&s)
+		if got := account.Judge(s, accounttest.Start.Add(80*account.Day)).Reason; got != want {
+			t.Errorf("with rotate_before_expiry=%s: got %s, want %s", rotateBefore, got, want)
+		}
+	}
+}
+
+func TestUncheckedPasswordPrecedesWarningOfTokens(t *testing.T) {
+	t.Parallel()
+	for login, want := range map[account.LoginKnown]account.Reason{account.LoginNever: "never_checked", account.LoginAccepted: "module_not_found"} {
+		s := accounttest.Snapshot()
+		accounttest.WithToken()(&s)
+		s.Token.Record.Modules = accounttest.Findings(oracle.Accessible, oracle.Missing)
+		s.Record.Login, s.Usage.Token = login, accounttest.Start
+		if got := account.Judge(s, accounttest.Start.Add(account.Day)).Reason; got != want {
+			t.Errorf("with the login %q: got %s, want %s", login, got, want)
+		}
+	}
+}
