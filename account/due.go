@@ -43,8 +43,8 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	return s.beginsAt(now)
 }
 
-// candidateDueAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the current nor the
-// standby account needs such a login.
+// candidateDueAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the
+// current nor the standby account needs such a login.
 func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 	if !s.candidateDue(now) && (s.Standby == nil || !s.Standby.candidateDue(now)) {
 		return time.Time{}

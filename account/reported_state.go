@@ -95,7 +95,9 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 // changesAt returns the next time at which the verdict may change without a check or write, or zero.
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	// InFlightUntil is included because a login left pending by a crash starts to count as unanswered at that time.
-	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom}
+	instants := []time.Time{
+		s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom,
+	}
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}

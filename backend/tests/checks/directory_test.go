@@ -23,7 +23,7 @@ func (f *fixture) changeAdminPassword() {
 	f.must(f.pod.SetPassword(mounttest.AdminUser, "Another-Horse-7"))
 }
 
-func TestDirectoryLoginIsChargedAndSettled(t *testing.T) {
+func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 	t.Parallel()
 	type test struct {
 		arrange func(*fixture)
