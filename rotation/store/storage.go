@@ -2,16 +2,11 @@ package store
 
 import (
 	"cmp"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
-
-	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
@@ -307,103 +302,10 @@ func (e IntegrationEntry) Clone() IntegrationEntry {
 	return e
 }
 
-// ErrDamaged means that a stored entry cannot be decoded.
-var ErrDamaged = errors.New("this version of the engine did not write the entry: delete the name to remove it")
-
-// storageError marks a failure of Vault's storage, so that it is not reported as the client's mistake.
-type storageError struct{ error }
-
-func (e storageError) Unwrap() error { return e.error }
-
-// StorageFailed reports whether err was caused by Vault's storage.
-func StorageFailed(err error) bool {
-	var failed storageError
-	return errors.As(err, &failed)
-}
-
-// disk reads and writes entries.
-type disk struct {
-	storage logical.Storage
-	creds   *credsCache // notified of every write; may be nil
-}
-
-// get reads an entry into target and reports whether it exists.
-func (d disk) get(ctx context.Context, key string, target versioned) (bool, error) {
-	entry, err := d.storage.Get(ctx, key)
-	if err != nil {
-		return false, fmt.Errorf("read %s from storage: %w", kind(key), storageError{err})
-	}
-	if entry == nil {
-		return false, nil
-	}
-	if err := entry.DecodeJSON(target); err != nil {
-		// Omit the decoder's error, which may quote a secret.
-		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
-	}
-	if found := target.storedHeader().StorageVersion; found > storageVersion {
-		return false, fmt.Errorf("read %s from storage: "+
-			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
-			kind(key), found, storageVersion)
-	}
-	return true, nil
-}
-
-// write stores value, or deletes the key if value is nil.
-func (d disk) write(ctx context.Context, key string, value versioned) error {
-	if value == nil {
-		return d.delete(ctx, key)
-	}
-	return d.put(ctx, key, value)
-}
-
-func (d disk) put(ctx context.Context, key string, value versioned) error {
-	value.storedHeader().StorageVersion = passwordVersion
-	if later, is := value.(interface{ minVersion() int }); is {
-		value.storedHeader().StorageVersion = later.minVersion()
-	}
-	entry, err := logical.StorageEntryJSON(key, value)
-	if err != nil {
-		return fmt.Errorf("encode %s for storage: %w", kind(key), err)
-	}
-	if err := d.creds.write(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
-		return fmt.Errorf("write %s to storage: %w", kind(key), storageError{err})
-	}
-	return nil
-}
-
-func (d disk) delete(ctx context.Context, key string) error {
-	if err := d.creds.write(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
-		return fmt.Errorf("delete %s from storage: %w", kind(key), storageError{err})
-	}
-	return nil
-}
-
-func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
-	names, err := d.storage.List(ctx, prefix)
-	if err != nil {
-		return nil, fmt.Errorf("list %s in storage: %w", kind(prefix), storageError{err})
-	}
-	return names, nil
-}
-
-func (d disk) loadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
-	var entry ledgerEntry
-	_, err := d.get(ctx, ledgerKey(user), &entry)
-	return entry.Ledger, err
-}
-
 // ledgerKey returns the storage key of a user's ledger. It hashes the account ID, because user names may hold any character.
 func ledgerKey(user account.ID) string {
 	sum := sha256.Sum256([]byte(user))
 	return ledgerPrefix + hex.EncodeToString(sum[:])
-}
-
-// kind returns the name of a key for error messages.
-func kind(key string) string {
-	if len(key) > len(ledgerPrefix) && key[:len(ledgerPrefix)] == ledgerPrefix {
-		return "a login ledger"
-	}
-	return key
 }
 
 // SealWrapped returns the storage keys and prefixes that hold secrets.
