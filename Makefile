@@ -209,7 +209,7 @@ package: ## Build one archive for one machine into bin/: the programs, the manua
 
 # The benchmark runs in this folder, because it builds the plugin from this module.
 .PHONY: bench
-bench: ## Compare the engine with an empty plugin and others, and write docs/performance.md (BENCH=reads,sweep measures parts and writes nothing)
+bench: ## Compare the engine with an empty plugin and others, and write docs/contributors/benchmarks.md (BENCH=reads,sweep measures parts and writes nothing)
 	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
 	scripts/tool.sh vault nginx -- bin/bench -only '$(BENCH)'
 

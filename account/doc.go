@@ -68,7 +68,7 @@
 //	                                  Snapshot.Due adds rotations
 //	what a write must verify          RequireVerifications in rotation/write_verify.go
 //	how a check is recorded           check_result.go
-//	what a success rests on           docs/design/evidence.md lists the functions
+//	what a success rests on           docs/contributors/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses
 //	restores and copies               ownership.go
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds

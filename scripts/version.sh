@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Prints the semantic version of the source tree in the current directory; docs/release.md lists its forms. Vault keeps one
+# Prints the semantic version of the source tree in the current directory; docs/contributors/release.md lists its forms. Vault keeps one
 # program for each version, so different sources need different versions. A commit gets the same version as from go install.
 set -euo pipefail
 

@@ -1,4 +1,4 @@
-# Publishes what make release builds, with GitHub's build attestations. docs/release.md has the steps before the tag.
+# Publishes what make release builds, with GitHub's build attestations. docs/contributors/release.md has the steps before the tag.
 name: Release
 
 on:

@@ -25,7 +25,7 @@ Close the leak first. Then set --before to now, or to a time after you closed it
 replaced after that time stay, so a second run with the same time does only the remaining work.
 
 The command cannot revoke tokens, which work until they expire. It does not replace a signer's key,
-a directory's secret, or the users in a proxy's web configuration. docs/runbook/leak.md explains how
+a directory's secret, or the users in a proxy's web configuration. docs/runbook/incidents.md explains how
 to replace those.` + operatorHelp,
 		Example: `  oracle-financials-agent replace gl-prod --before now
   oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
@@ -55,7 +55,7 @@ copied from the source pod works any more. This includes held accounts, both acc
 former standby accounts, and users with only tokens.
 
 The command also tests signers, tokens and modules. If a directory cannot log in, or a user or a
-role is missing, it says how to repair that. docs/runbook/refresh.md has the whole procedure.
+role is missing, it says how to repair that. docs/runbook/incidents.md has the whole procedure.
 
 Set --before to now, or to a time after the refresh ended. Passwords that were rotated after that
 time stay, so a second run with the same time does only the remaining work.` + operatorHelp,

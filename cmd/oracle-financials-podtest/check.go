@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// check answers one question of docs/oracle.md.
+// check answers one question of docs/contributors/oracle.md.
 type check struct {
-	name     string // its name in docs/oracle.md
+	name     string // its name in docs/contributors/oracle.md
 	question string
-	assumes  string // the assumption of docs/oracle.md, in a few words
+	assumes  string // the assumption of docs/contributors/oracle.md, in a few words
 	needs    need
 	password bool // the check needs a password; a token is not enough
 	ask      func(context.Context, *session) finding
@@ -58,7 +58,7 @@ func (s *session) has(n need) bool {
 	return true
 }
 
-// verdict is how a response compares with docs/oracle.md.
+// verdict is how a response compares with docs/contributors/oracle.md.
 type verdict string
 
 const (

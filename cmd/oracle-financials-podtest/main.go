@@ -1,4 +1,4 @@
-// Command oracle-financials-podtest tests the assumptions of docs/oracle.md on a real Oracle Fusion pod, and reports the differences.
+// Command oracle-financials-podtest tests the assumptions of docs/contributors/oracle.md on a real Oracle Fusion pod, and reports the differences.
 //
 // By default it only reads. It sends one request at a time, sends passwords only over TLS to the given addresses, and never retries.
 // After a refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose

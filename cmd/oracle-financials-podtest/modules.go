@@ -43,7 +43,7 @@ func moduleChecks() []check {
 	})
 }
 
-// presence returns the assumption of docs/oracle.md about which candidates exist.
+// presence returns the assumption of docs/contributors/oracle.md about which candidates exist.
 func presence(candidates []string) string {
 	var there, absent []string
 	for _, candidate := range candidates {

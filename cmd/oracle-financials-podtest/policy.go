@@ -30,7 +30,7 @@ func policyChecks() []check {
 	}
 }
 
-// rule is one number in a policy, with the value that docs/oracle.md assumes.
+// rule is one number in a policy, with the value that docs/contributors/oracle.md assumes.
 type rule struct {
 	name    string
 	assumed float64

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// The simulator's defaults are the assumptions of docs/oracle.md, so every check agrees that needs no change of the user.
+// The simulator's defaults are the assumptions of docs/contributors/oracle.md, so every check agrees that needs no change of the user.
 func TestDefaultSimulatorAgrees(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})

@@ -29,7 +29,7 @@ groups:
             in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one
             is current.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnresolved.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
 
       - alert: OracleFinancialsAccountLocked
         expr: max without (state, instance, pod) (oracle_financials_credential_state{state="locked"}) == 1
@@ -42,7 +42,7 @@ groups:
             The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Unlock it
             in Fusion, and find the client whose logins failed. The engine then continues by itself.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
       - alert: OracleFinancialsAccountDisabled
         expr: max without (state, instance, pod) (oracle_financials_credential_state{state="disabled"}) == 1
@@ -55,7 +55,7 @@ groups:
             The directory reports that the account of {{ $labels.name }} is not active, or an operator disabled it in Vault.
             Its applications cannot log in until that is undone.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
 
       - alert: OracleFinancialsPasswordMustChange
         expr: max without (state, instance, pod) (oracle_financials_credential_state{state="must_change"}) == 1
@@ -67,7 +67,7 @@ groups:
           description: >-
             The directory reports that the user of {{ $labels.name }} must change its password, so applications cannot log in.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordMustChange.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-must-be-changed
 
       # The excluded reasons do not mean that the password is wrong, and other alerts cover them.
       - alert: OracleFinancialsLoginRejected
@@ -85,7 +85,7 @@ groups:
             may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the
             account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginRejected.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
 
       # Fires if the directory reports the password as expired, or if its expiry date has passed, whether or not it still works.
       # Oracle's Password Expiry Report can replace such a password any day. The value is the number of seconds since the expiry, or 0
@@ -116,7 +116,7 @@ groups:
             The password of {{ $labels.name }} has expired{{ if gt $value 0.0 }}, according to its age {{ $value | humanizeDuration }} ago{{ end }}.
             Replace it as its status says, also in programs that keep a copy.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
       # Escalates the expiry warning in the last three days. It has no "for" delay, so that it starts as soon as the warning ends.
       - alert: OracleFinancialsPasswordExpiresNow
@@ -137,7 +137,7 @@ groups:
             The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. After that, its applications cannot log
             in. Replace it as its status says, also in programs that keep a copy.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
 
       # Fires when the expiry is within the expiry_warning of the integration's policy. If another state hides the state expiring, the
       # rule uses the default of 14 days instead.
@@ -179,7 +179,7 @@ groups:
             in {{ $value | humanizeDuration }}. Replace it as its status says, also in
             programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 
       - alert: OracleFinancialsPasswordPastMaxAge
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_past_max_age"}) == 1
@@ -191,7 +191,7 @@ groups:
           description: >-
             The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so it keeps working.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordPastMaxAge.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
 
       # Fires once per mount, because all integrations of a mount share the storage.
       - alert: OracleFinancialsStorageFailing
@@ -207,7 +207,7 @@ groups:
           description: >-
             Vault's storage refuses the writes of {{ $labels.mount }}, so a lock or a refused password may go unnoticed.
             Start with: vault list -detailed {{ $labels.mount }}/status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStorageFailing.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#vault-cannot-store-the-results-of-checks
 
       # The engine retries the login after unlock_delay (default 1h). "for" is longer, so that the alert fires only if that did not help.
       - alert: OracleFinancialsRotationUnverified
@@ -223,7 +223,7 @@ groups:
           description: >-
             Oracle accepted a new password for {{ $labels.name }} more than an hour ago, but no login has verified it.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnverified.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-new-password-is-not-verified
 
       - alert: OracleFinancialsRotationUnverified
         expr: |-
@@ -239,7 +239,7 @@ groups:
             A password change of {{ $labels.name }} is not verified, and the password that applications read may not be the current
             one.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnverified.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-new-password-is-not-verified
 
       # Fires once per mount, so that an outage of an Oracle pod does not page once for each integration. The signer alerts cover
       # integrations whose signer gets no tokens. There is no "for" delay, because the engine has already waited for
@@ -262,7 +262,7 @@ groups:
             Several checks in a row could not reach Oracle for {{ $value }} integration(s) of {{ $labels.mount }}. Their passwords
             may still be valid. The usual cause is maintenance of the pod or a network problem.
             Start with: vault list -detailed {{ $labels.mount }}/status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
       # This is only a warning if the problem affects the engine but not the applications, as with the reason host_not_allowed.
       - alert: OracleFinancialsPodUnreachable
@@ -283,7 +283,7 @@ groups:
             Several checks in a row could not reach Oracle for {{ $value }} integration(s) of {{ $labels.mount }}. Their passwords
             may still be valid. The usual cause is maintenance of the pod or a network problem.
             Start with: vault list -detailed {{ $labels.mount }}/status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
       # "for" is longer than the default check_period (1h), so that a module that failed once is checked again before the alert fires.
       - alert: OracleFinancialsModulesLimited
@@ -299,7 +299,7 @@ groups:
           description: >-
             {{ $labels.name }} logs in, but a selected module is forbidden, missing or returns an error.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsModulesLimited.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
 
       - alert: OracleFinancialsModulesLimited
         expr: |-
@@ -314,7 +314,7 @@ groups:
           description: >-
             {{ $labels.name }} logs in, but its applications get no data. Check the roles of its user, and location-based access.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsModulesLimited.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
 
       - alert: OracleFinancialsPasswordUnchecked
         expr: |-
@@ -334,7 +334,7 @@ groups:
             The password of {{ $labels.name }} has been available to applications for more than six hours, but no login has
             verified it.
             Start with: vault write -f {{ $labels.mount }}/check/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordUnchecked.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-password-has-not-been-verified
 
       # Does not fire if the integration is paused, or if the alert for its state or reason already explains the hold.
       - alert: OracleFinancialsLoginsHeld
@@ -355,7 +355,7 @@ groups:
             The lockout guard does not let the engine log in as {{ $labels.name }}, because one more failed login could lock the
             account. The engine cannot verify the password until a login succeeds.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginsHeld.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
 
       # Uses the time of the next check as the engine reports it, so that the rule works with any check_period or check_schedule.
       - alert: OracleFinancialsCheckOverdue
@@ -378,7 +378,7 @@ groups:
             The check of {{ $labels.name }} was due {{ $value | humanizeDuration }} ago and has not run, although other checks of
             the mount run on time. Its state may be outdated.
             Start with: vault write {{ $labels.mount }}/sweep dry_run=true
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsCheckOverdue.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#one-integration-is-not-checked-on-time
 
       # Does not fire if the rotation is blocked by a hold, a pause, or a problem that has its own alert.
       - alert: OracleFinancialsRotationOverdue
@@ -402,7 +402,7 @@ groups:
           description: >-
             The rotation of {{ $labels.name }} was due {{ $value | humanizeDuration }} ago and has not run.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationOverdue.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-scheduled-rotation-has-not-started
 
       # These integrations work, but they have a problem that needs action. Their state is ok, and the reason names the problem.
       - alert: OracleFinancialsRotationStopped
@@ -416,7 +416,7 @@ groups:
             Ten rotations of {{ $labels.name }} in a row failed, so the engine does not start another one by itself. The current
             password still works, but it becomes older than its policy allows.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationStopped.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
 
       - alert: OracleFinancialsStandbyTrouble
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="standby_trouble"}) == 1
@@ -429,7 +429,7 @@ groups:
             Applications use the other account of {{ $labels.name }}, which works. The next rotation needs the standby account,
             but it is locked, rejected, expired or disabled.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStandbyTrouble.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-standby-account-of-a-pair-has-a-problem
 
       - alert: OracleFinancialsConfigurationTrouble
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="configuration_trouble"}) == 1
@@ -441,7 +441,7 @@ groups:
           description: >-
             {{ $labels.name }} works, but its configuration breaks a rule or cannot last.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigurationTrouble.md
+          runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
 
       - alert: OracleFinancialsForeignFailedLogins
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="foreign_failed_logins"}) == 1
@@ -454,7 +454,7 @@ groups:
             The password of {{ $labels.name }} works, but Oracle rejects logins with its user that other clients send. After about
             five failed logins in a row, Oracle locks the account for all clients.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsForeignFailedLogins.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
 
       - alert: OracleFinancialsDirectoryUnresolved
         expr: max without (state, instance, pod) (oracle_financials_directory_state{state="unresolved"}) == 1
@@ -467,7 +467,7 @@ groups:
             A rotation of the directory's own user failed, and the engine could not find out which password is current. Until an
             operator finds out, the directory {{ $labels.directory }} can neither look up users nor set their passwords.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryUnresolved.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
 
       # An unreachable directory is ignored while integrations of its mount are unreachable too, because their alert covers the outage.
       - alert: OracleFinancialsDirectoryTrouble
@@ -489,7 +489,7 @@ groups:
             unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a
             locked or expired account only when a login fails.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
       # The operator who starts the rotation sees the error. The "for" delay leaves time to retry before the alert fires.
       - alert: OracleFinancialsDirectoryRotationFailed
@@ -503,7 +503,7 @@ groups:
             The last rotation of the directory's own password failed, and the engine does not start another one by itself. The
             directory {{ $labels.directory }} works until its current password expires.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryRotationFailed.md
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-was-not-rotated
 
       # The following alerts cover token access. A signer that gets no tokens causes one alert, however many integrations use it.
       # A refused signer has the severity warning only if it is disabled, and no integration is critical because of that.
@@ -526,7 +526,7 @@ groups:
             certificate has expired. Applications that use tokens of its integrations lose access when their current tokens
             expire, within an hour.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerRefused.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
 
       - alert: OracleFinancialsSignerFailing
         expr: |-
@@ -544,7 +544,7 @@ groups:
             The identity domain is unreachable, or does not trust the signer {{ $labels.signer }} yet, or the signer is disabled. Applications lose access when
             their current tokens expire.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#applications-depend-on-a-signer-that-gets-no-tokens
 
       # Matches disabled signers by exclusion: the next two alerts cover every other signer with the severity warning.
       - alert: OracleFinancialsSignerFailing
@@ -568,7 +568,7 @@ groups:
           description: >-
             The signer {{ $labels.signer }} is disabled in Vault, so it gets no tokens. Enable it again, or delete it.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#applications-depend-on-a-signer-that-gets-no-tokens
 
       - alert: OracleFinancialsSignerUnreachable
         expr: |-
@@ -586,7 +586,7 @@ groups:
             The identity domain of the signer {{ $labels.signer }} does not answer. Existing tokens stay valid for an hour at
             most. After that, applications that need new tokens lose access.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerUnreachable.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-identity-domain-does-not-answer
 
       # Fires when the engine starts to warn too, which is at most one day after it is due to create the next certificate.
       - alert: OracleFinancialsSignerCertificateExpiring
@@ -603,7 +603,7 @@ groups:
             The certificate of the signer {{ $labels.signer }} expires in {{ $value | humanizeDuration }}, and the identity domain
             does not trust the next one yet. Import the next certificate. The engine then uses it by itself.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}/certificate
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerCertificateExpiring.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
 
       - alert: OracleFinancialsTokenRefused
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
@@ -616,7 +616,7 @@ groups:
             {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
             access. The signer works for other users.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
 
       - alert: OracleFinancialsTokenTrouble
         expr: |-
@@ -631,7 +631,7 @@ groups:
           description: >-
             {{ $labels.name }} gets no token, or the pod rejects it. Applications that read its password are not affected yet.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenTrouble.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-password-works-but-the-token-does-not
 
       - alert: OracleFinancialsPasswordTrouble
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_trouble"}) == 1
@@ -643,7 +643,7 @@ groups:
           description: >-
             Nobody has read the password of {{ $labels.name }} for 35 days. Remove it or repair it.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordTrouble.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#tokens-work-but-the-unused-password-does-not
 
       # More than half of the requests to a proxy fail. "unless" suppresses the alert if the integration is critical or the mount is down.
       # The window is shorter than "for", so that one failed request does not fire the alert.
@@ -667,7 +667,7 @@ groups:
             {{ $value | humanizePercentage }} of the requests to the proxy of {{ $labels.name }} fail, because Oracle rejects the
             credential or is unreachable. The programs that use the proxy have no access. The agent's log shows the reason for each request.
             Start with: journalctl -u oracle-financials-agent | grep "not forwarded"
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsProxyFailing.md
+          runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-proxy-answers-programs-with-errors
 
       # Fires once per mount, because all its integrations have the same deadline. The window of 35 days includes jobs that run monthly.
       - alert: OracleFinancialsPasswordStillRead
@@ -689,7 +689,7 @@ groups:
             password(s) of {{ $labels.mount }}. Oracle may refuse them after that day. The agent's status page lists the
             integrations and the clients that read their passwords.
             Start with: oracle-financials-agent status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordStillRead.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
 
       - alert: OracleFinancialsPasswordLoginsEnded
         expr: |-
@@ -707,7 +707,7 @@ groups:
             Oracle rejects the passwords of {{ $value }} integration(s) of {{ $labels.mount }}, but accepts tokens of the same
             users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises.
             Start with: vault list -detailed {{ $labels.mount }}/status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
 
       - alert: OracleFinancialsPasswordLoginsEnded
         expr: |-
@@ -725,7 +725,7 @@ groups:
             Applications that read these passwords cannot log in, but tokens of the same users work. Before password_end_date,
             somebody probably set another password. After it, change the applications to read a token.
             Start with: vault list -detailed {{ $labels.mount }}/status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
 
   - name: oracle-financials-agent
     rules:
@@ -740,7 +740,7 @@ groups:
             The longest overdue check or rotation of {{ $labels.mount }} has been waiting for {{ $value | humanizeDuration }}. The
             engine does not keep up with its schedule, so states may be outdated.
             Start with: vault write {{ $labels.mount }}/sweep dry_run=true
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSweepLagging.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#checks-and-rotations-run-late
 
       - alert: OracleFinancialsSourceDown
         expr: max without (instance, pod) (oracle_financials_source_up) == 0
@@ -753,7 +753,7 @@ groups:
             The agent shows the last known state of {{ $labels.mount }} until it can read the mount again. If Vault is down or
             sealed, no checks run. The agent's log shows the reason.
             Start with: oracle-financials-agent status
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSourceDown.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-read-a-mount
 
       # Fires only if Prometheus scrapes no agent at all. If you run agents for several Vaults, copy the rule for each job label.
       - alert: OracleFinancialsAgentDown
@@ -767,7 +767,7 @@ groups:
             Prometheus gets no metrics from an agent, because none is running or none is reachable. Until this is fixed, no other
             alert about Oracle credentials can fire. The engine in Vault continues its checks and rotations by itself.
             Start with: systemctl status oracle-financials-agent
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAgentDown.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
 
       # The agent renews its token within two thirds of the TTL, which moves the expiry time. So if the expiry has not changed
       # for three times the remaining lifetime, the token is not being renewed. The first branch warns a day ahead for tokens that
@@ -803,7 +803,7 @@ groups:
             that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log
             in again.
             Start with: systemctl status oracle-financials-agent
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsVaultTokenExpiring.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
 
       - alert: OracleFinancialsConfigReloadFailed
         expr: min without (instance, pod) (oracle_financials_config_last_reload_successful) == 0
@@ -816,7 +816,7 @@ groups:
             The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new
             configuration it cannot restart.
             Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigReloadFailed.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
 
       # Uses the age of the oldest pending notification instead of a failure counter. A counter does not change between retries, and
       # increase() misses failures that happened before the first scrape.
@@ -831,7 +831,7 @@ groups:
             The receiver {{ $labels.receiver }} has not accepted a notification that has been waiting for
             {{ $value | humanizeDuration }}. The agent keeps it and tries again.
             Start with: journalctl -u oracle-financials-agent
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsFailing.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
 
       - alert: OracleFinancialsNotificationsUnstored
         expr: min without (instance, pod) (oracle_financials_notifications_stored) == 0
@@ -844,7 +844,7 @@ groups:
             The agent cannot write to its state_dir. It still sends notifications, but a restart now may lose or repeat some of
             them.
             Start with: journalctl -u oracle-financials-agent
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsUnstored.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-store-what-it-has-sent
 
       # Always fires. If it stops arriving, Prometheus, Alertmanager or the delivery of alerts is broken.
       - alert: OracleFinancialsWatchdog
@@ -857,4 +857,4 @@ groups:
           description: >-
             This alert always fires and needs no action. Send it to a dead man's switch, which alerts people when it stops
             arriving.
-          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsWatchdog.md
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-watchdog-shows-that-alerts-arrive

@@ -25,7 +25,7 @@ tests:
               description: >-
                 The password of gl is older than password_max_age. The identity domain sets no expiry, so it keeps working.
                 Start with: vault read fin/status/gl
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordPastMaxAge.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-is-older-than-your-policy-allows
       - {eval_time: 15m, alertname: OracleFinancialsPasswordPastMaxAge}
       - {eval_time: 15m, alertname: OracleFinancialsPasswordExpired}
       - {eval_time: 15m, alertname: OracleFinancialsRotationUnverified}
@@ -50,5 +50,5 @@ tests:
               description: >-
                 Vault's storage refuses the writes of fin, so a lock or a refused password may go unnoticed.
                 Start with: vault list -detailed fin/status
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStorageFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#vault-cannot-store-the-results-of-checks
       - {eval_time: 7h, alertname: OracleFinancialsPasswordUnchecked}

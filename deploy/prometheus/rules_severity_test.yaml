@@ -16,7 +16,7 @@ tests:
             exp_annotations:
               summary: "m: applications get no tokens from the signer fin"
               description: "The identity domain is unreachable, or does not trust the signer fin yet, or the signer is disabled. Applications lose access when their current tokens expire. Start with: vault read m/signers/fin"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#applications-depend-on-a-signer-that-gets-no-tokens
       - eval_time: 1m
         alertname: OracleFinancialsSignerFailing
         exp_alerts: []
@@ -34,7 +34,7 @@ tests:
             exp_annotations:
               summary: "m/gl: tokens work, but the password does not"
               description: "Nobody has read the password of gl for 35 days. Remove it or repair it. Start with: vault read m/status/gl"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#tokens-work-but-the-unused-password-does-not
       - eval_time: 1m
         alertname: OracleFinancialsPasswordTrouble
         exp_alerts: []
@@ -52,7 +52,7 @@ tests:
             exp_annotations:
               summary: "m/gl: the configuration needs a change"
               description: "gl works, but its configuration breaks a rule or cannot last. Start with: vault read m/status/gl"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigurationTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
       - eval_time: 1m
         alertname: OracleFinancialsConfigurationTrouble
         exp_alerts: []

@@ -78,7 +78,6 @@ func read(t *testing.T, file string, into any) {
 
 func TestAlertsHaveRequiredFields(t *testing.T) {
 	t.Parallel()
-	base := ""
 	for _, r := range alerts(t) {
 		name := r.Alert
 		if !strings.HasPrefix(name, prefix) {
@@ -103,13 +102,6 @@ func TestAlertsHaveRequiredFields(t *testing.T) {
 		}
 		if name != watchdog && !strings.Contains(r.Annotations["description"], "Start with: ") {
 			t.Errorf("%s does not say what to start with", name)
-		}
-		folder, found := strings.CutSuffix(r.Annotations["runbook_url"], "/"+name+".md")
-		if base == "" {
-			base = folder
-		}
-		if !found || folder != base {
-			t.Errorf("%s has the runbook_url %s, want %s/%s.md", name, r.Annotations["runbook_url"], base, name)
 		}
 	}
 }

@@ -43,7 +43,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
               description: "A rotation of gl-prod failed, and the engine could not find out which password is current: no password logs in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one is current. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnresolved.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 15m
         alertname: OracleFinancialsRotationUnresolved
         exp_alerts:
@@ -55,7 +55,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
               description: "A rotation of gl-prod failed, and the engine could not find out which password is current: no password logs in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one is current. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnresolved.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsRotationUnresolved
         exp_alerts: []
@@ -102,7 +102,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
         exp_alerts:
@@ -114,7 +114,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 16m
         alertname: OracleFinancialsAccountLocked
         exp_alerts: []
@@ -161,7 +161,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
               description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 15m
         alertname: OracleFinancialsAccountDisabled
         exp_alerts:
@@ -173,7 +173,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
               description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 16m
         alertname: OracleFinancialsAccountDisabled
         exp_alerts: []
@@ -220,7 +220,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle requires a new password before the next login"
               description: "The directory reports that the user of gl-prod must change its password, so applications cannot log in. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordMustChange.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-must-be-changed
       - eval_time: 15m
         alertname: OracleFinancialsPasswordMustChange
         exp_alerts:
@@ -232,7 +232,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle requires a new password before the next login"
               description: "The directory reports that the user of gl-prod must change its password, so applications cannot log in. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordMustChange.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-must-be-changed
       - eval_time: 16m
         alertname: OracleFinancialsPasswordMustChange
         exp_alerts: []
@@ -279,7 +279,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle rejects the login"
               description: "Oracle rejected the stored password of gl-prod without a reason: the password may be wrong, or the account may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the account. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginRejected.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
       - eval_time: 15m
         alertname: OracleFinancialsLoginRejected
         exp_alerts:
@@ -291,7 +291,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle rejects the login"
               description: "Oracle rejected the stored password of gl-prod without a reason: the password may be wrong, or the account may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the account. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginRejected.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
       - eval_time: 16m
         alertname: OracleFinancialsLoginRejected
         exp_alerts: []
@@ -323,7 +323,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
         exp_alerts:
@@ -335,7 +335,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 15m
@@ -365,7 +365,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
           - exp_labels:
               cluster: b
               job: agent
@@ -375,7 +375,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
   - name: "an expiring password is a warning, and critical in its last three days, without a gap or an overlap"
     interval: 1m
@@ -401,7 +401,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 1h 45m 0s"
               description: "The password of gl-prod expires in 3d 1h 45m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 120m
         alertname: OracleFinancialsPasswordExpiresSoon
         exp_alerts:
@@ -413,7 +413,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 0h 0m 0s"
               description: "The password of gl-prod expires in 3d 0h 0m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 121m
         alertname: OracleFinancialsPasswordExpiresSoon
         exp_alerts: []
@@ -431,7 +431,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 2d 23h 59m 0s"
               description: "The password of gl-prod expires in 2d 23h 59m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[4h30m:1m])'
         eval_time: 5h
@@ -469,7 +469,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 0s"
               description: "The password of gl-prod expires in 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 60m
         alertname: OracleFinancialsPasswordExpired
         exp_alerts: []
@@ -487,7 +487,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
               description: "The password of gl-prod has expired, according to its age 1m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 91m
         alertname: OracleFinancialsPasswordExpired
         exp_alerts:
@@ -499,7 +499,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
               description: "The password of gl-prod has expired, according to its age 31m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[110m:1m])'
         eval_time: 2h
@@ -540,7 +540,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
               description: "The password of gl-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -549,7 +549,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/ap-prod: the password has expired"
               description: "The password of ap-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/ap-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 5m
         alertname: OracleFinancialsPasswordExpiresNow
         exp_alerts: []
@@ -634,7 +634,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/limited-10d: the password expires in 9d 23h 40m 0s"
               description: "The password of limited-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/limited-10d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -643,7 +643,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unreachable-10d: the password expires in 9d 23h 40m 0s"
               description: "The password of unreachable-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unreachable-10d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -652,7 +652,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unverified-10d: the password expires in 9d 23h 40m 0s"
               description: "The password of unverified-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unverified-10d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpiresNow
         exp_alerts:
@@ -664,7 +664,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/limited-1d: the password expires in 23h 40m 0s"
               description: "The password of limited-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-1d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -673,7 +673,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unreachable-1d: the password expires in 23h 40m 0s"
               description: "The password of unreachable-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-1d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -682,7 +682,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unverified-1d: the password expires in 23h 40m 0s"
               description: "The password of unverified-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-1d"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpired
         exp_alerts:
@@ -694,7 +694,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/limited-past: the password has expired"
               description: "The password of limited-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-past"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -703,7 +703,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unreachable-past: the password has expired"
               description: "The password of unreachable-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-past"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -712,7 +712,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/unverified-past: the password has expired"
               description: "The password of unverified-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-past"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpired.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 14m
@@ -768,7 +768,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 30m 0s"
               description: "The password of gl-prod expires in 30m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 7h
         alertname: OracleFinancialsLoginsHeld
         exp_alerts: []
@@ -813,7 +813,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: a new password is not verified yet"
               description: "Oracle accepted a new password for gl-prod more than an hour ago, but no login has verified it. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnverified.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-new-password-is-not-verified
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 119m
@@ -856,7 +856,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: 3 integration(s) cannot be checked, because Oracle is unreachable"
               description: "Several checks in a row could not reach Oracle for 3 integration(s) of oracle-financials. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed oracle-financials/status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
           - exp_labels:
               job: agent
               mount: team-a/oracle
@@ -864,7 +864,7 @@ tests:
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
               description: "Several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
       - eval_time: 50m
         alertname: OracleFinancialsPodUnreachable
         exp_alerts:
@@ -875,7 +875,7 @@ tests:
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
               description: "Several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
     promql_expr_test:
       - expr: 'count(ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 40m
@@ -907,7 +907,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the login works, but not every module is available"
               description: "gl-prod logs in, but a selected module is forbidden, missing or returns an error. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsModulesLimited.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 119m
@@ -943,7 +943,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password was never verified"
               description: "The password of gl-prod has been available to applications for more than six hours, but no login has verified it. Start with: vault write -f oracle-financials/check/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordUnchecked.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-password-has-not-been-verified
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 399m
@@ -1017,7 +1017,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
               description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify the password until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginsHeld.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 40m
         alertname: OracleFinancialsLoginsHeld
         exp_alerts:
@@ -1029,7 +1029,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: the lockout guard holds its logins"
               description: "The lockout guard does not let the engine log in as gl-prod, because one more failed login could lock the account. The engine cannot verify the password until a login succeeds. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsLoginsHeld.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-lockout-guard-holds-the-engines-logins
       - eval_time: 41m
         alertname: OracleFinancialsLoginsHeld
         exp_alerts: []
@@ -1086,7 +1086,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: a check is overdue"
               description: "The check of gl-prod was due 31m 0s ago and has not run, although other checks of the mount run on time. Its state may be outdated. Start with: vault write oracle-financials/sweep dry_run=true"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsCheckOverdue.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#one-integration-is-not-checked-on-time
     promql_expr_test:
       - expr: 'count by (alertname, mount) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 60m
@@ -1206,7 +1206,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: a rotation is overdue"
               description: "The rotation of gl-prod was due 1h 16m 0s ago and has not run. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationOverdue.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-scheduled-rotation-has-not-started
       - eval_time: 119m
         alertname: OracleFinancialsRotationOverdue
         exp_alerts:
@@ -1218,7 +1218,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: a rotation is overdue"
               description: "The rotation of gl-prod was due 1h 49m 0s ago and has not run. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationOverdue.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-scheduled-rotation-has-not-started
 
   - name: "a short or stale lag of the sweep does not alert"
     interval: 1m
@@ -1251,7 +1251,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: checks and rotations run 16m 0s late"
               description: "The longest overdue check or rotation of oracle-financials has been waiting for 16m 0s. The engine does not keep up with its schedule, so states may be outdated. Start with: vault write oracle-financials/sweep dry_run=true"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSweepLagging.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#checks-and-rotations-run-late
     promql_expr_test:
       - expr: 'count by (alertname, mount) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 60m
@@ -1288,7 +1288,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the agent cannot read the mount"
               description: "The agent shows the last known state of oracle-financials until it can read the mount again. If Vault is down or sealed, no checks run. The agent's log shows the reason. Start with: oracle-financials-agent status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSourceDown.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-read-a-mount
       - eval_time: 26m
         alertname: OracleFinancialsSourceDown
         exp_alerts: []
@@ -1323,7 +1323,7 @@ tests:
             exp_annotations:
               summary: "No oracle-financials-agent is running"
               description: "Prometheus gets no metrics from an agent, because none is running or none is reachable. Until this is fixed, no other alert about Oracle credentials can fire. The engine in Vault continues its checks and rotations by itself. Start with: systemctl status oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAgentDown.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 20m
@@ -1377,7 +1377,7 @@ tests:
             exp_annotations:
               summary: "The agent's Vault token expires in 54m 0s and is not renewed"
               description: "The Vault token of oracle-financials-agent expires in 54m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsVaultTokenExpiring.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 299m
         alertname: OracleFinancialsVaultTokenExpiring
         exp_alerts:
@@ -1387,14 +1387,14 @@ tests:
             exp_annotations:
               summary: "The agent's Vault token expires in 1m 0s and is not renewed"
               description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsVaultTokenExpiring.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
           - exp_labels:
               job: stretched
               severity: warning
             exp_annotations:
               summary: "The agent's Vault token expires in 1m 0s and is not renewed"
               description: "The Vault token of oracle-financials-agent expires in 1m 0s, and it is not renewed. After that, the agent logs in again if its auth method allows it. With a token from a file or the environment it cannot log in again. Start with: systemctl status oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsVaultTokenExpiring.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agents-vault-token-expires
       - eval_time: 300m
         alertname: OracleFinancialsVaultTokenExpiring
         exp_alerts: []
@@ -1419,7 +1419,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials-agent uses an old configuration"
               description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new configuration it cannot restart. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigReloadFailed.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
       - eval_time: 26m
         alertname: OracleFinancialsConfigReloadFailed
         exp_alerts: []
@@ -1443,7 +1443,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials-agent uses an old configuration"
               description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new configuration it cannot restart. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigReloadFailed.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-could-not-reload-its-configuration
 
   - name: "a warning in the state ok fires one alert for its reason, until it is repaired"
     interval: 1m
@@ -1483,7 +1483,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: rotations failed, and the engine has stopped trying"
               description: "Ten rotations of gl-prod in a row failed, so the engine does not start another one by itself. The current password still works, but it becomes older than its policy allows. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationStopped.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
       - eval_time: 6m
         alertname: OracleFinancialsStandbyTrouble
         exp_alerts:
@@ -1495,7 +1495,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/ap-prod: the standby account of the pair cannot log in"
               description: "Applications use the other account of ap-prod, which works. The next rotation needs the standby account, but it is locked, rejected, expired or disabled. Start with: vault read oracle-financials/status/ap-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStandbyTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-standby-account-of-a-pair-has-a-problem
       - eval_time: 6m
         alertname: OracleFinancialsForeignFailedLogins
         exp_alerts:
@@ -1507,7 +1507,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/ar-prod: logins of other clients with this user fail"
               description: "The password of ar-prod works, but Oracle rejects logins with its user that other clients send. After about five failed logins in a row, Oracle locks the account for all clients. Start with: vault read oracle-financials/status/ar-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsForeignFailedLogins.md
+              runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
       - eval_time: 24m
         alertname: OracleFinancialsRotationStopped
         exp_alerts: []
@@ -1566,7 +1566,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: it is not known which password of the directory prod is current"
               description: "A rotation of the directory's own user failed, and the engine could not find out which password is current. Until an operator finds out, the directory prod can neither look up users nor set their passwords. Start with: vault read oracle-financials/directories/prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryUnresolved.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsDirectoryUnresolved
         exp_alerts: []
@@ -1584,7 +1584,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the password of the directory old was not rotated"
               description: "The last rotation of the directory's own password failed, and the engine does not start another one by itself. The directory old works until its current password expires. Start with: vault read oracle-financials/directories/old"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryRotationFailed.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-was-not-rotated
       - eval_time: 41m
         alertname: OracleFinancialsDirectoryRotationFailed
         exp_alerts: []
@@ -1602,7 +1602,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory asleep does not work"
               description: "The directory asleep rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/asleep"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: barred
               job: agent
@@ -1611,7 +1611,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
               description: "The directory barred rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/barred"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
               job: agent
@@ -1620,7 +1620,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
               description: "The directory held rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/held"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
               job: agent
@@ -1629,7 +1629,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
               description: "The directory refused rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/refused"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
       - eval_time: 60m
         alertname: OracleFinancialsDirectoryTrouble
         exp_alerts:
@@ -1641,7 +1641,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
               description: "The directory barred rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/barred"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
               job: agent
@@ -1650,7 +1650,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
               description: "The directory held rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/held"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
               job: agent
@@ -1659,7 +1659,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
               description: "The directory refused rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/refused"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
   - name: "a failing receiver alerts from the first scrape until it recovers"
     interval: 1m
@@ -1687,7 +1687,7 @@ tests:
             exp_annotations:
               summary: "Notifications to the receiver old are not delivered"
               description: "The receiver old has not accepted a notification that has been waiting for 2h 0m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 25m
         alertname: OracleFinancialsNotificationsFailing
         exp_alerts: []
@@ -1701,7 +1701,7 @@ tests:
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
               description: "The receiver pager has not accepted a notification that has been waiting for 16m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 70m
         alertname: OracleFinancialsNotificationsFailing
         exp_alerts:
@@ -1712,7 +1712,7 @@ tests:
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
               description: "The receiver pager has not accepted a notification that has been waiting for 1h 0m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 199m
         alertname: OracleFinancialsNotificationsFailing
         exp_alerts:
@@ -1723,7 +1723,7 @@ tests:
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
               description: "The receiver pager has not accepted a notification that has been waiting for 3h 9m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsFailing.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 205m
         alertname: OracleFinancialsNotificationsFailing
         exp_alerts: []
@@ -1753,7 +1753,7 @@ tests:
             exp_annotations:
               summary: "The record of sent notifications is not stored"
               description: "The agent cannot write to its state_dir. It still sends notifications, but a restart now may lose or repeat some of them. Start with: journalctl -u oracle-financials-agent"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsNotificationsUnstored.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-store-what-it-has-sent
       - eval_time: 10m
         alertname: OracleFinancialsNotificationsUnstored
         exp_alerts: []
@@ -1772,7 +1772,7 @@ tests:
             exp_annotations:
               summary: "The alerts about Oracle credentials are evaluated and delivered"
               description: "This alert always fires and needs no action. Send it to a dead man's switch, which alerts people when it stops arriving."
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsWatchdog.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-watchdog-shows-that-alerts-arrive
       - eval_time: 1h
         alertname: OracleFinancialsWatchdog
         exp_alerts:
@@ -1781,7 +1781,7 @@ tests:
             exp_annotations:
               summary: "The alerts about Oracle credentials are evaluated and delivered"
               description: "This alert always fires and needs no action. Send it to a dead man's switch, which alerts people when it stops arriving."
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsWatchdog.md
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-watchdog-shows-that-alerts-arrive
 
   - name: "a healthy mount causes no alert"
     interval: 1m

@@ -39,7 +39,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain rejects it"
               description: "The identity domain does not trust the certificate or the application of the signer fin, or the certificate has expired. Applications that use tokens of its integrations lose access when their current tokens expire, within an hour. Start with: vault read oracle-financials/signers/fin"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerRefused.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
       - eval_time: 40m
         alertname: OracleFinancialsSignerRefused
         exp_alerts: []
@@ -76,7 +76,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain is unreachable"
               description: "The identity domain of the signer fin does not answer. Existing tokens stay valid for an hour at most. After that, applications that need new tokens lose access. Start with: vault read oracle-financials/signers/fin"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerUnreachable.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-identity-domain-does-not-answer
       - eval_time: 50m
         alertname: OracleFinancialsSignerUnreachable
         exp_alerts: []
@@ -123,7 +123,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the certificate of the signer fin expires in 35m 0s"
               description: "The certificate of the signer fin expires in 35m 0s, and the identity domain does not trust the next one yet. Import the next certificate. The engine then uses it by itself. Start with: vault read oracle-financials/signers/fin/certificate"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerCertificateExpiring.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
       - eval_time: 60m
         alertname: OracleFinancialsSignerCertificateExpiring
         exp_alerts: []
@@ -141,7 +141,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain rejects it"
               description: "The identity domain does not trust the certificate or the application of the signer fin, or the certificate has expired. Applications that use tokens of its integrations lose access when their current tokens expire, within an hour. Start with: vault read oracle-financials/signers/fin"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerRefused.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
       - eval_time: 90m
         alertname: OracleFinancialsSignerUnreachable
         exp_alerts: []
@@ -187,7 +187,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
               description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
           - exp_labels:
               job: agent
               mount: oracle-financials
@@ -196,7 +196,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
               description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-user-gets-no-working-token
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused
         exp_alerts: []
@@ -238,7 +238,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials/gl-prod: access with tokens does not work"
               description: "gl-prod gets no token, or the pod rejects it. Applications that read its password are not affected yet. Start with: vault read oracle-financials/status/gl-prod"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenTrouble.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-password-works-but-the-token-does-not
       - eval_time: 31m
         alertname: OracleFinancialsTokenTrouble
         exp_alerts: []
@@ -289,7 +289,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: 2 password(s) are still read, but the deadline for tokens is near"
               description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials. Oracle may refuse them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordStillRead.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
         eval_time: 90m
@@ -324,7 +324,7 @@ tests:
             exp_annotations:
               summary: "oracle-financials: Oracle no longer accepts the password of 2 integration(s), but their tokens work"
               description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises. Start with: vault list -detailed oracle-financials/status"
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
+              runbook_url: https://example.com/oracle-financials/runbook/tokens.md#oracle-refuses-the-password-but-accepts-tokens
       - eval_time: 30m
         alertname: OracleFinancialsPasswordLoginsEnded
         exp_alerts: []

@@ -15,40 +15,69 @@ import (
 
 const (
 	runbook = "../../docs/runbook"
-	index   = "README.md"
+	// publishedRunbook is the start of every runbook_url. Users replace it by the address of their copy.
+	publishedRunbook = "https://example.com/oracle-financials/runbook/"
 )
 
-// pages returns the pages of the runbook, by alert name.
-func pages(t *testing.T) map[string]string {
+// alertSections returns the sections of the runbook that name an alert, by their links, as in "logins.md#the-account-is-locked".
+func alertSections(t *testing.T) map[string]string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(runbook, "[A-Z]*.md")) // pages in lower case are for incidents without an alert
+	files, err := filepath.Glob(filepath.Join(runbook, "[a-z]*.md")) // all but README.md, the index
 	if err != nil {
 		t.Fatal(err)
 	}
+	punctuation := regexp.MustCompile(`[^\w -]`)
 	all := map[string]string{}
 	for _, file := range files {
-		content, err := os.ReadFile(file)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if name := filepath.Base(file); name != index {
-			all[strings.TrimSuffix(name, ".md")] = string(content)
+		page := filepath.Base(file)
+		for _, section := range strings.Split(readRunbook(t, page), "\n## ")[1:] {
+			heading, _, _ := strings.Cut(section, "\n")
+			anchor := strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(heading), ""), " ", "-")
+			if namedAlert.MatchString(section) {
+				all[page+"#"+anchor] = section
+			}
 		}
 	}
 	return all
 }
 
-func TestEachAlertHasAPage(t *testing.T) {
+var namedAlert = regexp.MustCompile("`(OracleFinancials\\w+)`")
+
+func readRunbook(t *testing.T, page string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(runbook, page))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+// An alert links to the section that names it first, and so does its row in the index.
+func TestEachAlertLinksToItsHeading(t *testing.T) {
 	t.Parallel()
-	all, written := alertNames(t), pages(t)
-	for name := range all {
-		if _, found := written[name]; !found {
-			t.Errorf("%s has no page in the runbook", name)
+	sections, index := alertSections(t), readRunbook(t, "README.md")
+	for _, r := range alerts(t) {
+		link, found := strings.CutPrefix(r.Annotations["runbook_url"], publishedRunbook)
+		if !found || namedAlert.FindString(sections[link]) != "`"+r.Alert+"`" {
+			t.Errorf("%s links to %s, which is not its section of the runbook", r.Alert, link)
+		}
+		listed := slices.ContainsFunc(strings.Split(index, "\n"), func(row string) bool {
+			return strings.Contains(row, "("+link+")") && strings.Contains(row, strings.TrimPrefix(r.Alert, "OracleFinancials")+"`")
+		})
+		if !listed {
+			t.Errorf("the index does not link %s to %s", r.Alert, link)
 		}
 	}
-	for name := range written {
-		if _, found := all[name]; !found {
-			t.Errorf("the runbook has a page %s, and there is no such alert", name)
+}
+
+func TestRunbookNamesOnlyShippedAlerts(t *testing.T) {
+	t.Parallel()
+	shipped := alertNames(t)
+	for link, section := range alertSections(t) {
+		for _, name := range namedAlert.FindAllStringSubmatch(section, -1) {
+			if _, found := shipped[name[1]]; !found {
+				t.Errorf("%s names %s, and there is no such alert", link, name[1])
+			}
 		}
 	}
 }
@@ -66,7 +95,7 @@ var (
 func TestRunbookCommandsExist(t *testing.T) {
 	t.Parallel()
 	engine := newEngine(t)
-	texts := pages(t)
+	texts := alertSections(t)
 	for _, r := range alerts(t) {
 		name := r.Alert
 		texts[name] += "\n" + strings.NewReplacer(
@@ -90,7 +119,7 @@ func TestRunbookCommandsExist(t *testing.T) {
 			}
 		}
 	}
-	if said < len(texts) {
+	if said < len(alerts(t)) {
 		t.Errorf("only %d commands were found", said)
 	}
 }

@@ -109,7 +109,7 @@ tests:
               description: >-
                 The password of ap reaches its maximum age in 23h 40m 0s. Replace it as its status says, also in programs that keep a copy.
                 If the engine should have rotated it on schedule, find out why it did not. Start with: vault read last-day/status/ap
-              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 `
 
 // A failing directory or signer causes one alert, with the severity that the agent reports elsewhere. Each case has its own mount.

@@ -45,7 +45,7 @@ func TestPrometheusFiresTheShippedRules(t *testing.T) {
 		if alert.Labels["severity"] != "critical" || alert.Labels["name"] != "gl" || alert.Labels["mount"] != m.Path {
 			t.Errorf("its labels are %v", alert.Labels)
 		}
-		if !strings.HasSuffix(alert.Annotations["runbook_url"], "/OracleFinancialsAccountLocked.md") || !strings.Contains(alert.Annotations["summary"], "gl") {
+		if !strings.HasSuffix(alert.Annotations["runbook_url"], "/logins.md#the-account-is-locked") || !strings.Contains(alert.Annotations["summary"], "gl") {
 			t.Errorf("it says %v", alert.Annotations)
 		}
 	}

@@ -263,7 +263,7 @@ func (l *load) try(verb, path string, data e2etest.Fields) (e2etest.Answer, erro
 const deadPluginLimit = 30 * time.Second
 
 // revive acts as an operator who reloads a plugin whose death Vault has missed. If a process is killed while Vault starts it,
-// Vault keeps calling it forever (docs/runbook/errors.md).
+// Vault keeps calling it forever (docs/runbook/README.md).
 func (l *load) revive(got e2etest.Answer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -18,8 +18,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// installPage is the page whose commands these tests run.
-const installPage = "../../docs/install.md"
+// These tests run the commands of these pages.
+const (
+	installPage      = "../../docs/install.md"
+	applicationsPage = "../../docs/consumers.md"
+)
 
 // Without the linker flags of make build, the programs take their version from Go's build information, and Vault accepts it.
 func TestGoInstallFromClone(t *testing.T) {
@@ -50,14 +53,14 @@ func TestGoInstallFromClone(t *testing.T) {
 func TestPackageClientInAnotherModule(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
-	program := regexp.MustCompile("(?s)```go\n(package main.*?)```").FindStringSubmatch(string(e2etest.ReadAll(t, "../../docs/consumers.md")))
+	program := regexp.MustCompile("(?s)```go\n(package main.*?)```").FindStringSubmatch(string(e2etest.ReadAll(t, applicationsPage)))
 	if program == nil {
 		t.Fatal("docs/consumers.md shows no program in Go")
 	}
 	source := strings.Replace(program[1], "oracle-financials/creds/gl-prod", m.Path+"/creds/gl", 1)
 	certificate := filepath.Join(t.TempDir(), "pod-ca.pem")
 	e2etest.MustDo(t, os.WriteFile(certificate, pod.CACertPEM(), 0o600))
-	text := string(e2etest.ReadAll(t, installPage))
+	text := string(e2etest.ReadAll(t, applicationsPage))
 	lines := regexp.MustCompile(`(?m)^replace .*$`).FindAllString(text, -1)
 	if len(lines) != 2 {
 		t.Fatalf("the page shows the lines %q, want one for a folder and one for a server", lines)
@@ -75,7 +78,7 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 		e2etest.MustDo(t, os.Mkdir(developer.dir, 0o700))
 		e2etest.MustDo(t, os.WriteFile(filepath.Join(developer.dir, "main.go"), []byte(source), 0o600))
 		e2etest.MustDo(t, os.WriteFile(filepath.Join(developer.dir, "go.mod"), []byte("module example.com/application\n\n"+line+"\n"), 0o600))
-		developer.run(strings.Join(shellBlocks(t, installPage, "Use package client in your own module"), ""))
+		developer.run(strings.Join(shellBlocks(t, applicationsPage, "Use package client in your own module"), ""))
 		developer.run("go build -o application .")
 		if runtime.GOOS == "darwin" {
 			continue // Go ignores SSL_CERT_FILE there

@@ -3,7 +3,6 @@
 package guides_test
 
 import (
-	"io/fs"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -30,7 +29,7 @@ func TestGuidesInOrder(t *testing.T) {
 	r := newReader(t, vaultdev.StartDev)
 	r.setUp()
 	r.follow(r.steps("docs/oracle-administrator.md"))
-	r.follow(r.steps("docs/directories.md"))
+	r.follow(section(t, r.steps("docs/setup.md"), "Choose a directory"))
 	r.rotate()
 	r.moveOffPasswords()
 	r.useProxy()
@@ -58,6 +57,7 @@ func (r *reader) install() {
 func (r *reader) setUp() {
 	r.install()
 	policies, setup := cut(r.t, r.steps("docs/setup.md"), "Allow your pods")
+	setup, _ = cut(r.t, setup, "Choose a directory")
 	r.follow(asInstaller(policies))
 	r.wantIn(r.follow(setup), r.password)
 }
@@ -190,13 +190,9 @@ func (r *reader) endPasswordLogins() {
 
 // checkRunbookPermissions asks Vault whether each vault command of the alerts' pages is permitted to the role that the page names.
 func (r *reader) checkRunbookPermissions() {
-	pages, err := fs.Glob(os.DirFS(root), "docs/runbook/OracleFinancials*.md")
-	if err != nil || len(pages) == 0 {
-		r.t.Fatalf("found no pages: %v", err)
-	}
 	command := regexp.MustCompile(`vault (\w+)(?: -\S+)* (oracle-financials/\S+)`)
-	for _, page := range pages {
-		for _, s := range readSteps(r.t, page, "operator") {
+	for _, page := range []string{"logins", "expiry", "rotation", "tokens", "monitoring"} {
+		for _, s := range readSteps(r.t, "docs/runbook/"+page+".md", "operator") {
 			for _, found := range command.FindAllStringSubmatch(s.commands, -1) {
 				needed, path := found[1], found[2]
 				switch needed {

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// TestLockoutGuideEndsHolds tries both repairs of the lockout guard's page.
+// TestLockoutGuideEndsHolds tries two of the runbook's repairs for a held account.
 func TestLockoutGuideEndsHolds(t *testing.T) {
 	t.Parallel()
 	r := newReader(t, vaultdev.StartDev)
@@ -23,7 +23,7 @@ func TestLockoutGuideEndsHolds(t *testing.T) {
 	}
 
 	refuseOnce()
-	r.follow(r.steps("docs/lockout-guard.md"))
+	r.follow(section(t, readSteps(t, "docs/runbook/repairs.md", "operator"), "Release a whole pod"))
 	operator.Read("status/gl-prod").Has(repaired)
 
 	// The reader enters the unchanged password at the action's prompt.

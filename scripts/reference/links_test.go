@@ -30,7 +30,7 @@ func TestRelativeLinks(t *testing.T) {
 			}
 		}
 	}
-	for _, pattern := range []string{"docs/*.md", "docs/*/*.md", "docs/examples/*/*"} {
+	for _, pattern := range []string{"docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "docs/examples/*/*"} {
 		paths, _ := fs.Glob(os.DirFS(root), pattern) // the patterns are well-formed
 		for _, path := range paths {
 			if !linked[filepath.FromSlash(path)] {
@@ -75,7 +75,7 @@ type markdownFile struct{ path, text string }
 func readPages(t *testing.T) []markdownFile {
 	t.Helper()
 	var all []markdownFile
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "deploy/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "docs/*/*/*.md", "deploy/*.md"} {
 		paths, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no page is %s (%v)", pattern, err)

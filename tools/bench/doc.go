@@ -1,4 +1,4 @@
-// Command bench measures the engine and the agent on a real Vault and writes docs/performance.md from page.md.tmpl, which also
+// Command bench measures the engine and the agent on a real Vault and writes docs/contributors/benchmarks.md from page.md.tmpl, which also
 // describes the method. It needs Linux and a quiet machine. Run it with `make bench` from the root of the source tree.
 //
 // The flag -quick runs everything at a small size and prints the page.

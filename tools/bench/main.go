@@ -88,7 +88,7 @@ func run(ctx context.Context, only string, quick bool) error {
 		fmt.Fprintf(os.Stdout, "%s", text)
 		return err
 	}
-	return os.WriteFile("docs/performance.md", text, 0o644) //nolint:gosec // G306: documentation
+	return os.WriteFile("docs/contributors/benchmarks.md", text, 0o644) //nolint:gosec // G306: documentation
 }
 
 // choose returns the named parts, or all of them if names is empty.
