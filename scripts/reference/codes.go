@@ -93,8 +93,8 @@ func severities(root string) (string, error) {
 	all := []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
 	text, err := table(root, reasonFile, all, "## Severities and exit codes\n\nThe agent's `status`, `check`, `sweep` and `plan` exit with the code of "+
 		"the worst severity,\nin the order of this table. If a mount cannot be read, the code is "+fmt.Sprint(output.ExitUnknown)+
-		", unless another integration is critical. Wrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+
-		".\n`status` without a name also counts directories and signers.",
+		", unless another integration is critical.\nWrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+
+		". `status` without a name also counts directories and signers.",
 		"| severity | exit code | meaning |", func(s account.Severity, meaning string) string {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
@@ -109,17 +109,16 @@ func severities(root string) (string, error) {
 | ` + "`rotate NAME`" + ` | 3 | the rotation did not finish in time |
 | ` + "`validate`" + ` | 0 | the configuration is valid |
 | ` + "`validate`" + ` | 3 | the configuration has a fault |
-
-Bulk commands have [their own exit codes](fleet.md#results-and-exit-codes).
 `, err
 }
 
 func reasons(root string) (string, error) {
-	return table(root, reasonFile, account.Reasons(), "## Reasons\n\n`reason` in `status/` explains the state. Each reason belongs to one state.\n"+
+	return table(root, reasonFile, account.Reasons(), "## Reasons\n\n`reason` in `status/` explains the state. "+
+		"Each reason belongs to one state, and links to its section of the runbook.\n"+
 		"Some have two severities, so read `severity` to decide how urgent a problem is.",
 		"| reason | state | severity | meaning |", func(r account.Reason, meaning string) string {
 			state, _ := r.ShownAs()
-			return fmt.Sprintf("`%s` | `%s` | %s | %s", r, state, severitiesOf(r), meaning)
+			return fmt.Sprintf("[`%s`](runbook/%s) | `%s` | %s | %s", r, runbookHeadings[r], state, severitiesOf(r), meaning)
 		})
 }
 
@@ -134,7 +133,7 @@ func phases(root string) (string, error) {
 
 func failures(root string) (string, error) {
 	return plainTable(root, "account/failure.go", account.Failures(), "## Why a rotation failed\n\n"+
-		"The code before the colon in `last_rotation_error`. No password is lost, because the engine stores every one that may be valid.", "code")
+		"The code before the colon in `last_rotation_error`. The runbook has [the repair for each](runbook/repairs.md#if-a-rotation-fails).", "code")
 }
 
 func moduleResults(root string) (string, error) {

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,10 +12,25 @@ import (
 )
 
 // Phrases in the engine's schema that the heading of a group makes redundant.
-const (
-	readOnly  = "Read only: "
+var (
+	readOnly  = regexp.MustCompile(`^Read only[:.] `)
 	writeOnly = " Write-only."
 )
+
+// programFields lists, by path, the fields that are meant for programs. They follow the other fields, under a heading.
+var programFields = map[string]struct {
+	heading string
+	names   []string
+}{
+	"/creds/{name}": {"Fields for the proxy and package `client`", []string{
+		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
+		"standby_username", "test_result", "watch",
+	}},
+	"/integrations/{name}": {"Fields for `import` and other programs", []string{
+		"cas", "if_refused", "retry_refused", "oracle-financials-password", "oracle-financials-retry-attempts",
+		"oracle-financials-server-url", "oracle-financials-timeout", "oracle-financials-username",
+	}},
+}
 
 // fieldRow is one field of a path, with the operations that accept and return it.
 type fieldRow struct {
@@ -32,7 +48,7 @@ func (t *fieldTable) add(operation string, schema *framework.OASSchema, sent boo
 		return
 	}
 	for name, field := range schema.Properties {
-		if sent && strings.HasPrefix(field.Description, readOnly) {
+		if sent && readOnly.MatchString(field.Description) {
 			continue // accepted only so that a response can be written back
 		}
 		at := slices.IndexFunc(*t, func(row fieldRow) bool { return row.name == name })
@@ -50,8 +66,9 @@ func (t *fieldTable) add(operation string, schema *framework.OASSchema, sent boo
 }
 
 func plainDescription(text string) string {
-	text, found := strings.CutPrefix(strings.TrimSuffix(text, writeOnly), readOnly)
-	if !found || text == "" {
+	phrase := readOnly.FindString(text)
+	text = strings.TrimPrefix(strings.TrimSuffix(text, writeOnly), phrase)
+	if phrase == "" || text == "" {
 		return text
 	}
 	return string(unicode.ToUpper(rune(text[0]))) + text[1:]
@@ -63,8 +80,25 @@ type firstUses map[[2]string]string
 // longDescription is the length in bytes above which a link replaces a repeated description.
 const longDescription = 70
 
-// write lists the fields of path, grouped by the operations that use them, with parameters first.
+// write lists the fields of path, those for people first.
 func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
+	var people, programs fieldTable
+	for _, row := range t {
+		if slices.Contains(programFields[path].names, row.name) {
+			programs = append(programs, row)
+		} else {
+			people = append(people, row)
+		}
+	}
+	people.writeGroups(page, path, first)
+	if len(programs) > 0 {
+		fmt.Fprintf(page, "\n### %s\n", programFields[path].heading)
+		programs.writeGroups(page, path, first)
+	}
+}
+
+// writeGroups lists the fields, grouped by the operations that use them, with parameters first.
+func (t fieldTable) writeGroups(page *strings.Builder, path string, first firstUses) {
 	slices.SortFunc(t, func(a, b fieldRow) int { return cmp.Or(cmp.Compare(b.use(), a.use()), cmp.Compare(a.name, b.name)) })
 	for i, row := range t {
 		if i == 0 || row.use() != t[i-1].use() {
@@ -73,7 +107,7 @@ func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
 		text, key := cell(row.description), [2]string{row.name, row.description}
 		if earlier, found := first[key]; !found {
 			first[key] = path
-		} else if len(text) > longDescription {
+		} else if len(text) > longDescription && path != "/status/{name}" { // people read the status most, so it stays complete
 			text = "See " + link(earlier) + "."
 		}
 		fmt.Fprintf(page, "- `%s` (%s): %s\n", row.name, row.kind, text)

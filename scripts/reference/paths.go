@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -26,10 +27,14 @@ with ` + "`vault path-help oracle-financials/…`" + `, and [openapi.json](opena
 | answers | 200, with the fields below in ` + "`data`" + ` and any ` + "`warnings`" + ` beside it; 204 if there are neither |
 | errors | 400 for a mistake, 403 if denied or disabled, 404 for an unknown name, 500 if Vault's storage fails; ` +
 	`each sentence in ` + "`errors`" + ` says what to do |
-| durations | written as seconds or as ` + "`90s`, `24h`, `30d`" + `, and returned in seconds |
+| durations | written as seconds or as ` + "`90s`, `24h`, `30d`" + `, and returned in seconds; ` +
+	"only the table of the `vault` command adds a unit, to fields whose names end in `period` or `ttl`" + ` |
 | times | RFC 3339 in UTC |
 | states and reasons | explained in [codes.md](codes.md) |
 `
+
+// durationHelp matches the paragraph that ends the help of every path with a duration. The page's first table replaces it.
+var durationHelp = regexp.MustCompile(`\n\nWrite a duration with its unit(.+\n)*.+`)
 
 // pathsPage returns docs/paths.md.
 func (e engine) pathsPage() string {
@@ -79,7 +84,8 @@ func (e engine) section(page *strings.Builder, path string, first firstUses) {
 	for _, o := range operationsOf(item) {
 		names = append(names, o.name)
 	}
-	fmt.Fprintf(page, "\n## `%s`\n\n%s Operations: %s.\n\n%s\n", shown(path), item.Description, operations(names), e.help[path])
+	help := durationHelp.ReplaceAllString(e.help[path], "")
+	fmt.Fprintf(page, "\n## `%s`\n\n%s Operations: %s.\n\n%s\n", shown(path), item.Description, operations(names), help)
 	if item.Post != nil && item.Delete != nil { // The summaries of other operations repeat the path's description.
 		fmt.Fprintf(page, "\n- POST: %s\n- DELETE: %s\n", item.Post.Summary, item.Delete.Summary)
 	}

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 var root = filepath.Join("..", "..")
@@ -47,6 +49,30 @@ func TestGeneratedTablesAreWellFormed(t *testing.T) {
 				t.Errorf("%s:%d has %d cells, and the row above %d: %s", p.path, number+1, cells(line), cells(before), line)
 			}
 			before = line
+		}
+	}
+}
+
+func TestEveryReasonHasARunbookHeading(t *testing.T) {
+	t.Parallel()
+	for _, reason := range account.Reasons() {
+		file, heading, found := strings.Cut(runbookHeadings[reason], "#")
+		if !found || !anchors(readFile(t, "docs/runbook/"+file))[heading] {
+			t.Errorf("runbookHeadings has %q for %s, want a heading of the runbook", runbookHeadings[reason], reason)
+		}
+	}
+}
+
+func TestProgramFieldsFollowTheirHeading(t *testing.T) {
+	t.Parallel()
+	text := readFile(t, "docs/paths.md")
+	for path, fields := range programFields {
+		_, section, _ := strings.Cut(text, "\n### "+fields.heading)
+		section, _, _ = strings.Cut(section, "\n## ")
+		for _, name := range fields.names {
+			if !strings.Contains(section, "\n- `"+name+"`") {
+				t.Errorf("%s has no field %s under %q", path, name, fields.heading)
+			}
 		}
 	}
 }

@@ -1,0 +1,65 @@
+package main
+
+import "vault-plugin-secrets-oracle-financials/account"
+
+// runbookHeadings maps each reason to the heading in docs/runbook that says what to do about it.
+var runbookHeadings = map[account.Reason]string{
+	account.ReasonLoggedIn: "README.md#start-here",
+
+	account.ReasonConfiguration:  "expiry.md#the-configuration-breaks-a-rule-or-cannot-last",
+	account.ReasonExpiring:       "expiry.md#the-password-expires-soon",
+	account.ReasonRefusedPastAge: "expiry.md#the-password-has-expired",
+	account.ReasonExpired:        "expiry.md#the-password-has-expired",
+	account.ReasonPastExpiry:     "expiry.md#the-password-has-expired",
+	account.ReasonPastMaxAge:     "expiry.md#the-password-is-older-than-your-policy-allows",
+	account.ReasonMustChange:     "expiry.md#the-password-must-be-changed",
+
+	account.ReasonAllModulesForbidden: "logins.md#a-finance-module-cannot-be-used",
+	account.ReasonModuleError:         "logins.md#a-finance-module-cannot-be-used",
+	account.ReasonModuleForbidden:     "logins.md#a-finance-module-cannot-be-used",
+	account.ReasonModuleMissing:       "logins.md#a-finance-module-cannot-be-used",
+	account.ReasonUnlockedWaiting:     "logins.md#after-the-unlock",
+	account.ReasonForeignFailures:     "logins.md#another-programs-logins-fail",
+	account.ReasonRefused:             "logins.md#oracle-refuses-the-login",
+	account.ReasonNoSuchUser:          "logins.md#oracle-refuses-the-login",
+	account.ReasonSetElsewhere:        "logins.md#oracle-refuses-the-login",
+	account.ReasonWrongPassword:       "logins.md#oracle-refuses-the-login",
+	account.ReasonPaused:              "logins.md#planned-maintenance",
+	account.ReasonLocked:              "logins.md#the-account-is-locked",
+	account.ReasonNoRows:              "logins.md#the-modules-answer-but-without-rows",
+	account.ReasonFirewall:            "logins.md#the-pod-cannot-be-reached",
+	account.ReasonHostNotAllowed:      "logins.md#the-pod-cannot-be-reached",
+	account.ReasonLoginUnanswered:     "logins.md#the-pod-cannot-be-reached",
+	account.ReasonNoConnection:        "logins.md#the-pod-cannot-be-reached",
+	account.ReasonNoOracleAPI:         "logins.md#the-pod-cannot-be-reached",
+	account.ReasonBlocked:             "logins.md#the-pod-cannot-be-reached",
+	account.ReasonThrottled:           "logins.md#the-pod-cannot-be-reached",
+	account.ReasonTimeout:             "logins.md#the-pod-cannot-be-reached",
+	account.ReasonTLSFailure:          "logins.md#the-pod-cannot-be-reached",
+	account.ReasonUnavailable:         "logins.md#the-pod-cannot-be-reached",
+	account.ReasonUnexpected:          "logins.md#the-pod-cannot-be-reached",
+	account.ReasonDisabled:            "logins.md#the-user-is-inactive-or-the-integration-is-disabled",
+	account.ReasonInactive:            "logins.md#the-user-is-inactive-or-the-integration-is-disabled",
+
+	account.ReasonLoginsHeld:     "monitoring.md#the-lockout-guard-holds-the-engines-logins",
+	account.ReasonNeverChecked:   "monitoring.md#the-password-has-not-been-verified",
+	account.ReasonStorageFailing: "monitoring.md#vault-cannot-store-the-results-of-checks",
+
+	account.ReasonUnconfirmed:     "rotation.md#a-new-password-is-not-verified",
+	account.ReasonUnsettled:       "rotation.md#a-new-password-is-not-verified",
+	account.ReasonUnverified:      "rotation.md#a-new-password-is-not-verified",
+	account.ReasonUnresolved:      "rotation.md#it-is-unclear-which-password-is-valid",
+	account.ReasonRotationStopped: "rotation.md#the-engine-has-stopped-rotating",
+	account.ReasonStandby:         "rotation.md#the-standby-account-of-a-pair-has-a-problem",
+
+	account.ReasonCertificateExpiring: "tokens.md#a-signers-certificate-expires-soon",
+	account.ReasonNotSigned:           "tokens.md#a-user-gets-no-working-token",
+	account.ReasonTokenDenied:         "tokens.md#a-user-gets-no-working-token",
+	account.ReasonTokenRefused:        "tokens.md#a-user-gets-no-working-token",
+	account.ReasonSignerDisabled:      "tokens.md#applications-depend-on-a-signer-that-gets-no-tokens",
+	account.ReasonSigner:              "tokens.md#applications-depend-on-a-signer-that-gets-no-tokens",
+	account.ReasonPasswordsEnded:      "tokens.md#oracle-refuses-the-password-but-accepts-tokens",
+	account.ReasonCertificateExpired:  "tokens.md#the-identity-domain-refuses-a-signer",
+	account.ReasonTokenTrouble:        "tokens.md#the-password-works-but-the-token-does-not",
+	account.ReasonPasswordTrouble:     "tokens.md#tokens-work-but-the-unused-password-does-not",
+}
