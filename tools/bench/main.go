@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math"
@@ -48,7 +49,7 @@ type bench struct {
 
 func main() {
 	only := flag.String("only", "", "measure only these comma-separated `PARTS`, and write no page")
-	quick := flag.Bool("quick", false, "test the benchmark at a small size, and print the page instead of writing it")
+	quick := flag.Bool("quick", false, "test the benchmark at a small size, and print the results instead of writing them")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -81,14 +82,15 @@ func run(ctx context.Context, only string, quick bool) error {
 	if only != "" {
 		return nil
 	}
-	b.Date, b.Machine = began.Format(time.DateOnly), machine(ctx)
+	b.Machine = machine(ctx)
 	b.set("minutes", math.Round(time.Since(began).Minutes()))
-	text, err := b.render()
-	if err != nil || quick {
-		fmt.Fprintf(os.Stdout, "%s", text)
+	benchmarks, pageErr := b.render(pageTemplate)
+	planning, planningErr := b.render(planningTemplate)
+	if err := errors.Join(pageErr, planningErr); err != nil || quick {
+		fmt.Fprintf(os.Stdout, "%s\n%s", benchmarks, planning)
 		return err
 	}
-	return os.WriteFile("docs/contributors/benchmarks.md", text, 0o644) //nolint:gosec // G306: documentation
+	return writeManual(benchmarks, planning)
 }
 
 // choose returns the named parts, or all of them if names is empty.

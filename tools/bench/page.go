@@ -1,25 +1,37 @@
 package main
 
 import (
-	"bytes"
 	"cmp"
 	_ "embed"
 	"fmt"
 	"io"
+	"os"
+	"strings"
 	"text/template"
 )
 
 //go:embed page.md.tmpl
 var pageTemplate string
 
+//go:embed planning.md.tmpl
+var planningTemplate string
+
+// The benchmark writes all of benchmarksPath, and the part of guaranteesPath between planningBegin and planningEnd.
+const (
+	benchmarksPath = "docs/contributors/benchmarks.md"
+	guaranteesPath = "docs/guarantees.md"
+	planningBegin  = "<!-- make bench writes this part from tools/bench/planning.md.tmpl. -->"
+	planningEnd    = "<!-- End of the generated part. -->"
+)
+
 const tableHeader = "| Measurement | Figure |\n|---|---|"
 
-// A page collects the data of pageTemplate, and logs each result as it arrives.
+// A page collects the data of the templates, and logs each result as it arrives.
 type page struct {
-	Date, Machine string
-	Figures       map[string]string
-	Tables        map[string]string // Markdown, by the name of the part
-	log           io.Writer
+	Machine string
+	Figures map[string]string
+	Tables  map[string]string // Markdown, by the name of the part
+	log     io.Writer
 }
 
 func newPage(log io.Writer) *page {
@@ -48,9 +60,27 @@ func summarize(rounds []float64) string {
 	return text
 }
 
-// render returns the page as Markdown. It fails if the template refers to a figure that was not measured.
-func (p *page) render() ([]byte, error) {
-	var text bytes.Buffer
-	err := template.Must(template.New("page").Option("missingkey=error").Parse(pageTemplate)).Execute(&text, p)
-	return text.Bytes(), err
+// render fills in a template. It fails if the template refers to a figure that was not measured.
+func (p *page) render(source string) (string, error) {
+	var text strings.Builder
+	err := template.Must(template.New("page").Option("missingkey=error").Parse(source)).Execute(&text, p)
+	return text.String(), err
+}
+
+// writeManual writes the rendered templates into the manual.
+func writeManual(benchmarks, planning string) error {
+	old, err := os.ReadFile(guaranteesPath)
+	if err != nil {
+		return err
+	}
+	before, rest, _ := strings.Cut(string(old), planningBegin)
+	_, after, found := strings.Cut(rest, planningEnd)
+	if !found {
+		return fmt.Errorf("%s needs the lines %q and %q around its planning figures", guaranteesPath, planningBegin, planningEnd)
+	}
+	guarantees := before + planningBegin + "\n\n" + planning + "\n" + planningEnd + after
+	if err := os.WriteFile(guaranteesPath, []byte(guarantees), 0o644); err != nil { //nolint:gosec // G306: documentation
+		return err
+	}
+	return os.WriteFile(benchmarksPath, []byte(benchmarks), 0o644) //nolint:gosec // G306: documentation
 }

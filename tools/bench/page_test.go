@@ -2,6 +2,10 @@ package main
 
 import (
 	"io"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -31,9 +35,66 @@ func TestRowShowsMedianAndQuartiles(t *testing.T) {
 
 func TestRenderRequiresEveryFigure(t *testing.T) {
 	t.Parallel()
-	if _, err := newPage(io.Discard).render(); err == nil {
-		t.Error("a page without figures was rendered")
+	for _, source := range []string{pageTemplate, planningTemplate} {
+		if _, err := newPage(io.Discard).render(source); err == nil {
+			t.Error("a page without figures was rendered")
+		}
 	}
+}
+
+func TestWriteManualReplacesOnlyThePlanningFigures(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.MkdirAll(filepath.Dir(benchmarksPath), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	const head, tail = "before\n" + planningBegin + "\n\n", "\n" + planningEnd + "\nafter\n"
+	for _, test := range []struct {
+		old, want string
+		fails     bool
+	}{
+		{head, head, true},
+		{tail, tail, true},
+		{head + "old\n" + tail, head + "new\n" + tail, false},
+	} {
+		if err := os.WriteFile(guaranteesPath, []byte(test.old), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		err := writeManual("details", "new\n")
+		if got := readPage(t, guaranteesPath); got != test.want || (err != nil) != test.fails {
+			t.Errorf("got %q, %v, want %q", got, err, test.want)
+		}
+	}
+	if got := readPage(t, benchmarksPath); got != "details" {
+		t.Errorf("got %q, want the details", got)
+	}
+}
+
+func TestPlanningFiguresMatchTheirTemplate(t *testing.T) {
+	t.Parallel()
+	const figure = "FIGURE"
+	p := newPage(io.Discard)
+	p.Machine = figure
+	for _, name := range regexp.MustCompile(`\$f\.(\w+)`).FindAllStringSubmatch(planningTemplate, -1) {
+		p.Figures[name[1]] = figure
+	}
+	planning, err := p.render(planningTemplate)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := planningBegin + "\n\n" + planning + "\n" + planningEnd
+	pattern := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(want), figure, ".+"))
+	if !pattern.MatchString(readPage(t, "../../"+guaranteesPath)) {
+		t.Errorf("%s lacks:\n%s", guaranteesPath, want)
+	}
+}
+
+func readPage(t *testing.T, path string) string {
+	t.Helper()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
 }
 
 func TestChoose(t *testing.T) {
