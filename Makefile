@@ -99,7 +99,7 @@ race: ## Run the concurrent packages and the main job on a real Vault with the r
 	go test -vet=off -race -tags sim -short -timeout 30m $(SEARCHES)
 	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' $(filter ./e2e/%,$(SMOKE))
 
-# docs/agent.md shows three of them.
+# docs/agent.md uses three of them.
 .PHONY: screenshots
 screenshots: ## Save screenshots of the status page, for desktop, phone and paper, in bin/screenshots
 	SCREENSHOTS="$(CURDIR)/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
@@ -209,7 +209,7 @@ package: ## Build one archive for one machine into bin/: the programs, the manua
 
 # The benchmark runs in this folder, because it builds the plugin from this module.
 .PHONY: bench
-bench: ## Compare the engine with an empty plugin and others, and write docs/contributors/benchmarks.md (BENCH=reads,sweep measures parts and writes nothing)
+bench: ## Compare the engine with an empty plugin and others, and write the figures into docs (BENCH=reads,sweep measures parts and writes nothing)
 	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
 	scripts/tool.sh vault nginx -- bin/bench -only '$(BENCH)'
 

@@ -1,5 +1,5 @@
 // Package proxy forwards requests from client programs to an integration's pod. It replaces each program's login with the integration's
-// credential. docs/proxy.md lists everything that changes on the way.
+// credential. docs/contributors/design/proxy.md lists everything that changes on the way.
 //
 // A request passes these files in order:
 //

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
 
 const (
 	installPage = "docs/install.md"
+	setupPage   = "docs/setup.md"
 	tokensPage  = "docs/move-off-passwords.md"
 )
 
@@ -29,7 +31,7 @@ func TestGuidesInOrder(t *testing.T) {
 	r := newReader(t, vaultdev.StartDev)
 	r.setUp()
 	r.follow(r.steps("docs/oracle-administrator.md"))
-	r.follow(section(t, r.steps("docs/setup.md"), "Choose a directory"))
+	r.storeWithFusion()
 	r.rotate()
 	r.moveOffPasswords()
 	r.useProxy()
@@ -53,13 +55,24 @@ func (r *reader) install() {
 	r.follow(section(r.t, readSteps(r.t, installPage, installer), "Register the plugin"))
 }
 
-// setUp installs the plugin and follows the setup page, which writes the Vault policies and stores gl-prod.
-func (r *reader) setUp() {
+// setUp installs the plugin and follows the setup page, which writes the Vault policies, connects both directories and stores gl-prod.
+// It returns the steps that install the agent, which need systemd.
+func (r *reader) setUp() (agent []step) {
 	r.install()
-	policies, setup := cut(r.t, r.steps("docs/setup.md"), "Allow your pods")
-	setup, _ = cut(r.t, setup, "Choose a directory")
+	policies, rest := cut(r.t, r.steps(setupPage), "Allow your pods")
+	engine, rest := cut(r.t, rest, "Run the agent")
+	agent, result := cut(r.t, rest, "Look at the result")
 	r.follow(asInstaller(policies))
-	r.wantIn(r.follow(setup), r.password)
+	r.follow(engine)
+	r.wantIn(r.follow(result), r.password)
+	return agent
+}
+
+// storeWithFusion stores ap-prod as the setup page says for a directory of the type fusion.
+func (r *reader) storeWithFusion() {
+	store := section(r.t, r.steps(setupPage), "Store a user")[0]
+	store.commands = strings.NewReplacer("gl-prod", "ap-prod", "API_USER", "INT_AP", "directory=domain", "directory=pod").Replace(store.commands)
+	r.follow([]step{store})
 }
 
 // steps returns the steps of a guide. Those that name no role run without a Vault token.

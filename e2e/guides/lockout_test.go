@@ -15,6 +15,7 @@ func TestLockoutGuideEndsHolds(t *testing.T) {
 	r := newReader(t, vaultdev.StartDev)
 	r.setUp()
 	operator, pod := r.as("operator"), r.oracle.Pod()
+	r.run("operator", "vault patch oracle-financials/integrations/gl-prod directory=null") // A directory would prevent the refusal.
 	repaired := e2etest.Fields{"held": false, "state": "ok"}
 	refuseOnce := func() {
 		e2etest.MustDo(t, pod.Disable("API_USER"))

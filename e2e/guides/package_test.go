@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,38 +24,31 @@ func TestTutorialFromPackage(t *testing.T) {
 	makePackage(t, shown[0], home)
 	env := []string{"HOME=" + home, "PATH=" + standardPrograms(t), anyPagePort}
 	first := newTerminal(t, home, env)
-	first.enter(shown[1], "")
-	unpacked := strings.TrimSpace(first.enter(block{text: "pwd"}, ""))
+	first.enter(shown[1])
+	unpacked := strings.TrimSpace(first.enter(block{text: "pwd"}))
 	page := filepath.Join(unpacked, installPage)
 	second := newTerminal(t, unpacked, env)
 	inbox := startPractice(first, second, page)
-	second.enter(blocksUnder(t, page, "Register the plugin")[0], "")
+	second.enter(blocksUnder(t, page, "Register the plugin")[0])
 
-	var output string
-	var mails int
-	for _, b := range parseBlocks(textFrom(t, filepath.Join(unpacked, tutorialPage), "2. Test the pod")) {
-		switch {
-		case slices.Contains(b.marks, "own"):
-		case b.kind == "sh":
-			output = second.enter(b, "")
-		case b.kind == "text":
-			wantShown(t, b, output)
-		case b.kind == "email":
-			wantShown(t, b, awaitMail(t, inbox, mails))
-			mails++
-		}
+	podTest := blocksUnder(t, filepath.Join(unpacked, "docs/pod-test.md"), "Run it")[0]
+	podTest.text = strings.NewReplacer(
+		"https://abcd-test.fa.us2.oraclecloud.com", `"$POD_URL" --ca-cert "$CA"`, "API_USER", "TEST_USER --password-file password.txt",
+	).Replace(podTest.text)
+	if strings.Contains(podTest.text, "oraclecloud.com") {
+		t.Fatalf("the simulator does not replace the pod in:\n%s", podTest.text)
 	}
-	if !strings.Contains(strings.Join(inbox(), ""), lockoutSubject) {
-		t.Error("no mail reported the lockout")
-	}
-	version := strings.TrimSpace(second.enter(block{text: "vault read -field=version oracle-financials/info"}, ""))
-	report := second.enter(block{text: "cat pod.md"}, "")
+	second.enter(podTest)
+	version := strings.TrimSpace(second.enter(block{text: "vault read -field=version oracle-financials/info"}))
+	report := second.enter(block{text: "cat pod.md"})
 	if !strings.Contains(report, "| agrees | `survey` |") || !strings.Contains(report, " "+version+"`") {
 		t.Errorf("the pod test's report lacks the engine's own check, or the plugin's version %s", version)
 	}
 
-	second.enter(blocksUnder(t, page, "Uninstall")[0], "")
-	left := second.enter(block{text: "vault secrets list; vault plugin list secret; echo plugins/*"}, "")
+	second.followTutorial(parseBlocks(textFrom(t, filepath.Join(unpacked, tutorialPage), "2. Allow the hosts")), inbox)
+
+	second.enter(blocksUnder(t, page, "Uninstall")[0])
+	left := second.enter(block{text: "vault secrets list; vault plugin list secret; echo plugins/*"})
 	if strings.Contains(left, "oracle-financials") {
 		t.Error("the plugin is still installed")
 	}
@@ -110,15 +102,15 @@ func startPractice(first, second *terminal, page string) (inbox func() []string)
 	parts := func() []string {
 		return strings.Split(string(e2etest.ReadAll(t, screen)), strings.Repeat("=", 72)+"\n")
 	}
-	first.enter(block{text: "(\n" + free(blocks[0].text) + ") > '" + screen + "' 2>&1 &"}, "")
+	first.enter(block{text: "(\n" + free(blocks[0].text) + ") > '" + screen + "' 2>&1 &"})
 	e2etest.Await(t, time.Minute, "the simulator", func() bool { return strings.Contains(parts()[0], "serving") })
 	wantShown(t, blocks[1], parts()[0])
 
 	for _, b := range blocks[2:] {
-		second.enter(block{text: free(b.text)}, "")
+		second.enter(block{text: free(b.text)})
 	}
 	e2etest.Await(t, time.Minute, "Vault", func() bool {
-		_, code := second.run("vault token lookup > /dev/null", "")
+		_, code := second.run("vault token lookup > /dev/null")
 		return code == 0
 	})
 	return func() []string { return parts()[1:] }

@@ -86,7 +86,7 @@ func (r *reader) startOracle() {
 		},
 	}
 	for name, admin := range map[string]bool{
-		tutorialUser: false, "API_USER": false, "API_USER_B": false, "INT_AP": false, "INT_AR": true, "VAULT_ADMIN": true,
+		"API_USER": false, "API_USER_B": false, "INT_AP": false, "INT_AR": true, "VAULT_ADMIN": true,
 	} {
 		config.Users = append(config.Users, oraclesim.User{Name: name, Password: r.password, IdentityAdmin: admin})
 	}

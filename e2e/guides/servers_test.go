@@ -50,7 +50,7 @@ func startDev(t *testing.T, dir string) (greeting string, inbox func() []string)
 	return strings.ReplaceAll(parts()[0], dir+"/", ""), func() []string { return parts()[1:] }
 }
 
-// startMailServer starts a mail server that requires STARTTLS and the tutorial's login. It returns the address, the file with the
+// startMailServer starts a mail server that requires STARTTLS and the setup page's login. It returns the address, the file with the
 // certificate, and a function that returns the mails so far.
 func startMailServer(t *testing.T, password string) (address, caFile string, inbox func() []string) {
 	t.Helper()

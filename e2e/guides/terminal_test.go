@@ -21,7 +21,7 @@ import (
 // A terminal is one bash, which keeps its variables, its folder and its background jobs from one block of commands to the next.
 type terminal struct {
 	t     *testing.T
-	dir   string // holds the commands, the input and the output of the current block
+	dir   string // holds the commands and the output of the current block
 	input io.Writer
 	codes *bufio.Reader
 }
@@ -47,13 +47,12 @@ func newTerminal(t *testing.T, dir string, env []string) *terminal {
 	return term
 }
 
-// run enters the commands, and types answers at their prompts. It returns their output, and the exit code of the last one that failed.
-func (term *terminal) run(commands, answers string) (output string, code int) {
+// run enters the commands. It returns their output, and the exit code of the last one that failed.
+func (term *terminal) run(commands string) (output string, code int) {
 	term.t.Helper()
-	script, in, out := filepath.Join(term.dir, "commands"), filepath.Join(term.dir, "input"), filepath.Join(term.dir, "output")
+	script, out := filepath.Join(term.dir, "commands"), filepath.Join(term.dir, "output")
 	e2etest.MustDo(term.t, os.WriteFile(script, []byte("code=0; trap 'code=$?' ERR\n"+commands+"\ntrap - ERR\n"), 0o600))
-	e2etest.MustDo(term.t, os.WriteFile(in, []byte(answers), 0o600))
-	_, err := fmt.Fprintf(term.input, "source %q < %q > %q 2>&1; echo $code\n", script, in, out)
+	_, err := fmt.Fprintf(term.input, "source %q < /dev/null > %q 2>&1; echo $code\n", script, out)
 	e2etest.MustDo(term.t, err)
 	_, err = fmt.Fscanln(term.codes, &code)
 	output = string(e2etest.ReadAll(term.t, out))

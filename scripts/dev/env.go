@@ -20,9 +20,8 @@ func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
 	lines := [][]string{
 		s.Variables(),
 		{"POD=localhost", "POD_URL=" + s.OracleURL(), "DOMAIN=" + s.DomainURL(), "HOSTS=localhost"},
-		{"CA=" + stage.CAFile, "ORACLE_USER=" + tutorialUser, "DIRECTORY_CLIENT=" + directoryClient, "CLIENT_ID=" + stage.Application},
-		{"SCOPE=" + s.Scope()},
-		{"SMTP_SERVER=" + smtpServer, "SMTP_TLS=none", "SMTP_USER=", "MAIL_FROM=vault@example.com", "MAIL_TO=you@example.com"},
+		{"CA=" + stage.CAFile, "DIRECTORY_CLIENT=" + directoryClient, "CLIENT_ID=" + stage.Application},
+		{"SCOPE=" + s.Scope(), "SMTP_SERVER=" + smtpServer},
 	}
 	if taken(ctx, pageAddress) {
 		lines = append(lines, []string{"ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0"})

@@ -13,9 +13,9 @@ var (
 	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
 )
 
-// The agent and the chart accept the files that deploy/README.md tells operators to copy.
+// The agent and the chart accept the files that deploy/README.md and docs/setup.md tell operators to copy.
 func TestReadmeConfigurationsAreValid(t *testing.T) {
-	page := read(t, deploy+"/README.md")
+	page := read(t, deploy+"/README.md") + read(t, deploy+"/../docs/setup.md")
 	files := map[string]string{}
 	for _, match := range hereDocument.FindAllStringSubmatch(page, -1) {
 		files[match[1]] = match[2]
@@ -27,13 +27,14 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 	if err := agentSchema(t).Validate(config); err != nil {
 		t.Error(err)
 	}
+	delete(config, "state_dir") // All other paths name secrets.
 	for _, path := range paths(config) {
 		if folder := "/run/credentials/oracle-financials-agent.service/"; !strings.HasPrefix(path, folder) {
-			t.Errorf("%s is not where systemd puts the login", path)
+			t.Errorf("%s is not where systemd puts the secrets", path)
 		}
 	}
-	if agentConfig(t, files["heartbeat-values.yaml"])["heartbeat_url_file"] == nil {
-		t.Error("the values of the page give no heartbeat")
+	if notifying := agentConfig(t, files["notify-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {
+		t.Error("the values of the page give no heartbeat or no receiver")
 	}
 	added := valuesToAdd.FindStringSubmatch(page)
 	if files["agent-values.yaml"] == "" || added == nil {

@@ -139,7 +139,7 @@ serviceMonitor:
 # A PrometheusRule with the alerts of deploy/prometheus/rules.yaml. It requires the CRDs of the Prometheus operator.
 prometheusRule:
   enabled: false
-  # The URL of your copy of docs/runbook. Each alert links to its page there. Example: https://wiki.example.com/runbook
+  # The URL of your copy of docs/runbook. Each alert links to its heading there. Example: https://wiki.example.com/runbook
   runbookURL: ""
   labels: {}
 

@@ -39,7 +39,7 @@ FailureAction=exit-force
 [Service]
 Type=oneshot
 TimeoutStartSec=10min
-ExecStart=/bin/sh -c 'exec /bin/sh -eux /work/check.sh >/work/said 2>&1'
+ExecStart=/bin/sh -c 'exec /bin/bash -eux /work/check.sh >/work/said 2>&1'
 END
 mount --bind "$work" work
 

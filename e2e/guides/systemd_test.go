@@ -1,0 +1,155 @@
+//go:build e2e
+
+package guides_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/internal/ports"
+	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
+)
+
+// privateAuthorities lets the services trust the simulated pod and the test's mail server.
+const privateAuthorities = `
+install -D -m 0644 -t /etc/oracle-financials-agent ca.pem smtp-ca.pem
+echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem > /etc/oracle-financials-agent/environment
+`
+
+// daemonChecks runs after the setup page. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
+const daemonChecks = `
+oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
+timeout 60 sh -c 'until journalctl --unit oracle-financials-agent | grep "the heartbeat was accepted"; do sleep 1; done'
+timeout 60 sh -c 'until curl --silent --fail MONITOR/mailed; do sleep 1; done'
+vault delete oracle-financials/integrations/ap-prod
+`
+
+// serviceChecks runs between the page's installation and its removal. Its slow request lasts longer than the agent's other
+// servers would wait at shutdown.
+const serviceChecks = `
+ask() { curl --silent --show-error --max-time 60 --output /tmp/answer --write-out '%{http_code}' "$@"; }
+proxy=oracle-financials-proxy@gl-prod.service
+test "$(ask 'http://PROXY/fscmRestApi/resources/latest/ledgersLOV?limit=1')" = 200
+(sleep 7; echo end) | ask --header Expect: --upload-file - http://PROXY/slow >/tmp/slow &
+sleep 1
+systemctl restart $proxy
+wait $!
+test "$(cat /tmp/slow)" = 404
+test "$(ask 'http://PROXY/fscmRestApi/resources/latest/ledgersLOV?limit=1')" = 200
+cp /etc/oracle-financials-agent/proxy-gl-prod.yaml /tmp/right
+sed -i s/listen:/lisen:/ /etc/oracle-financials-agent/proxy-gl-prod.yaml
+! systemctl restart $proxy
+journalctl --sync
+journalctl --unit $proxy | grep 'did you mean listen?'
+cp /tmp/right /etc/oracle-financials-agent/proxy-gl-prod.yaml
+systemctl restart $proxy
+systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer $proxy
+`
+
+const removalChecks = `
+test -z "$(systemctl list-units --no-legend 'oracle-financials*')"
+test -z "$(find /etc /run/systemd/system /usr/local /var/lib -name '*oracle-financials*' ! -name 'stamp-*')"
+touch /work/well
+`
+
+// A real systemd runs the services as the setup page and deploy/README.md install them, with their sandbox settings. The mail server
+// requires STARTTLS and a login. The removal leaves nothing behind.
+func TestServicesUnderSystemd(t *testing.T) {
+	t.Parallel()
+	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
+		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
+	}
+	r := newReader(t, vaultdev.StartDev)
+	daemon := r.setUp()
+	r.storeWithFusion()
+	e2etest.MustDo(t, r.oracle.Pod().Lock("INT_AP"))
+	r.as("operator").Write("check/ap-prod", e2etest.Fields{"force": true}).Has(e2etest.Fields{"state": "rejected"})
+
+	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
+	var heartbeats atomic.Int64
+	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		if request.URL.Path == "/heartbeat" {
+			heartbeats.Add(1)
+		} else if !strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod") {
+			w.WriteHeader(http.StatusNotFound)
+		}
+	}))
+	defer monitor.Close()
+
+	work := t.TempDir()
+	r.run(anonymous, "mkdir "+work+"/bin && cp -L bin/vault "+work+"/bin/ && cp -rL deploy ca.pem "+smtpCA+" "+work)
+	// Build the agent as it is released, even under -race.
+	agent := exec.CommandContext(t.Context(), "go", "build", "-C", root, "-o", work+"/bin/", "./cmd/oracle-financials-agent")
+	agent.Env, agent.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false"), t.Output()
+	e2etest.MustDo(t, agent.Run())
+	runUnderSystemd(t, work, r.servicesScript(daemon, smtpServer, monitor.URL))
+
+	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
+	if heartbeats.Load() == 0 {
+		t.Error("the monitor got no heartbeat")
+	}
+}
+
+// runUnderSystemd runs a script as root on a new system, which sees the directory work as /work. The script must create /work/well.
+func runUnderSystemd(t *testing.T, work, script string) {
+	t.Helper()
+	e2etest.MustDo(t, os.WriteFile(filepath.Join(work, "check.sh"), []byte(script), 0o600))
+	cmd := exec.CommandContext(t.Context(), "unshare", "--mount", "--propagation", "private", "sh", "testdata/systemd/start.sh", work)
+	output, err := cmd.CombinedOutput()
+	said, unsaid := os.ReadFile(filepath.Join(work, "said"))
+	if unsaid != nil {
+		t.Skipf("systemd cannot be started in namespaces of its own here, so the services are not tried: %v %s", err, output)
+	}
+	t.Logf("as root:\n%s", said)
+	if _, err := os.Stat(filepath.Join(work, "well")); err != nil {
+		t.Fatal("the services do not do what the pages say")
+	}
+}
+
+// servicesScript returns the steps of daemon and those of deploy/README.md, with this test's addresses and its answers to the prompts.
+func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) string {
+	var script strings.Builder
+	script.WriteString("trap 'test -e /work/well || journalctl --lines 40' EXIT\n" +
+		"cd /work; export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
+	for _, s := range daemon {
+		answer := r.password
+		if s.heading == "Set up the heartbeat" {
+			answer = monitor + "/heartbeat"
+		}
+		script.WriteString("{\n" + s.commands + "} <<< '" + answer + "'\n")
+	}
+	script.WriteString(daemonChecks)
+	before, removal, found := strings.Cut(joinCommands(section(r.t, r.steps("deploy/README.md"), "systemd")), "systemctl stop ")
+	if !found {
+		r.t.Fatal("deploy/README.md does not remove the services")
+	}
+	script.WriteString(before + serviceChecks + "systemctl stop " + removal + removalChecks)
+
+	addresses := make([]string, 2)
+	for i := range addresses {
+		port, err := ports.Reserve()
+		e2etest.MustDo(r.t, err)
+		r.t.Cleanup(port.Close)
+		addresses[i] = port.Address()
+	}
+	return strings.NewReplacer(
+		"https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer, "MONITOR", monitor,
+		"mounts: [oracle-financials]", "mounts: [oracle-financials]\nlisten: "+addresses[0], "127.0.0.1:9720", addresses[0],
+		"listen: 127.0.0.1:9721", "listen: "+addresses[1]+"\n    server_ca_cert: /etc/oracle-financials-agent/ca.pem", "PROXY", addresses[1],
+	).Replace(script.String())
+}
+
+func joinCommands(steps []step) string {
+	var all strings.Builder
+	for _, s := range steps {
+		all.WriteString(s.commands)
+	}
+	return all.String()
+}
