@@ -16,7 +16,7 @@ auto_auth {
 }
 
 template_config {
-  # How often to read a credential that the engine cannot rotate (default: 5m). Other credentials are read when their ttl ends.
+  # How often to read connector/, which has no ttl (default: 5m). creds/ and token/ are read when their ttl ends.
   static_secret_render_interval = "1m"
 }
 
