@@ -57,8 +57,9 @@
 // # Where to make a change
 //
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
-//	a reason                          a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
-//	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
+//	a reason                          a constant and a row in reason.go, a rule in verdict.go, and a heading in
+//	                                  scripts/reference/runbook.go; then run make docs. Add a new cause of a state to its
+//	                                  section of the runbook, deploy/prometheus and agent/page too
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the password's rules
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
 //	when a login is allowed           guard.go

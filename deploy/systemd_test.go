@@ -70,7 +70,8 @@ func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 			}
 		}
 	}
-	named := regexp.MustCompile(`(?m)_file: (\S+)$`).FindAllStringSubmatch(hereDocument(t, "/etc/oracle-financials-agent/agent.yaml"), -1)
+	settings := hereDocument(t, "/etc/oracle-financials-agent/agent.yaml") + hereDocument(t, heartbeatDropIn)
+	named := regexp.MustCompile(`(?m)(?:_file: |_FILE=)(\S+)$`).FindAllStringSubmatch(settings, -1)
 	if len(named) < 4 {
 		t.Errorf("only %d secrets are named", len(named))
 	}

@@ -32,6 +32,7 @@ func TestGuidesInOrder(t *testing.T) {
 	r.setUp()
 	r.follow(r.steps("docs/oracle-administrator.md"))
 	r.storeWithFusion()
+	r.follow(r.steps("docs/guarantees.md"))
 	r.rotate()
 	r.moveOffPasswords()
 	r.useProxy()

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -23,15 +24,18 @@ install -D -m 0644 -t /etc/oracle-financials-agent ca.pem smtp-ca.pem
 echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem > /etc/oracle-financials-agent/environment
 `
 
+// invocation expands to an ID that changes with each start of the agent's service.
+const invocation = `"$(systemctl show --value --property InvocationID oracle-financials-agent)"`
+
 // daemonChecks runs after the setup page. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
 const daemonChecks = `
 oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
-timeout 60 sh -c 'until journalctl --unit oracle-financials-agent | grep "the heartbeat was accepted"; do sleep 1; done'
+timeout 60 sh -c 'until journalctl _SYSTEMD_INVOCATION_ID=` + invocation + ` | grep "the heartbeat was accepted"; do sleep 1; done'
 timeout 60 sh -c 'until curl --silent --fail MONITOR/mailed; do sleep 1; done'
 vault delete oracle-financials/integrations/ap-prod
 `
 
-// serviceChecks runs between the page's installation and its removal. Its slow request lasts longer than the agent's other
+// serviceChecks runs between the installation and the removal. Its slow request lasts longer than the agent's other
 // servers would wait at shutdown.
 const serviceChecks = `
 ask() { curl --silent --show-error --max-time 60 --output /tmp/answer --write-out '%{http_code}' "$@"; }
@@ -124,6 +128,12 @@ func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) strin
 			answer = monitor + "/heartbeat"
 		}
 		script.WriteString("{\n" + s.commands + "} <<< '" + answer + "'\n")
+	}
+	// A reader who corrects a mistake pastes a block again, and not those that follow it.
+	for _, s := range slices.Backward(daemon) {
+		if strings.HasPrefix(s.commands, "cat >") {
+			script.WriteString(`before=` + invocation + "\n" + s.commands + `test "$before" != ` + invocation + "\n")
+		}
 	}
 	script.WriteString(daemonChecks)
 	before, removal, found := strings.Cut(joinCommands(section(r.t, r.steps("deploy/README.md"), "systemd")), "systemctl stop ")

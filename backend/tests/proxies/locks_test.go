@@ -27,7 +27,7 @@ const (
 func TestManualListsTheAllowedLocks(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/guarantees.md")
 	mounttest.Must(t, err)
-	_, section, _ := strings.Cut(string(page), "\n## Nothing is lost or locked")
+	_, section, _ := strings.Cut(string(page), "\n## Accounts are protected")
 	section, _, _ = strings.Cut(section, "\n## ")
 	var listed []exception
 	for _, item := range regexp.MustCompile(`(?m)^- \**([^.]*)`).FindAllStringSubmatch(section, -1) {
