@@ -90,11 +90,13 @@ func TestTutorialOnMakeDev(t *testing.T) {
 	wantShown(t, blocks[1], greeting)
 
 	term := newTerminal(t, dir, env)
-	output := term.enter(readBlocks(t, "README.md")[0])
+	readme := readBlocks(t, "README.md")[0]
+	output := term.enter(readme)
 	if password := term.enter(block{text: "cat password.txt"}); !strings.Contains(output, password) {
 		t.Error("the commands of the README do not read the password")
 	}
-	if commands := 1 + newTerminal(t, dir, env).followTutorial(blocks[2:], inbox); commands > maxCommands {
+	commands := countCommands(blocks[0].text+readme.text) + newTerminal(t, dir, env).followTutorial(blocks[2:], inbox)
+	if commands > maxCommands {
 		t.Errorf("the lockout mail took %d commands, want at most %d", commands, maxCommands)
 	}
 }
