@@ -14,7 +14,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"511a03e", "6d67d466"} {
+	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			openRelease(t, "testdata/storage-"+commit+".json")
@@ -81,4 +81,23 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 		}
 		m.Backend.Cleanup(t.Context())
 	}
+}
+
+// TestReleasedSettingsAndLockSurviveUpgrade checks what the mount of d24cafb7 stores beyond those of earlier releases.
+func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-d24cafb7.json")
+	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"lookup_period": 17 * 60})
+
+	// Patterns admit both addresses, but only that of gl is stored as the directory's own pod.
+	m.Ok(logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": true})
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/other", nil, "allowed_server_hosts")
+
+	mounttest.AssertFields(t, "disabled", m.Read("status/disabled"), map[string]any{"disabled": true, "reason": "disabled_in_vault"})
+	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/disabled", nil)
+
+	mounttest.AssertFields(t, "the lock", m.Read("status/locked"), map[string]any{"state": "locked", "reason": "account_locked", "held": true})
+	// The new simulator has no lock, so a check sees an unlock.
+	checked := m.Ok(logical.UpdateOperation, "check/locked", nil).Data
+	mounttest.AssertFields(t, "the unlock", checked, map[string]any{"reason": "unlocked_waiting", "held": true})
 }
