@@ -11,7 +11,7 @@ import (
 
 // Advice tells a person what is wrong with an integration, a directory or a signer, and how to repair it.
 type Advice struct {
-	Message  string   // at most maxSentences sentences, without commands
+	Message  string   // at most maxSentences sentences, without vault commands
 	Action   string   // the cheapest repair as a shell command, or "" if no command helps
 	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
 }
@@ -21,10 +21,11 @@ const maxSentences = 3
 
 // A diagnosis holds the parts of an Advice. Each text is one sentence, or empty.
 type diagnosis struct {
-	causes []string // what is wrong, the most general first
-	step   string   // what a person has to do
-	action string   // the command that carries out or completes step
-	notes  []string // other repairs and other problems, the most important first
+	causes  []string // what is wrong, the most general first
+	step    string   // what a person has to do
+	restart string   // when to start the programs that step stops; it leaves room for only one cause in the message
+	action  string   // the command that carries out or completes step
+	notes   []string // other repairs and other problems, the most important first
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -32,12 +33,18 @@ func because(cause string) diagnosis { return diagnosis{causes: []string{cause}}
 
 // do returns d with the given step and its command.
 func (d diagnosis) do(step, action string) diagnosis {
-	d.step, d.action = step, action
+	d.step = step
+	d.restart = ""
+	d.action = action
 	return d
 }
 
-// also returns d with a second cause, which takes precedence over the details of the first.
+// also returns d with a second cause, which takes precedence over the details of the first. If the message has room for only one
+// cause, that is the new one.
 func (d diagnosis) also(cause string) diagnosis {
+	if d.restart != "" {
+		return d.after(cause)
+	}
 	if first := min(1, len(d.causes)); !slices.Contains(d.causes, cause) {
 		d.causes = slices.Concat(d.causes[:first], []string{cause}, d.causes[first:])
 	}
@@ -52,13 +59,21 @@ func (d diagnosis) note(notes ...string) diagnosis {
 
 // after returns d with a more general cause in front.
 func (d diagnosis) after(cause string) diagnosis {
-	d.causes = slices.Concat([]string{cause}, d.causes)
+	d.causes = slices.Concat([]string{cause}, slices.DeleteFunc(slices.Clone(d.causes), func(c string) bool { return c == cause }))
+	return d
+}
+
+// withRole returns d with a step that names the administrator, if an operator may not run the action.
+func (d diagnosis) withRole(mount shell.Mount) diagnosis {
+	if mount.NeedsAdministrator(d.action) && d.step != "" && !strings.Contains(d.step, "administrator") {
+		d.step = strings.TrimSuffix(d.step, ".") + "; the command needs a Vault administrator."
+	}
 	return d
 }
 
 // advice returns d as an Advice. The step is always part of the message, and notes that offer a command never are.
 func (d diagnosis) advice() Advice {
-	causes, step := sentences(d.causes), sentences([]string{d.step})
+	causes, step := sentences(d.causes), sentences([]string{d.step, d.restart})
 	fit := min(len(causes), maxSentences-len(step))
 	message, warnings := slices.Concat(causes[:fit], step), causes[fit:]
 	for _, note := range sentences(d.notes) {
@@ -113,8 +128,13 @@ func (t target) reconcile(fields ...string) string {
 
 func (t target) release() string { return t.reconcile("action=release") }
 
-// releaseFromZero returns the release with which a person confirms that Oracle counts failed logins from 0 again.
-func (t target) releaseFromZero() string { return t.reconcile("action=release", "count_reset=true") }
+// countReset is the field with which a person confirms that Oracle counts failed logins from 0 again.
+const countReset = "count_reset=true"
+
+// withoutLogin is the field with which a write stores a password that the engine verifies later.
+const withoutLogin = "verify_connection=false"
+
+func (t target) releaseFromZero() string { return t.reconcile("action=release", countReset) }
 
 // adopt returns the command that asks for the valid password, which may be the stored one, and logs in with it.
 func (t target) adopt(fields ...string) string {
@@ -122,8 +142,9 @@ func (t target) adopt(fields ...string) string {
 }
 
 // store returns the command that asks for a new secret and stores it.
-func (t target) store() string {
-	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), t.mount.Patch(t.entry, t.secretField+"=-"))
+func (t target) store(fields ...string) string {
+	patch := t.mount.Patch(t.entry, slices.Concat([]string{t.secretField + "=-"}, fields)...)
+	return shell.WithSecret("New "+strings.ReplaceAll(t.secretField, "_", " "), patch)
 }
 
 // storeFile returns the short form of store, for use in a sentence.

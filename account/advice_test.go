@@ -22,9 +22,10 @@ const maxWords = 32
 // checkAdvice checks the form of a verdict's advice, for a snapshot with the mount erp.
 func checkAdvice(t *testing.T, v account.Verdict) {
 	t.Helper()
-	sentences := sentenceEnd.Split(v.Message, -1)
-	if !strings.HasSuffix(v.Message, ".") || len(sentences)-1 > 3 || strings.ContainsAny(v.Message, "`%") {
-		t.Errorf("%s: the message is not up to three sentences without a command: %q", v.Reason, v.Message)
+	message := strings.Replace(v.Message, "`oracle-financials-agent change-password gl --mount erp`", "change-password", 1)
+	sentences := sentenceEnd.Split(message, -1)
+	if !strings.HasSuffix(v.Message, ".") || len(sentences)-1 > 3 || strings.ContainsAny(message, "`%") {
+		t.Errorf("%s: the message is not up to three sentences without a vault command: %q", v.Reason, v.Message)
 	}
 	for _, sentence := range sentences {
 		if n := len(strings.Fields(sentence)); n > maxWords {
@@ -46,6 +47,22 @@ func checkAdvice(t *testing.T, v account.Verdict) {
 var withoutAction = []account.Reason{
 	account.ReasonModuleMissing, account.ReasonNoSuchUser, account.ReasonHostNotAllowed, account.ReasonNotSigned, account.ReasonConfiguration,
 	account.ReasonForeignFailures, account.ReasonStorageFailing, account.ReasonUnconfirmed,
+}
+
+func TestDisabledIntegrationWithRefusedPasswordIsNotJustEnabled(t *testing.T) {
+	t.Parallel()
+	for name, tt := range allVerdicts() {
+		s := accounttest.Snapshot()
+		for _, alter := range tt.changes {
+			alter(&s)
+		}
+		s.Integration.Disabled = true
+		v := account.Judge(s.At("erp/"), accounttest.Start.Add(tt.age))
+		checkAdvice(t, v)
+		if s.Refusal().Refused && strings.Contains(v.Action, "integrations/gl disabled=false") {
+			t.Errorf("%s: the action is %s", name, v.Action)
+		}
+	}
 }
 
 func TestEveryProblemHasShortMessageAndAction(t *testing.T) {

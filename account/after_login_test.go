@@ -71,11 +71,11 @@ func TestForeignFailuresExcludeEnginesOwn(t *testing.T) {
 	}
 }
 
-func TestWrittenPasswordOutdatesLockInDirectory(t *testing.T) {
+func TestWrittenPasswordKeepsLockInDirectory(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
 	l := accounttest.See(account.Ledger{}, accounttest.LockedView(), accounttest.Start).PasswordWritten("p", p, accounttest.Start)
-	if decision := account.Allow(l, p, account.ByEngine, accounttest.Start); decision.Denial != account.Allowed {
+	if decision := account.Allow(l, p, account.ByEngine, accounttest.Start); decision.Denial != account.DenyLocked {
 		t.Errorf("got %+v", decision)
 	}
 }

@@ -23,15 +23,15 @@ func Denied(d Decision) string {
 	case DenyRejected:
 		return fmt.Sprintf("Oracle refused this password before, and the engine does not try it again until %s: write the right one", clock.Stamp(d.Until))
 	case DenyLocked:
-		return "the directory shows that the account is locked: unlock it in Fusion's Security Console or in the identity " +
-			"domain, and the engine logs in again after it has seen that"
+		return "the directory shows that the account is locked: stop all programs that use it, and unlock it in Fusion or in the identity " +
+			"domain, after which Oracle can refuse the right password for about an hour"
 	case DenyLastAttempt:
 		return "the directory shows that one more failed login locks the account: " +
-			"find the other client whose logins fail, then unlock the account or sign in once with the right password"
+			"stop all programs that use it, then " + resetCount
 	case DenyUnable:
 		return "the directory shows a reason why the login would fail"
 	case DenyUnlocked:
-		return fmt.Sprintf("the account was unlocked or activated recently and Oracle's API may still refuse it, "+
+		return fmt.Sprintf("the account may have been unlocked or activated recently and Oracle's API may still refuse it, "+
 			"so the engine waits until %s (unlock_delay)",
 			clock.Stamp(d.Until))
 	case DenyRotating:
@@ -41,7 +41,7 @@ func Denied(d Decision) string {
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case DenyInARow:
 		return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; "+
-			"unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again", maxInARow)
+			"stop all programs that use it, then %s, so that Oracle counts from 0 again", maxInARow, resetCount)
 	case DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
 	case DenyPeopleBudget:
@@ -59,15 +59,13 @@ func (o Owner) Denied(d Decision, side Side) string {
 	case DenyWaits, DenyUnanswered:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release() + "`"
 	case DenyInARow:
-		remedy = ", then run `" + t.releaseFromZero() + "`"
-	case DenyRejected:
-		remedy = "; if this one is right and the account was unlocked since, store it with verify_connection=false, then run `" + t.release() + "`"
+		remedy = "; if the stored password is right, then run `" + t.releaseFromZero() + "`, and otherwise send count_reset=true with action=adopt"
 	case DenyLastAttempt:
 		if o.Kind == OwnerIntegration {
 			return Denied(d) + "; if the directory is wrong, remove it with `" + t.mount.Patch(t.entry, "directory=null") + "`"
 		}
 		remedy = o.statusAdvice()
-	case DenyLocked, DenyUnable, DenyRotating:
+	case DenyLocked, DenyUnable, DenyRotating, DenyRejected:
 		remedy = o.statusAdvice()
 	}
 	if remedy != "" && side == "" {
@@ -76,25 +74,32 @@ func (o Owner) Denied(d Decision, side Side) string {
 	return Denied(d) + remedy
 }
 
-// DeniedNew is like Owner.Denied, for a write that adds the account. No command can address that account yet.
+// DeniedNew is like Owner.Denied, for a write with a password that is not stored yet. It names a way to store that password.
 func (o Owner) DeniedNew(d Decision, side Side) string {
-	switch d.Denial { //nolint:exhaustive // no command helps with the others
-	case DenyRejected:
-		return o.Denied(d, side)
-	case DenyWaits, DenyUnanswered, DenyInARow:
-		return Denied(d) + "; then store it with verify_connection=false, and run `" + o.target(side).releaseFor(d.Denial) + "`"
-	case DenyLocked, DenyLastAttempt:
-		return Denied(d) + "; if the directory is wrong, omit it"
-	}
-	return Denied(d)
+	return o.deniedPassword(d, side, func(field string) string { return "repeat the write with " + field })
 }
 
-// releaseFor returns the release that ends a denial.
-func (t target) releaseFor(denial Denial) string {
-	if denial == DenyInARow {
-		return t.releaseFromZero()
+// DeniedAdoption is like DeniedNew, for action=adopt, which cannot store a password without a login.
+func (o Owner) DeniedAdoption(d Decision, side Side) string {
+	return o.deniedPassword(d, side, func(field string) string { return "run `" + o.target(side).storeFile() + " " + field + "`" })
+}
+
+// deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
+func (o Owner) deniedPassword(d Decision, side Side, writeWith func(field string) string) string {
+	t := o.target(side)
+	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
+	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
+	case DenyRotating, DenyReplaced:
+		return o.Denied(d, side)
+	case DenyRejected:
+		store += ", then run `" + t.release() + "`"
+		if o.Kind == OwnerIntegration {
+			store = "; if Oracle should accept it by now, " + writeWith("retry_refused=true") + store
+		}
+	case DenyInARow:
+		store += ", then run `" + t.releaseFromZero() + "`"
 	}
-	return t.release()
+	return Denied(d) + store
 }
 
 // statusAdvice returns the end of a sentence that refers to the owner's status, which has the next step.

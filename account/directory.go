@@ -196,7 +196,11 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	found := diagnoseDirectory(d, h, status.State, hold, now)
 	if Allow(l, p, ByPerson, now).Denial == DenyInARow {
 		found = found.do(inARowStep, d.target().releaseFromZero())
+		if d.Kind == oracle.FusionDirectory && h.StateOf(d) == DirectoryRejected && !d.Rotating { // the stored password may be wrong
+			found = found.note(orRun("If the stored password is right after all", found.action)).
+				do(sentence(resetCount+", then enter that password"), d.target().adopt(countReset))
+		}
 	}
-	status.Advice = found.advice()
+	status.Advice = found.withRole(d.Mount).advice()
 	return status
 }

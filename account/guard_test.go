@@ -291,7 +291,7 @@ func TestAllowByEvidence(t *testing.T) {
 		},
 		"locked, and another password was written": {
 			written(after(accounttest.LockedView(), accounttest.EngineRefused)), byDefault, time.Minute,
-			[2]account.Decision{byPerson, byPerson},
+			nobody(account.DenyLocked),
 		},
 		"locked, and a login was accepted":  {after(accounttest.LockedView()).Accepted(), byDefault, time.Minute, both},
 		"locked for years":                  {after(accounttest.LockedView()), byDefault, 50000 * time.Hour, nobody(account.DenyLocked)},

@@ -195,6 +195,7 @@ func (l Ledger) PasswordWritten(fingerprint Fingerprint, p Policy, now time.Time
 	_, known := l.KnowsRejected(fingerprint, p, now)
 	l.NewPassword, l.StoredRejected = len(l.Charges) > 0 && !known, known
 	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // an operator may deliberately restore a replaced password
+	l.Observation = l.afterWrite()
 	l.Revision++
 	return l
 }

@@ -83,11 +83,11 @@ func TestVerdictChangesWhenLockExpires(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithView(lockEndingAfter(2 * time.Hour))(&s)
 	v := account.Judge(s, end.Add(-time.Hour))
-	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(strings.Join(v.Warnings, " "), "the lock ends on 2026-03-02T08:00:00Z") {
+	if v.State != account.StateLocked || !v.ChangesAt.Equal(end) || !strings.Contains(v.Message, "the lock ends on 2026-03-02T08:00:00Z") {
 		t.Errorf("before the end: %+v", v)
 	}
 	v = account.Judge(s, end)
-	if v.Reason != account.ReasonUnlockedWaiting || !strings.Contains(v.Message, "logs in at 2026-03-02T09:00:00Z") ||
+	if v.Reason != account.ReasonUnlockedWaiting || !strings.Contains(v.Message, "tries at 2026-03-02T09:00:00Z") ||
 		!strings.Contains(v.Message, "until the next login") {
 		t.Errorf("at the end: %+v", v)
 	}
@@ -129,6 +129,19 @@ func TestHoldIsShortenedIfRetryIsSafe(t *testing.T) {
 		}
 		if hold := account.HoldOf(tt.ledger, p, accounttest.Start.Add(2*time.Minute)); !hold.Held || !hold.Until.Equal(want) {
 			t.Errorf("%s: held %v until %v, want until %v", name, hold.Held, hold.Until, want)
+		}
+	}
+}
+
+func TestAssumedEndOfLockIsNotPromised(t *testing.T) {
+	t.Parallel()
+	view, s := lockEndingAfter(time.Hour), accounttest.Snapshot()
+	view.Rules = oracle.Rules{}
+	accounttest.WithView(view)(&s)
+	for _, after := range []time.Duration{3 * time.Hour, 25 * time.Hour} {
+		v := account.Judge(s, accounttest.Start.Add(after))
+		if advice := v.Message + strings.Join(v.Warnings, " "); strings.Contains(advice, "ends on") || strings.Contains(advice, "ended on") {
+			t.Errorf("after %s: %s", after, advice)
 		}
 	}
 }

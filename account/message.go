@@ -31,24 +31,36 @@ func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
 // ofReason returns the diagnosis that follows from the verdict's reason alone.
 func (t messageInput) ofReason() diagnosis { return t.verdict.Reason.row().diagnose(t) }
 
+// repair is like ofReason, but its action is one that the guard allows and Oracle may accept.
+func (t messageInput) repair() diagnosis { return t.withoutFutileLogin(t.unblocked(t.ofReason())) }
+
 // diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
 func (t messageInput) diagnose() diagnosis {
-	d := t.ofReason()
+	d := t.withDoubts(t.repair())
+	return t.withDirectory(d.note(t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote()).withRole(t.Mount)
+}
+
+// withDoubts returns d with the reasons why it may be outdated. They do not displace the only cause for which the message has room.
+func (t messageInput) withDoubts(d diagnosis) diagnosis {
+	storage, failed := "", failedCheckText(t.Snapshot, t.record, t.verdict)
 	if t.StorageFailing {
-		d = d.also(storageCause)
+		storage = storageCause
 	}
-	d = t.unblocked(d)
-	if failed := failedCheckText(t.Snapshot, t.record, t.verdict); failed != "" {
+	if d.restart != "" {
+		d.causes = slices.Concat(d.causes, []string{storage, failed})
+		return d
+	}
+	d = d.also(storage)
+	if failed != "" {
 		d = d.after(failed)
 		d.action = cmp.Or(d.action, t.checkCommand())
 	}
-	return t.withDirectory(d.note(t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote())
+	return d
 }
 
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
 	lastAttemptCause = "One more failed login locks the account, so the engine sends none."
-	lastAttemptStep  = "Stop the client whose logins fail, then unlock the account or sign in once with the right password."
 	inARowCause      = "Four logins in a row failed or got no answer, and a fifth may lock the account."
 	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
 )
@@ -58,15 +70,47 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	switch {
 	case t.Integration.NoPassword || t.verdict.State == StatePaused || t.verdict.Reason == ReasonDisabled:
 	case t.Integration.Directory != "" && t.Ledger.stopped(t.now):
-		return d.also(lastAttemptCause).do(lastAttemptStep, t.checkCommand()).note("If the directory is wrong, remove it from the integration.")
+		return t.lastAttempt(d).also(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
 	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow:
-		return d.also(inARowCause).do(inARowStep, t.target().releaseFromZero())
-	case t.Ledger.releaseMayLock() && !t.Ledger.anyPending():
+		return t.inARow(d)
+	case !t.Ledger.releaseMayLock() || t.Ledger.anyPending():
+	case d.restart != "" && t.record.Login == LoginRefused: // the message has room for only one cause
+		return d.after(fmt.Sprintf("Oracle refused the login of %s on %s, and after the failed logins of applications "+
+			"a wrong password would lock the account, so test it in Fusion first.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
+	default:
 		return d.also("Applications may have used up all attempts but one, and a wrong password would lock the account, " +
 			"so test it in Fusion first.")
 	}
 	return d
+}
+
+// renewAndReset has the steps for an account that is one failed login from a lock, and whose stored password has ended.
+const renewAndReset = "set a password in Fusion if necessary, " + resetCount + ", and store it"
+
+// lastAttempt returns d with the repair for an account whose directory shows one attempt left.
+func (t messageInput) lastAttempt(d diagnosis) diagnosis {
+	if t.passwordEnded() && !t.prefersRotation() {
+		return t.byHand(d, renewAndReset, t.storeCommand())
+	}
+	return t.whileStopped(d, resetCount+", and run a check", t.checkCommand())
+}
+
+// inARow returns d with the repair for an account whose last maxInARow logins have failed.
+func (t messageInput) inARow(d diagnosis) diagnosis {
+	switch {
+	case t.passwordEnded():
+		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).also(inARowCause)
+	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken:
+		return t.byHand(d, resetCount+", and enter the valid password", t.target().adopt(countReset)).also(inARowCause)
+	}
+	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).also(inARowCause)
+	d.notes = slices.Concat([]string{orRun("If another password is valid", t.target().reconcile("action=adopt", "password=@FILE", countReset))}, d.notes)
+	return t.afterRelease(d)
+}
+
+func (s Snapshot) pauseText() string {
+	return fmt.Sprintf("Paused until %s: %s.", clock.Stamp(s.Integration.PausedUntil), s.Integration.PauseReason)
 }
 
 // deadlineNote returns a hint that Oracle may have ended password logins. The hint applies if a login is refused after
@@ -88,7 +132,7 @@ func (t messageInput) podReleaseNote() string {
 		return ""
 	}
 	return orRun("If the whole pod had an outage that is over",
-		t.Mount.Write("release", "server_url="+shell.Quote(t.Integration.ServerURL), "count_reset=true"))
+		t.Mount.Write("release", "server_url="+shell.Quote(t.Integration.ServerURL), countReset))
 }
 
 // neverChecked returns the diagnosis for a password or token that has not been verified.
@@ -124,15 +168,13 @@ func (t messageInput) refused() diagnosis {
 		return because(fmt.Sprintf("Oracle refused the login of %s on %s.", user, when)).
 			do("A rotation is replacing that password, so wait for its result.", "")
 	}
-	d := because("The password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required.")
+	why := " and gave no reason: the password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required."
 	if t.pointsToSignOnPolicy() {
-		d = because(fmt.Sprintf("The directory %s counted no failed login, which points to location-based access, "+
-			"an outage, or a sign-on policy that asks for a second factor (MFA).",
-			t.Integration.Directory))
+		why = ", but the directory counted no failed login, which points to location-based access, an outage, " +
+			"or a sign-on policy with a second factor (MFA)."
 	}
-	d = d.after(fmt.Sprintf("Oracle refused the login of %s on %s and gave no reason.", user, when))
-	const first = "Stop programs whose logins fail, unlock or activate the account in Fusion's Security Console if necessary, then "
-	return t.unexplained(d, first).note(t.otherPasswordsNote(false))
+	d := because("Oracle refused the login of " + user + " on " + when + why)
+	return t.unexplained(d).note(t.otherPasswordsNote(false))
 }
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
@@ -166,27 +208,50 @@ func refusedOn(s Snapshot, r Record) string {
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
 func (t messageInput) unlocked() diagnosis {
-	user := t.Integration.Username
-	status, observed, seen := t.UserStatus()
-	lifted := t.Ledger.Lifted
-	known := fmt.Sprintf("The hold on %s was released on %s", user, clock.Stamp(lifted))
+	d := because(t.unlockText())
+	if ended := t.howPasswordEnded(); ended != "" {
+		return t.replaced(d.after(sentence(ended))).note(t.otherPasswordsNote(false))
+	}
+	until, lags := t.Ledger.LagsUntil(t.Policy, t.now)
+	step, action := "the engine logs in with the next check, or at once if you release the hold", t.target().release()
+	if lags {
+		action = t.checkCommand()
+		d = d.also("After an unlock, Oracle's API can refuse the right password for " + formatDuration(t.Policy.UnlockDelay) + ".")
+		step = "wait until the engine has logged in, which it tries at " + clock.Stamp(until)
+		if until.Before(t.Integration.PausedUntil) {
+			step = "wait until the engine has logged in; checks are paused, so run one at " + clock.Stamp(until)
+		}
+		if !t.Integration.Rotation.Standby {
+			step = t.stopPrograms() + ", and " + step
+		}
+	}
+	d = t.afterRelease(d.do(sentence(step), action))
+	if lags && !t.Ledger.refusedFrom(t.Ledger.Lifted) {
+		d = d.note(t.earlyReleaseNote())
+	}
+	return t.orRotated(d.note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
+}
+
+// unlockText returns a sentence that says why the engine waits for unlock_delay.
+func (t messageInput) unlockText() string {
+	user, lifted := t.Integration.Username, clock.Stamp(t.Ledger.Lifted)
+	status, _, _ := t.UserStatus()
+	byTime := t.Ledger.lockEnded(t.Policy, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
 	switch {
-	case t.Ledger.lockEnded(t.Policy, t.now), status.Locked == oracle.Yes: // an outdated report keeps its lock
-		known = fmt.Sprintf("By the domain's rules the lock of %s ended on %s, although some domains show it until the next login",
-			user, clock.Stamp(lifted))
-	case seen:
-		known = fmt.Sprintf("The directory %s reported on %s that %s is neither locked nor inactive",
-			t.Integration.Directory, clock.Stamp(observed), user)
+	case t.Ledger.refusedFrom(t.Ledger.Lifted) && t.record.Login == LoginRefused:
+		return fmt.Sprintf("Oracle refused the login of %s on %s.", user, refusedOn(t.Snapshot, t.record))
+	case byTime && status.Rules == (oracle.Rules{}):
+		return fmt.Sprintf("The directory still shows the lock of %s, and its rules cannot be read, so the lock may or may not have ended.", user)
+	case byTime:
+		return fmt.Sprintf("By the domain's rules the lock of %s ended on %s, although some domains show it until the next login.", user, lifted)
+	case status.Locked == oracle.No:
+		return t.reported(user + " is neither locked nor inactive").causes[0]
+	case status.Active == oracle.Yes:
+		return t.reported(user + " is active, but it cannot show a lock").causes[0]
 	}
-	const lag = "Oracle's API can refuse the right password for about an hour after an unlock."
-	if t.setElsewhere() { // a release would spend the login that the new password needs
-		return t.setBySomebodyElse().note(known+".", lag)
-	}
-	try := "with the next check"
-	if at := lifted.Add(t.Policy.UnlockDelay); t.now.Before(at) {
-		try = "at " + clock.Stamp(at)
-	}
-	d := because(lag).after(known + ".")
-	return t.orRotated(t.afterRelease(d).do("The engine logs in "+try+", or at once if you release the hold.", t.target().release()).
-		note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
+	return fmt.Sprintf("The hold on %s was released on %s.", user, lifted)
+}
+
+func (s Snapshot) earlyReleaseNote() string {
+	return orRun("If you know that your pod accepts logins right after an unlock", s.target().release())
 }

@@ -16,45 +16,60 @@ func (t messageInput) reported(clause string) diagnosis {
 }
 
 func (t messageInput) locked() diagnosis {
+	const unlock = "unlock the user in Fusion or in the identity domain"
 	status, _, _ := t.UserStatus()
-	d := t.reported(t.Integration.Username + " is locked" + lockText(t.Snapshot, status))
-	d = t.reopened(d, lockCauseText(status)+", then unlock the user in Fusion's Security Console or in the identity domain.")
-	if end := t.Ledger.lockEnds(); t.now.Before(end) {
-		return d.note(fmt.Sprintf("By the domain's rules, the lock ends on %s at the latest.", clock.Stamp(end)))
-	} else if !end.IsZero() && !t.verdict.byToken {
-		return d.note(fmt.Sprintf("By the domain's rules, the lock ended on %s, but Oracle refused a later login.", clock.Stamp(end)))
+	lock := t.Integration.Username + " is locked" + lockText(t.Snapshot, status)
+	if !lockedByLogins(status) {
+		return t.reopened(lock, "find out why it was locked, "+unlock)
 	}
-	return d
+	if ended := t.howPasswordEnded(); ended != "" {
+		return t.replaced(t.reported(lock + ", probably because " + ended))
+	}
+	outlasted := ""
+	switch end := t.Ledger.lockEnds(); {
+	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
+	case t.now.Before(end):
+		lock += "; by its rules, the lock ends on " + clock.Stamp(end)
+	case !t.verdict.byToken:
+		outlasted = fmt.Sprintf("By the domain's rules, the lock ended on %s, but Oracle refused a later login.", clock.Stamp(end))
+	}
+	return t.reopened(lock, "correct the program that sends a wrong password, "+unlock).note(outlasted)
 }
 
 func (t messageInput) inactive() diagnosis {
-	return t.reopened(t.reported(t.Integration.Username+" is not active: suspended or, on some pods, locked"),
-		"Activate or unlock the user in Fusion's Security Console.")
+	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked",
+		"activate or unlock the user in Fusion's Security Console")
 }
 
-// reopened returns d with a step that opens the account in Oracle, and the command that makes the engine notice it. That command asks
-// the directory first, so it sends no login if it is run too early.
-func (t messageInput) reopened(d diagnosis, step string) diagnosis {
+// reopened returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
+// check, which asks the directory, and sends no login before unlock_delay is over.
+func (t messageInput) reopened(problem, steps string) diagnosis {
+	if ended := t.howPasswordEnded(); ended != "" {
+		return t.replaced(t.reported(problem + ", and that " + ended))
+	}
+	d := t.reported(problem)
+	steps += ", and run a check"
 	if t.verdict.byToken {
-		return d.do(step, t.checkCommand()).note("Until then, the identity domain may refuse new tokens.")
+		return d.do(sentence(steps), t.checkCommand()).note("Until then, the identity domain may refuse new tokens.")
 	}
+	d = t.whileStopped(d, steps, t.checkCommand())
 	if t.now.Before(t.Integration.PausedUntil) {
-		return d.do(step, t.target().release()).note("Checks are paused, so the engine notices that only if you release the hold.")
+		d.restart = "Checks are paused, so run another later, and start programs only " + t.afterLogin() + "."
 	}
-	when := "at its next check"
-	if t.Policy.UnlockDelay > 0 {
-		when = formatDuration(t.Policy.UnlockDelay) + " later"
-	}
-	return d.do(step, t.target().release()).note("The engine notices that and logs in " + when + ", or at once if you release the hold.")
+	return d.note(t.earlyReleaseNote())
 }
 
 func (t messageInput) mustChange() diagnosis {
-	d := t.reported(t.Integration.Username + " must change the password before the next login")
+	return t.changedAtSignIn(t.reported(t.Integration.Username + " must change the password before the next login"))
+}
+
+// changedAtSignIn returns d with the repair for a password that Oracle wants changed.
+func (t messageInput) changedAtSignIn(d diagnosis) diagnosis {
 	// Some domains demand a change of each password that a directory has set, which shows as a rotation that no login verifies.
 	if r := t.Integration.Rotation; t.prefersRotation() && r.Phase != PhaseUnverified && r.Error != NotProved {
 		return t.renewedNow(d)
 	}
-	return t.orRotated(d.do("Sign in as that user and set a new password, enter it "+inCopies+", then store it.", t.target().store()))
+	return t.orRotated(t.byHand(d, t.unlockStep()+"sign in as that user, "+setAndStore, t.storeCommand()))
 }
 
 func (t messageInput) reportedExpired() diagnosis {
@@ -71,21 +86,21 @@ func (t messageInput) noSuchUser() diagnosis {
 
 func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
-	d := because(fmt.Sprintf("%s set another password on %s.", setBy(t.Snapshot), clock.Stamp(status.PasswordSet))).
-		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
+	d := because(fmt.Sprintf("%s set another password on %s, and Oracle refused the login of %s on %s.",
+		setBy(t.Snapshot), clock.Stamp(status.PasswordSet), t.Integration.Username, refusedOn(t.Snapshot, t.record)))
 	return t.changedElsewhere(d).note(t.otherPasswordsNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
-	d := because("The directory shows no other problem, so the password is probably wrong.").
-		after(fmt.Sprintf("Oracle refused the login of %s on %s.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	return t.unexplained(d, "Stop programs whose logins fail, then ").note(t.otherPasswordsNote(false),
+	d := because(fmt.Sprintf("Oracle refused the login of %s on %s, and the directory shows no other problem, so the password is probably wrong.",
+		t.Integration.Username, refusedOn(t.Snapshot, t.record)))
+	return t.unexplained(d).note(t.otherPasswordsNote(false),
 		"A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same.")
 }
 
 func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.stopped(t.now) {
-		return because("The last login worked, but no login is allowed now.").also(lastAttemptCause).do(lastAttemptStep, t.checkCommand())
+		return because("The last login worked, but no login is allowed now.") // unblocked adds the repair
 	}
 	d := because(fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
@@ -201,14 +216,9 @@ func lockText(s Snapshot, status oracle.UserStatus) string {
 	return b.String()
 }
 
-// lockCauseText returns the step to take before unlocking the account.
-func lockCauseText(status oracle.UserStatus) string {
-	switch status.LockReason {
-	case oracle.LockedByPassword, oracle.LockReasonNotKnown:
-		return "Stop the client that sends the wrong password"
-	default:
-		return "Find out why"
-	}
+// lockedByLogins reports whether failed logins may have caused the lock in status.
+func lockedByLogins(status oracle.UserStatus) bool {
+	return status.LockReason == oracle.LockedByPassword || status.LockReason == oracle.LockReasonNotKnown
 }
 
 func refusedLogins(n int) string {

@@ -19,11 +19,6 @@ import (
 //
 // A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm.
 
-const (
-	directoryStep = "let the directory set a new password."
-	inCopies      = "in programs that keep a copy"
-)
-
 // managed reports whether applications are known to follow rotations, because those are scheduled or have happened before.
 func (s Snapshot) managed() bool {
 	return !s.Integration.NoAutoRotate && (s.rotates() || !s.Integration.Rotation.Last.IsZero())
@@ -76,51 +71,54 @@ func (s Snapshot) byHandNote() string {
 }
 
 // renewed returns d with the way to replace a password that expires or has expired. The step describes a rotation.
-func (s Snapshot) renewed(d diagnosis, step string) diagnosis {
-	if s.prefersRotation() {
-		return s.rotated(d, step).note(s.byHandNote())
+func (t messageInput) renewed(d diagnosis, step string) diagnosis {
+	switch {
+	case t.prefersRotation():
+		return t.rotated(d, step).note(t.byHandNote())
+	case t.record.Login == LoginAccepted && !t.Ledger.showsProblem():
+		return t.orRotated(t.changedInTime(d))
 	}
-	byHand := fmt.Sprintf("Set a new password for %s in Fusion, enter it %s, then store it.", s.Integration.Username, inCopies)
-	return s.orRotated(d.do(byHand, s.target().store()))
+	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }
 
 // renewedNow is like renewed, for a password that has expired.
-func (s Snapshot) renewedNow(d diagnosis) diagnosis {
-	return s.renewed(d, "Let the engine set a new password.")
+func (t messageInput) renewedNow(d diagnosis) diagnosis {
+	return t.renewed(d, "Let the engine set a new password.")
 }
 
 // changedElsewhere returns d with the repair for a password that somebody else has replaced.
-func (s Snapshot) changedElsewhere(d diagnosis) diagnosis {
-	if s.Integration.Rotation.Pair && s.prefersRotation() {
-		return s.renewedNow(d)
+func (t messageInput) changedElsewhere(d diagnosis) diagnosis {
+	if t.Integration.Rotation.Pair && t.prefersRotation() {
+		return t.renewedNow(d)
 	}
-	step := "Store the new password, also " + inCopies + "; if nobody knows it, as after a refresh, " + s.lastResort() + "."
-	return s.orRotated(d.do(step, s.target().store()))
+	store := "and store the new password; if nobody knows it, as after a refresh, " + t.lastResort()
+	return t.orRotated(t.byHand(d, t.unlockStep()+store, t.storeCommand()))
 }
 
-// unexplained returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused. The step begins with first.
+// unexplained returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused.
 // A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
-func (t messageInput) unexplained(d diagnosis, first string) diagnosis {
-	release := t.target().release()
+func (t messageInput) unexplained(d diagnosis) diagnosis {
+	first, release := "unlock or activate the user if necessary, and ", t.target().release()
 	right := orRun("If the stored password is right", release)
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm():
-		return t.rotated(d, first+directoryStep).note(right, t.byHandNote())
+		stopped := t.whileStopped(d, first+"let the directory set a new password", "")
+		d = t.rotated(d, stopped.step)
+		if d.step == stopped.step { // no other repair comes first
+			d.restart = stopped.restart
+		}
+		return d.note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
-		return t.orRotated(d.do(first+"enter the valid password, also "+inCopies+".", t.target().adopt()).note(right))
+		return t.orRotated(t.byHand(d, first+"enter the valid password", t.target().adopt()).note(right))
 	case t.Ledger.releaseMayLock():
 		return t.askForPassword(d, first)
 	}
-	step := first + "release the hold."
-	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
-		step = first + "release the hold after " + clock.Stamp(until) + "."
-	}
-	return t.orRotated(t.afterRelease(d).do(step, release).note(t.byHandNote()))
+	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
 }
 
-// askForPassword returns d with the repair for an account that a release may lock. The step begins with first.
+// askForPassword returns d with the repair for an account that a release may lock. The steps begin with first.
 func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
-	d = d.do(first+"enter the valid password; if nobody knows it, "+t.lastResort()+".", t.target().adopt())
+	d = t.byHand(d, first+"enter the valid password; if nobody knows it, "+t.lastResort(), t.target().adopt())
 	return t.orRotated(d.note(orRun("If the stored password is right", t.target().release())))
 }
 
@@ -129,9 +127,8 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.refusedAfterRelease(t.Policy) {
 		return d
 	}
-	return because(d.causes[0]).
-		note("If the account is open and applications fail too, store the valid password; if nobody knows it, " + t.lastResort() + ".").
-		note(d.causes[1:]...)
+	return d.after("Oracle still refuses the login of " + t.Integration.Username + ": if the account is open and applications fail too, " +
+		"store the valid password; if nobody knows it, " + t.lastResort() + ".")
 }
 
 // swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold

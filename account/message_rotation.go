@@ -14,7 +14,10 @@ func (t messageInput) unresolved() diagnosis {
 		after(fmt.Sprintf("It is unclear which password of %s is valid after the rotation that began on %s.",
 			rotating.Integration.Username, clock.Stamp(t.Integration.Rotation.Begun)))
 	d = rotating.target().resolved(d, rotating.Integration.Rotation.Previous)
-	if t.Standby != nil && Allow(t.Standby.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow {
+	if t.Standby == nil {
+		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
+	}
+	if Allow(t.Standby.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow {
 		return d.also(inARowCause).do(inARowStep, t.Standby.target().releaseFromZero())
 	}
 	return d
@@ -38,7 +41,7 @@ func (t messageInput) unverified() diagnosis {
 	if r.Served {
 		serves = "already read the new one"
 	} else if !r.Pair {
-		serves = "still read the one before, which Oracle may refuse by now"
+		serves = "still read the one before, which Oracle may refuse by now, so stop all programs whose logins fail until the engine has logged in"
 		ignored = orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
 			t.target().reconcile("action=use_current"))
 	}
@@ -68,7 +71,7 @@ func (t messageInput) standbyTrouble() diagnosis {
 		return t.standbyLacking(because("The login works, but scheduled rotations wait."), lacking)
 	}
 	other := inputFor(standby, judge(standby, t.now), t.now)
-	d := other.unblocked(other.ofReason())
+	d := other.repair()
 	d.notes = nil // the standby's own status has them
 	return d.after(fmt.Sprintf("The login works, but a problem of the standby account %s stops the next rotation.", standby.Integration.Username))
 }

@@ -59,23 +59,23 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]string{
 				"The directory idm reported on 2026-03-02T08:00:00Z",
 				"API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)",
-				"unlock", "1h later", "<vault write erp/reconcile/gl action=release>",
+				"unlock", "for 1h after an unlock", "<vault write -f erp/check/gl>",
 			},
 			"",
 		},
 		"locked, none of ours": {[]accounttest.Change{lockedBy(oracle.LockedByPassword)}, []string{"after failed logins. Stop"}, "by the engine)"},
 		"locked by an administrator": {
 			[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)},
-			[]string{"by an administrator. Find out why, then unlock"},
+			[]string{"by an administrator. Stop all programs", "find out why"},
 			"wrong password",
 		},
 		"locked, and paused": {
-			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"Checks are paused"}, "1h later",
+			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"Checks are paused"}, "",
 		},
 		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
 		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
 		"inactive": {
-			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "Activate or unlock"}, "",
+			[]accounttest.Change{accounttest.WithView(accounttest.Uncounted(oracle.No))}, []string{"not active", "activate or unlock"}, "",
 		},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
@@ -107,7 +107,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"refused, and not counted": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
-			[]string{"The directory idm counted no failed login, which points to location-based access"},
+			[]string{"the directory counted no failed login, which points to location-based access"},
 			"",
 		},
 		"wrong password": {
@@ -251,7 +251,7 @@ func TestDenied(t *testing.T) {
 		account.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
 		account.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
 		account.DenyUnanswered:   "action=release",
-		account.DenyRejected:     "verify_connection=false",
+		account.DenyRejected:     "`vault read MOUNT/status/gl`",
 		account.DenyLocked:       "`vault read MOUNT/status/gl`",
 		account.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
 		account.DenyUnable:       "`vault read MOUNT/status/gl`",

@@ -29,7 +29,7 @@ func (t messageInput) noAnswer() diagnosis {
 func (t messageInput) loginUnanswered() diagnosis {
 	if t.Ledger.releaseMayLock() {
 		d := because("An application reported failed logins, and the engine could not verify the password, so it may be wrong.")
-		return t.askForPassword(d, "When the pod is up, ")
+		return t.askForPassword(d, "wait until the pod is up, and ")
 	}
 	return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
 		do("When the pod is up, release the hold, which logs in once.", t.target().release())

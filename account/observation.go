@@ -202,6 +202,25 @@ func (l Ledger) showsProblem() bool {
 	return fresh && hasProblem(status)
 }
 
+// closed reports whether the directory's last report is up to date, and shows a locked or inactive user.
+func (l Ledger) closed() bool {
+	status, _ := l.Evidence()
+	return status.Locked == oracle.Yes || status.Active == oracle.No
+}
+
+// afterWrite returns the directory's report to keep after an operator has stored another password. That opens no account, so a report
+// of a closed one stays up to date, without the problems of the old password. Any other report becomes outdated.
+func (l Ledger) afterWrite() *Observation {
+	if !l.closed() {
+		return l.Observation
+	}
+	report := *l.Observation
+	report.LedgerRevision = l.Revision + 1
+	report.Status.Expired = oracle.NotKnown
+	report.Status.MustChange = oracle.NotKnown
+	return &report
+}
+
 // knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
 func knownHealthy(v oracle.UserStatus) bool {
 	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -195,13 +194,10 @@ func accountReasons() []reasonRow {
 	return []reasonRow{
 		{ReasonStorageFailing, StateUnchecked, SeverityWarning, storageFailing},
 		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("Paused until %s: %s.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)).
+			return because(t.pauseText()).
 				do("Checks resume then, or when you end the pause.", t.Mount.Patch(t.target().entry, "paused_until=null"))
 		}},
-		{ReasonDisabled, StateDisabled, SeverityCritical, func(t messageInput) diagnosis {
-			return because("The integration is disabled in Vault, so applications get no credential.").
-				do("When that is safe, enable it again.", t.Mount.Patch(t.target().entry, "disabled=false"))
-		}},
+		{ReasonDisabled, StateDisabled, SeverityCritical, messageInput.disabled},
 		{ReasonLocked, StateLocked, SeverityCritical, messageInput.locked},
 		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.inactive},
 		{ReasonMustChange, StateMustChange, SeverityCritical, messageInput.mustChange},

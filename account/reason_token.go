@@ -120,7 +120,7 @@ func (t messageInput) tokenRefused() diagnosis {
 	case denial == DenyInARow:
 		return d.do(step, t.target().releaseFromZero()).note(held + ", so release the hold only when the cause is fixed.")
 	case denial == DenyLastAttempt:
-		return d.do(step, t.checkCommand()).note(held+".", lastAttemptStep)
+		return d.do(step, t.checkCommand()).note(held+".", "Stop the client whose logins fail, then "+resetCount+".")
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}

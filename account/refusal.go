@@ -79,3 +79,11 @@ func (s Snapshot) refusedInRotation() bool {
 
 // onlyReported reports whether the password counts as refused on the word of applications alone.
 func (r Refusal) onlyReported() bool { return r.reporter != nil }
+
+// LastLoginRefused reports whether Oracle refused an account's stored password or, if there is none, its token.
+func (s Snapshot) LastLoginRefused(side Side) bool {
+	if side == SideStandby {
+		s = s.rotating()
+	}
+	return s.Current().Login == LoginRefused
+}

@@ -101,6 +101,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
+	instants = append(instants, s.Ledger.Lifted.Add(s.Policy.UnlockDelay)) // the advice changes then
 	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
 	instants = append(instants, s.tokenChangesAt()...)
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {

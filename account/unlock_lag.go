@@ -24,7 +24,7 @@ func (l Ledger) lockEnds() time.Time {
 	if status.Locked != oracle.Yes && !l.Observation.lockCleared {
 		return time.Time{}
 	}
-	if status.LockReason != oracle.LockedByPassword && status.LockReason != oracle.LockReasonNotKnown {
+	if !lockedByLogins(status) {
 		return time.Time{}
 	}
 	var lasts time.Duration

@@ -637,7 +637,7 @@ var directoryVerdicts = map[string]verdictRow{
 			accounttest.WithView(accounttest.LockedView()),
 			func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start) },
 		},
-		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
 	},
 	"locked, reported by another directory": {
 		[]accounttest.Change{

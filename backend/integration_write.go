@@ -105,8 +105,11 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
 		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
 			m.Warnings = append(m.Warnings, "the password has expired by its age: "+
-				"set a new one in Fusion, or correct password_set_time or the policy's password_max_age")
+				"replace it as `vault read MOUNT/status/"+req.name+"` says, or correct password_set_time or the policy's password_max_age")
 		}
+	}
+	if req.fields["password"] != nil && !m.NewPassword && !req.fields.has("password_set_time") {
+		m.Warnings = append(m.Warnings, samePasswordWarnings(snapshot, now)...)
 	}
 	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Refusal().Refused {
 		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: "+
@@ -132,6 +135,19 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		}
 	}
 	return withWarnings(answer, m.Warnings)
+}
+
+// firstReminder is how long before an expiry the agent first asks for a new password.
+const firstReminder = 30 * account.Day
+
+// samePasswordWarnings returns a warning for a person who has entered the stored password, if that is due to be replaced.
+func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
+	expiry := s.Expiry()
+	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.WarnFrom(), expiry.Add(-firstReminder))) {
+		return nil
+	}
+	return []string{"this is the stored password, so it keeps its expiry date: if it was set again in Fusion, " +
+		"run `vault patch MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
 }
 
 // ownCopyAdvice returns the end of the warning that a write triggers an immediate rotation of the named integration.

@@ -79,6 +79,9 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		markNoResult(answer, "no login was sent: "+account.Owner{Kind: account.OwnerIntegration, Name: req.name}.Denied(decision, side))
 	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
 		markNoResult(answer, why)
+	} else if options.By == account.ByPerson && snapshot.LastLoginRefused(options.Side) {
+		answer.AddWarning("Oracle refused the login (HTTP 401), and about five failed logins lock the account: " +
+			"do not repeat this command, but follow the status's message")
 	}
 	return answer, nil
 }

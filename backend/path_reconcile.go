@@ -137,7 +137,13 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
 		return nil, err
 	}
-	return b.statusOf(req)
+	answer, err := b.statusOf(req)
+	after, _ := b.cache.Snapshot(req.name)
+	same := side == account.SideCurrent && after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
+	if err == nil && same && options.Statement == account.Adopt {
+		answer = withWarnings(answer, samePasswordWarnings(after, time.Now()))
+	}
+	return answer, err
 }
 
 // planRelease is the dry run of action=release.
@@ -205,6 +211,8 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	case result.Missing:
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
+	case result.Decision.Denial != account.Allowed && result.Writable:
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.DeniedAdoption(result.Decision, o.Side))
 	case result.Decision.Denial != account.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
 	}
@@ -214,7 +222,8 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	case oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): "+
 			"look at the account in Fusion before you try another one, because about five failed logins in a row lock it. "+
-			"If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
+			"If it was unlocked within the last hour, Oracle's API can refuse the right password too: wait, then run `vault read MOUNT/%s`",
+			owner.StatusPath())
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
 			account.CouldNotAsk(result.Findings, serverURL))

@@ -54,5 +54,9 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 	if err != nil {
 		return nil, err
 	}
+	if len(held) > 0 {
+		warnings = append(warnings, "no login was accepted for "+usererror.SomeOf(held)+", and about five failed logins lock an account: "+
+			"before you repeat this command, run `vault read MOUNT/status/"+held[0]+"`")
+	}
 	return &logical.Response{Data: map[string]any{"released": released, "held": held}, Warnings: warnings}, nil
 }

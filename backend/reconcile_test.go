@@ -69,10 +69,10 @@ func TestReleaseSpendsOneOperatorLogin(t *testing.T) {
 		map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
 }
 
-// A release states that the account was unlocked, and Oracle's API may lag behind that. Adopting a password states no such thing.
-func TestOnlyReleaseIsRetriedAfterUnlockDelay(t *testing.T) {
+// A release states that the account was unlocked, and Oracle's API may lag behind that. So does adopting the stored password.
+func TestStoredPasswordIsRetriedAfterUnlockDelay(t *testing.T) {
 	t.Parallel()
-	for action, reason := range map[string]string{"release": "unlocked_waiting", "adopt": "login_refused"} {
+	for _, action := range []string{"release", "adopt"} {
 		m := mounttest.NewMount(t)
 		m.Write()
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
@@ -83,7 +83,7 @@ func TestOnlyReleaseIsRetriedAfterUnlockDelay(t *testing.T) {
 		if _, err := m.Do(logical.UpdateOperation, "reconcile/gl", data); err != nil {
 			t.Fatal(err)
 		}
-		mounttest.AssertFields(t, action, m.Read("status/gl"), map[string]any{"state": "rejected", "reason": reason, "held": true})
+		mounttest.AssertFields(t, action, m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 	}
 }
 

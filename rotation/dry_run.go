@@ -43,7 +43,7 @@ func (w *Writer) planToken(ctx context.Context, req Write, m *IntegrationChange)
 		return nil
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",
-		w.denied(req.Name, m.Entry.ToAccount(req.Name), decision))
+		w.denied(req.Name, m.Entry.ToAccount(req.Name), decision, false))
 }
 
 // planCommit is the dry run of commit. It sets m.Planned and the schedule of m as if Oracle had accepted the logins.

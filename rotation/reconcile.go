@@ -14,7 +14,9 @@ import (
 type Reconciled struct {
 	Outcome
 	// Missing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe the login.
-	Missing  bool
+	Missing bool
+	// Writable means that the operator entered another password than the stored one, and no rotation prevents a write of it.
+	Writable bool
 	Decision account.Decision
 	Findings oracle.Findings
 }
@@ -37,10 +39,10 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// Choosing the stored password counts as releasing a hold. Supplying a password (p.fresh) does not, because it does not imply
-			// that the account was unlocked in Oracle.
-			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
+			// Choosing or entering the stored password counts as releasing a hold.
+			p.released = cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
+		result.Writable = p.fresh && !password.Equal(passwords.Stored) && cred.Progress.InPhase() == account.PhaseIdle
 		verified, err := r.verify(ctx, cred, p)
 		result.Decision, result.Findings = verified.Decision, verified.Findings
 		if err != nil || !verified.Accepted() {

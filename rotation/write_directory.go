@@ -107,7 +107,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	default:
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: directory.Name}
 		text := owner.DeniedNew(decision, account.SideCurrent)
-		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User {
+		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User && stored.Entry.Secret == m.Entry.Secret {
 			text = owner.Denied(decision, account.SideCurrent)
 		}
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)

@@ -194,7 +194,8 @@ func (w *Writer) verifyAccount(
 	}
 	if verification.Decision.Denial != account.Allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", w.denied(req.Name, integration, verification.Decision))
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
+			w.denied(req.Name, integration, verification.Decision, subject == account.Subject{}))
 	}
 	if req.DryRun {
 		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
@@ -211,7 +212,7 @@ func (w *Writer) verifyAccount(
 }
 
 // denied explains why a write to the named integration may not log in to an account.
-func (w *Writer) denied(name string, i account.Integration, d account.Decision) string {
+func (w *Writer) denied(name string, i account.Integration, d account.Decision, newPassword bool) string {
 	owner, side := account.Owner{Kind: account.OwnerIntegration, Name: name}, account.SideCurrent
 	stored, _ := w.cache.EntryOf(name)
 	user := stored.Username
@@ -221,7 +222,7 @@ func (w *Writer) denied(name string, i account.Integration, d account.Decision) 
 			user = stored.Standby.Username
 		}
 	}
-	if !strings.EqualFold(user, i.Username) {
+	if newPassword || !strings.EqualFold(user, i.Username) {
 		return owner.DeniedNew(d, side)
 	}
 	return owner.Denied(d, side)
@@ -264,7 +265,7 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		if until, lags := verification.Ledger.LagsUntil(policy, time.Now()); lags {
 			return usererror.New(usererror.LoginRefused,
 				"nothing was stored, because Oracle refused this user name and password (HTTP 401). "+
-					"They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
+					"They may be right, because the account may have been unlocked recently and Oracle's API may refuse it until %s; "+
 					"%s in a row now: if the password is right, store it with verify_connection=false, "+
 					"and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
 		}
@@ -275,8 +276,8 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		return usererror.New(usererror.LoginRefused,
 			"nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: "+
 				"they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
-				"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again",
-			refusedLogins(hold.Refused))
+				"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again, "+
+				"and wait for an hour after an unlock", refusedLogins(hold.Refused))
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+

@@ -144,7 +144,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 		return fail(NotFound, "%s answered, but not like this engine: "+
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
-		return fail(Refused, "%s", login.RefusalText(response))
+		return fail(Refused, "%s", strings.TrimSuffix(login.RefusalText(response), usererror.FileHint)) // the hint is for the vault command
 	case login.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):
 		// Before a write, Vault asks the plugin whether the entry exists. It hides why that failed, but tells it to a read.
 		const pluginAdvice = "if the log names the plugin instead, check the plugin's file and its checksum"

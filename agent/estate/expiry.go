@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -56,4 +57,20 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 // ExpiryMisleads reports whether Expiry lies ahead although the status shows that the password is already out of use.
 func (s Status) ExpiryMisleads(now time.Time) bool {
 	return s.Expiry != nil && s.PasswordFault(now) != NoPasswordFault
+}
+
+// ChangeByHand returns the advice for replacing the password in Fusion.
+func (s Status) ChangeByHand() account.Advice {
+	return account.ChangeByHand(s.Mount, s.Name, s.Username, s.Standby != nil)
+}
+
+// PasswordEnded reports whether the password has expired or was replaced, even if the reason is a lock or the wait after one.
+func (s Status) PasswordEnded() bool {
+	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
+	case account.ReasonExpired, account.ReasonMustChange, account.ReasonSetElsewhere:
+		return true
+	case account.ReasonLocked, account.ReasonUnlockedWaiting: // no field says that it was replaced, but the action then asks for it
+		return s.View.Expired || s.View.MustChange || strings.Contains(s.Action, " password=-")
+	}
+	return false
 }

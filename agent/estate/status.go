@@ -126,8 +126,10 @@ type Rules struct {
 
 // View is a part of the directory's last report about a user.
 type View struct {
-	Expired bool     `json:"expired"`
-	Roles   []string `json:"roles"`
+	Expired    bool     `json:"expired"`
+	MustChange bool     `json:"must_change"`
+	Locked     bool     `json:"locked"`
+	Roles      []string `json:"roles"`
 }
 
 // RolesChange is a change of a user's roles in Oracle.

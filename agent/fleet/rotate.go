@@ -60,8 +60,8 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
-	return Resultf(Skipped, "has no directory: set a new password for %s in Fusion, and then store it", settings.Username).
-		WithAction(shell.WithSecret("New password", shell.Mount(s.Mount).Patch("integrations/"+s.Name, "password=-")))
+	byHand := account.ChangeByHand(s.Mount, s.Name, settings.Username, false)
+	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
 }
 
 // ensureRotations rotates until the integration has had the wanted number of rotations since the cutoff.

@@ -63,6 +63,6 @@ func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	case s.Managed() && (s.Directory != "" || s.NextRotation != nil):
 		return text + "Rotate it before that date.", mount.Write("rotate/" + s.Name)
 	}
-	return text + "Before that date, set a new one in Fusion, enter it in programs that keep a copy, and then store it in Vault.",
-		shell.WithSecret("New password", mount.Patch("integrations/"+s.Name, "password=-"))
+	byHand := s.ChangeByHand()
+	return text + byHand.Message, byHand.Action
 }

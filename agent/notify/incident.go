@@ -37,6 +37,8 @@ type Incident struct {
 	Groupable bool
 	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
 	ExpiryMisleads bool
+	// PasswordEnded means that the password has expired or was replaced.
+	PasswordEnded bool
 }
 
 // Member is an integration, directory or signer in a group.
@@ -47,11 +49,17 @@ type Member struct {
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 
+// lockedByEndedPassword is the fingerprint of a lock whose message asks for another password.
+const lockedByEndedPassword = "locked/password_ended/critical"
+
 // fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits
 // the reason and the members, because they change often while a pod is down.
 func (i Incident) fingerprint() string {
 	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
+	}
+	if i.Reason == string(account.ReasonLocked) && i.PasswordEnded {
+		return lockedByEndedPassword
 	}
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }

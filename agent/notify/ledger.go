@@ -113,6 +113,13 @@ func (e Entry) continuedBy(i Incident) bool {
 	return i.Reason == string(account.ReasonUnlockedWaiting) && e.isCritical()
 }
 
+// announces reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
+// the account again after each automatic unlock, so one message covers all those locks and the times between them.
+func (e Entry) announces(i Incident) bool {
+	sameCause := e.Fingerprint == lockedByEndedPassword && (i.PasswordEnded || i.Reason == string(account.ReasonLocked))
+	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
+}
+
 // remindedDuring reports whether e is an open critical reminder that has taken the place of the warning i.
 func (e Entry) remindedDuring(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical

@@ -69,7 +69,7 @@ func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
 	if known {
 		e.Gone, e.About, e.Affected = time.Time{}, i.About, affectedBy(i, e)
-		if e.continuedBy(i) && e.Fingerprint != i.fingerprint() { // no message, but the next lock is a change, and is announced at once
+		if e.continuedBy(i) && !e.announces(i) { // no message, but the next lock is a change, and is announced at once
 			e = e.withoutCooldown()
 			e.Fingerprint = i.fingerprint()
 		}
@@ -77,7 +77,7 @@ func (p *planner) consider(i Incident) {
 	}
 	switch {
 	case e.remindedDuring(i) && p.stillDue(i.Key, e.Day): // the warning is announced again if it outlasts the password
-	case known && !e.Resolved && e.Fingerprint == i.fingerprint():
+	case known && e.announces(i):
 		if e.Group == "" && !i.hasExpiryReminders() && p.reminderDue(e) {
 			p.repeat(i)
 		}

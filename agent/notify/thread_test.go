@@ -111,3 +111,22 @@ func TestRemindersHaveNewIDsAfterLossOfState(t *testing.T) {
 		t.Errorf("six reminders have the IDs %v", seen)
 	}
 }
+
+func TestLocksByEndedPasswordAreOneIncident(t *testing.T) {
+	t.Parallel()
+	for between, ended := range map[account.Reason]func(*estate.Status){
+		account.ReasonExpired:      func(s *estate.Status) { s.View.Expired = true },
+		account.ReasonSetElsewhere: func(s *estate.Status) { s.Action = s.ChangeByHand().Action },
+	} {
+		because := func(reason account.Reason) func(*estate.Status) { return func(s *estate.Status) { s.Reason = reason } }
+		expect := newRestartingPlanner(t, defaultReceiver())
+		first := expect(1, 0, integration("gl", rejected, 1, because(between), ended))
+		lock := expect(1, time.Minute, integration("gl", locked, 2, because(account.ReasonLocked), ended))
+		for at := time.Hour; at < 9*time.Hour; at += time.Hour {
+			expect(0, at, integration("gl", rejected, 3, waitsAfterUnlock, ended))
+			expect(0, at+time.Minute, integration("gl", rejected, 4, because(between), ended))
+			expect(0, at+5*time.Minute, integration("gl", locked, 5, because(account.ReasonLocked), ended))
+		}
+		wantThread(t, first, lock, expect(1, 10*time.Hour, integration("gl", ok, 6)))
+	}
+}

@@ -97,7 +97,8 @@ func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
 	stopped := fields{"state": "disabled", "severity": "critical", "reason": "signer_disabled"}
 	f := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{pagetest.Signer("fin").With(fields{"disabled": true})}},
 		pagetest.OK("ap").With(stopped).With(fields{"access": "token", "token": stopped.With(fields{"signer": "fin"})}),
-		pagetest.OK("gl").With(stopped).With(fields{"access": "password", "disabled": true, "reason": "disabled_in_vault"}),
+		pagetest.OK("gl").With(stopped).With(fields{"access": "password", "disabled": true, "reason": "disabled_in_vault"}).
+			With(fields{"action": "vault patch m/integrations/gl disabled=false"}),
 		pagetest.OK("new").With(fields{"access": "password"}),
 	))
 	problems := byClass(f.page(t, "/"), "trouble")

@@ -62,8 +62,7 @@ func stepAdvice(r row, step estate.Step) (string, command) {
 	case stepRepair:
 		return "The move to tokens can continue when the integration's problem is repaired.", command{}
 	case estate.StepEnable:
-		return "The integration is disabled in Vault. When it is safe again, enable it:",
-			command{Line: vault.Patch("integrations/"+r.Name, "disabled=false")}
+		return "The move to tokens can continue when the integration is enabled again.", command{}
 	case estate.StepSigner:
 		return signerStep(r)
 	case estate.StepToken:

@@ -93,3 +93,14 @@ func TestMisleadingExpiryIsNotShown(t *testing.T) {
 		t.Errorf("got\n%s", body)
 	}
 }
+
+func TestCommandNamesWhoMayRunIt(t *testing.T) {
+	t.Parallel()
+	for path, role := range map[string]string{"directories/pod/rotate": "Vault administrator", "rotate/gl": "Vault operator"} {
+		m := locked()
+		m.Action = "vault write -f " + m.Mount + "/" + path
+		if text := strings.Join(shown(t, config.ReceiverSlack, m), " "); !strings.Contains(text, role) {
+			t.Errorf("%s is offered as %q", path, text)
+		}
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // fact is one row in a message's table of details.
@@ -19,8 +20,14 @@ const (
 	labelDescription = "Description"
 )
 
-// labelCommand introduces the command of a message.
-const labelCommand = "When any steps in Oracle are done, a Vault operator can run:"
+// commandLabel returns the line that introduces the message's command.
+func (m Message) commandLabel() string {
+	role := "operator"
+	if shell.Mount(m.Mount).NeedsAdministrator(m.Action) {
+		role = "administrator"
+	}
+	return "When any steps in Oracle are done, a Vault " + role + " can run:"
+}
 
 // key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
@@ -134,7 +141,7 @@ func (m Message) subject() string {
 func (m Message) command() (label, command string) {
 	switch {
 	case m.Action != "":
-		return labelCommand, m.Action
+		return m.commandLabel(), m.Action
 	case len(m.Members) > 0 && m.Members[0].Action != "":
 		return "Each of them needs its own command. This is the one for " + m.Members[0].Name + ":", m.Members[0].Action
 	}

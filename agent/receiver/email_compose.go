@@ -95,7 +95,7 @@ func (m Message) emailBody() string {
 		paragraphs[0] = fmt.Sprintf("This problem was found %d times. Here is one example:\n\n%s", m.MemberCount, paragraphs[0])
 	}
 	if m.Action != "" {
-		paragraphs = append(paragraphs, labelCommand, m.Action)
+		paragraphs = append(paragraphs, m.commandLabel(), m.Action)
 	}
 	if m.MemberCount > 0 {
 		paragraphs = append(paragraphs, m.emailMembers())

@@ -101,7 +101,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -113,7 +113,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 16m
         alertname: OracleFinancialsAccountLocked
@@ -322,7 +322,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -334,7 +334,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -364,7 +364,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
           - exp_labels:
               cluster: b
@@ -374,7 +374,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
   - name: "an expiring password is a warning, and critical in its last three days, without a gap or an overlap"

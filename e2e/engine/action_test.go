@@ -70,6 +70,7 @@ func TestPastedActionRenewsExpiringPassword(t *testing.T) {
 func TestPastedActionLogsInAfterUnlock(t *testing.T) {
 	t.Parallel()
 	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
+	m.Write("policies/default", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
 	m.Write("check/gl", nil).Want(http.StatusOK)

@@ -76,7 +76,7 @@ func TestMovedMountKeepsEverything(t *testing.T) {
 	})
 	m.Read("creds/gl").Want(http.StatusNotFound)
 	// The advice has the new mount.
-	for _, field := range []string{"action", "warnings"} {
+	for _, field := range []string{"message", "action", "warnings"} {
 		kept["status/gl"][field] = strings.ReplaceAll(fmt.Sprint(kept["status/gl"][field]), m.Path, moved.Path)
 	}
 	kept.Compare(moved)

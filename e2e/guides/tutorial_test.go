@@ -105,17 +105,18 @@ func TestTutorialOnMakeDev(t *testing.T) {
 // before the mail about the lockout.
 func (term *terminal) followTutorial(blocks []block, inbox func() []string) (commands int) {
 	t := term.t
-	var output, lockoutMail string
+	var output, lockoutMail, shown string
 	var mails int
 	for _, b := range blocks {
 		switch b.kind {
 		case "sh":
+			shown += output
 			output = term.enter(b)
 			if lockoutMail == "" {
 				commands += countCommands(b.text)
 			}
-			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(lockoutMail, "\n"+b.text) {
-				t.Errorf("the repair is not a line of the mail:\n%s", b.text)
+			if strings.Contains(b.text, "/reconcile/") && !strings.Contains(shown, "`"+strings.TrimSpace(b.text)+"`") {
+				t.Errorf("no output has offered the repair:\n%s", b.text)
 			}
 		case "text":
 			wantShown(t, b, output)

@@ -53,6 +53,20 @@ func (m Mount) command(verb, path string, fields []string) string {
 	return strings.Join(append([]string{"vault", verb, Quote(m.Path(path))}, fields...), " ")
 }
 
+// ChangePassword returns the agent's command that leads a person through the change of an integration's password.
+func (m Mount) ChangePassword(name string) string {
+	return "oracle-financials-agent change-password " + Quote(name) + " --mount " + Quote(strings.TrimSuffix(string(m), "/"))
+}
+
+// administered matches the paths that only the administrator's Vault policy may change, in a command.
+var administered = regexp.MustCompile(`^(directories/|moves/|(config|signers/[\w.-]+)'? )`)
+
+// NeedsAdministrator reports whether the operator's Vault policy denies a command that Write or Patch has returned.
+func (m Mount) NeedsAdministrator(command string) bool {
+	_, path, _ := strings.Cut(command, m.Path(""))
+	return administered.MatchString(path) && !strings.HasPrefix(command, "vault read ")
+}
+
 // WithSecret returns a line for bash or zsh that asks for a secret, and passes it to the standard input of command. The secret is not
 // shown, and reaches neither the shell's history nor the list of processes.
 func WithSecret(prompt, command string) string {

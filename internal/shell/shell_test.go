@@ -34,3 +34,22 @@ func TestFillChangesOnlyPathsOfCommands(t *testing.T) {
 		}
 	}
 }
+
+func TestNeedsAdministrator(t *testing.T) {
+	t.Parallel()
+	for _, m := range []shell.Mount{"erp/", "my team/erp"} {
+		for command, want := range map[string]bool{
+			shell.WithSecret("Password", m.Patch("directories/pod", "password=-")): true,
+			m.Write("directories/pod/rotate"):                                      true,
+			m.Patch("signers/fin", "disabled=false"):                               true,
+			m.Write("config", "allowed_hosts=a"):                                   true,
+			m.Read("directories/pod"):                                              false,
+			m.Write("signers/fin/check"):                                           false,
+			m.Patch("integrations/config", "disabled=false"):                       false,
+		} {
+			if m.NeedsAdministrator(command) != want {
+				t.Errorf("NeedsAdministrator(%q) is not %t", command, want)
+			}
+		}
+	}
+}

@@ -34,6 +34,17 @@ func ThrottledIf(throttled bool, err error) error {
 	return err
 }
 
+// FileHint ends the text about a secret that Oracle refused. Without the @, the vault command sends the name of the file.
+const FileHint = "; if you meant a file, put @ before its name, as in password=@FILE"
+
+// WithFileHint returns err, with FileHint at its end if Oracle refused a login.
+func WithFileHint(err error) error {
+	if user, ok := errors.AsType[*Error](err); ok && user.Code == LoginRefused {
+		return &Error{Code: user.Code, Text: user.Text + FileHint}
+	}
+	return err
+}
+
 // Error implements error.
 func (e *Error) Error() string { return e.Text }
 

@@ -132,7 +132,7 @@ func wantMainJob(t *testing.T, output string) {
 		"a verified write":   `\$ vault write \S+/integrations/gl-prod [^$]* credential_version 1 [^$]*state ok`,
 		"a scheduled check":  `\$ vault read [^$]*/history/ap-prod [^$]*"actor": "engine", [^$]{0,80}"to_state": "locked"`,
 		"a reported lockout": `\$ vault read \S+/status/ap-prod [^$]* severity critical state locked`,
-		"a repair command":   `\$ vault read \S+/status/ap-prod action vault write \S+/reconcile/ap-prod`,
+		"a repair command":   `\$ vault read \S+/status/ap-prod action vault write -f \S+/check/ap-prod`,
 		"an expiry warning":  `\$ vault read \S+/status/gl-prod [^$]* severity warning state expiring`,
 		"a reported expiry":  `\$ vault write -f \S+/check/gl-prod [^$]* severity critical state expired`,
 	} {

@@ -10,7 +10,7 @@ const (
 )
 
 // lockedRepair is the command that the status offers while the user is locked.
-const lockedRepair = "vault write " + stage.EngineName + "/reconcile/ap-prod action=release"
+const lockedRepair = "vault write -f " + lockedCheck
 
 func locked(f facts) chapter {
 	verdict := []string{"state", "reason", "confidence", "message", "action", "held", "refused_logins"}
@@ -64,7 +64,7 @@ func locked(f facts) chapter {
 			run: simulator("user unlock AP_USER"), show: []string{"name", "locked", "api_locked_until"}, want: []string{"locked false"},
 		},
 		{
-			run: "vault write -f " + lockedCheck, show: verdict, want: []string{"reason unlocked_waiting", "refused_logins 0"},
+			run: lockedRepair, show: verdict, want: []string{"reason unlocked_waiting", "refused_logins 0"},
 		},
 		{
 			say:  "The history shows what happened, when, why, and who caused it. The engine itself found the lock.",

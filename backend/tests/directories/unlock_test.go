@@ -37,7 +37,7 @@ func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 			mounttest.Must(t, tt.undo(m.Sim.Pod()))
 			status := m.Check()
 			mounttest.AssertFields(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
-			if text := status["action"].(string); !strings.Contains(text, "action=release") {
+			if text := status["action"].(string); !strings.Contains(text, "check/gl") {
 				t.Errorf("it says %q", text)
 			}
 			if status["held_until"] != status["next_check_time"] && status["held_until"] == nil {

@@ -39,8 +39,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is locked"
           description: >-
-            The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Unlock it
-            in Fusion, and find the client whose logins failed. The engine then continues by itself.
+            The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Stop them
+            before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 

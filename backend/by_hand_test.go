@@ -1,0 +1,152 @@
+package backend_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+const passwordByHand = "By-Hand-Horse-2"
+
+// paste runs a command of the advice, and enters passwordByHand if it asks for a password.
+func paste(m *mounttest.Mount, line string) *logical.Response {
+	m.T.Helper()
+	c, ok := mounttest.ParseCommand(line)
+	if !ok {
+		m.T.Fatalf("%q is no command", line)
+	}
+	if c.Secret != "" {
+		c.Fields[c.Secret] = passwordByHand
+	}
+	return m.Ok(c.Operation, c.Path, c.Fields)
+}
+
+func statusText(m *mounttest.Mount, field string) string {
+	return fmt.Sprint(m.Read("status/gl")[field])
+}
+
+func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
+	t.Parallel()
+	refuse := func(m *mounttest.Mount, passwords ...string) {
+		for _, password := range passwords {
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": password}, "password=@FILE")
+		}
+	}
+	for name, prepare := range map[string]func(*mounttest.Mount){
+		"two typos":             func(m *mounttest.Mount) { refuse(m, "password.txt", "typo") },
+		"entered before Fusion": func(m *mounttest.Mount) { refuse(m, passwordByHand) },
+		"last attempt":          func(m *mounttest.Mount) { m.FailLogins(mounttest.User, 4) },
+		"locked":                func(m *mounttest.Mount) { m.FailLogins(mounttest.User, 5) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+			prepare(m)
+			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, passwordByHand))
+			m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": passwordByHand}, "verify_connection=false")
+			answer := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl",
+				map[string]any{"action": "adopt", "password": passwordByHand}, "verify_connection=false")
+			paste(m, mounttest.CommandsIn(answer)[0].Line)
+			if m.Read("creds/gl")["password"] != passwordByHand {
+				t.Errorf("applications get the old password after: %s", answer)
+			}
+		})
+	}
+}
+
+func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
+	t.Parallel()
+	for cause, end := range map[string]func(*oraclesim.Pod) error{
+		"the lock ends on": nil,
+		"has expired":      func(p *oraclesim.Pod) error { return p.Expire(mounttest.User) },
+		"another password": func(p *oraclesim.Pod) error { return p.SetPassword(mounttest.User, "Other-Horse-3") },
+	} {
+		t.Run(cause, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				pod := m.Sim.Pod()
+				m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+				m.Write(map[string]any{"directory": "idm"})
+				m.Check()
+				m.Advance(time.Minute)
+				if end != nil {
+					mounttest.Must(t, end(pod))
+				}
+				m.FailLogins(mounttest.User, 5)
+				pod.ResetLogs()
+				if message := fmt.Sprint(m.Check()["message"]); !strings.Contains(message, cause) {
+					t.Errorf("the message is %q", message)
+				}
+				mounttest.Must(t, pod.Unlock(mounttest.User))
+				if end != nil {
+					mounttest.Must(t, pod.SetPassword(mounttest.User, passwordByHand))
+				}
+				for range 3 {
+					paste(m, statusText(m, "action"))
+				}
+				m.AssertLogins(0)
+				m.Advance(61 * time.Minute)
+				mounttest.AssertFields(t, "after unlock_delay", m.Read("status/gl"), map[string]any{"state": "ok"})
+			})
+		})
+	}
+}
+
+func TestRefusedReleaseWarnsAndIsNotOfferedAgain(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
+	m.FailLogins(mounttest.User, 5)
+	answer := paste(m, "vault write oracle-financials/reconcile/gl action=release")
+	if advice := mounttest.AdviceOf(answer.Data); len(answer.Warnings) == 0 || strings.Contains(advice, "=release") || strings.Contains(advice, "neither") {
+		t.Errorf("the warnings are %q, and the advice is %q", answer.Warnings, advice)
+	}
+}
+
+func TestFourFailuresAreRepairedWithTheValidPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, passwordByHand))
+		m.Advance(72 * time.Hour)
+		for _, typo := range []string{"one", "two"} {
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
+		}
+		m.Advance(2 * time.Hour)
+		mounttest.AssertFields(t, "the action", paste(m, statusText(m, "action")).Data, map[string]any{"state": "ok"})
+	})
+}
+
+func TestActionEnablesOnlyPasswordThatWorks(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write(map[string]any{"disabled": true})
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, passwordByHand))
+	m.Check()
+	paste(m, statusText(m, "action"))
+	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/gl", nil)
+	paste(m, statusText(m, "action"))
+	if m.Read("creds/gl")["password"] != passwordByHand {
+		t.Error("applications get the old password")
+	}
+}
+
+func TestSamePasswordNearExpiryNamesItsDate(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	for age, warns := range map[int]bool{10: false, 70: true} {
+		m.Write(map[string]any{"password_set_time": time.Now().AddDate(0, 0, -age).Format(time.RFC3339)})
+		adopted := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": mounttest.Password})
+		written := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password})
+		for _, answer := range []*logical.Response{adopted, written} {
+			if strings.Contains(fmt.Sprint(answer.Warnings), "password_set_time=") != warns {
+				t.Errorf("at %d days, the warnings are %q", age, answer.Warnings)
+			}
+		}
+	}
+}
