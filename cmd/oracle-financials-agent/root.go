@@ -95,7 +95,8 @@ func rootCommand(s *settings) *cobra.Command {
 	root.Flags().BoolVar(&showVersion, "version", false, "print the version")
 	root.SetUsageFunc(writeUsage)
 	addGroup(root, "See the state", statusCommand(s), checkCommand(s), planCommand(s), exportCommand(s))
-	addGroup(root, "Add and change integrations", importCommand(s), setCommand(s), rotateCommand(s), moveCommand(s), retireCommand(s))
+	addGroup(root, "Add and change integrations",
+		importCommand(s), setCommand(s), changePasswordCommand(s), rotateCommand(s), moveCommand(s), retireCommand(s))
 	addGroup(root, "Repair after an incident", releaseCommand(s), replaceCommand(s), recoverCommand(s))
 	addGroup(root, "Run as a service or on a schedule", runCommand(s), sweepCommand(s), proxyCommand(s))
 	const setUp = "Set up the agent"
@@ -105,7 +106,7 @@ func rootCommand(s *settings) *cobra.Command {
 }
 
 // commandPattern matches a plausible command name. Errors quote only matching arguments, because others may be misplaced secrets.
-var commandPattern = regexp.MustCompile(`^[a-z]{1,16}$`)
+var commandPattern = regexp.MustCompile(`^(change-)?[a-z]{1,16}$`)
 
 func noSuchCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {

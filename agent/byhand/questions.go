@@ -1,0 +1,128 @@
+package byhand
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// A Person reads the steps of a change, and answers its questions. An error ends the change.
+type Person interface {
+	// Step shows the title of a step, or the result of the change.
+	Step(text string)
+	// Say shows a paragraph within a step.
+	Say(text string)
+	// Ask returns the answer to a question.
+	Ask(ctx context.Context, question string) (string, error)
+	// AskSecret is like Ask, but does not show the answer.
+	AskSecret(ctx context.Context, question string) (secret.Value, error)
+	// Wait shows a countdown, which the person can skip.
+	Wait(ctx context.Context, length time.Duration) error
+}
+
+func (c *change) sayf(format string, values ...any) { c.person.Say(fmt.Sprintf(format, values...)) }
+
+// choose asks until the answer is one of the words. There is no default, because a stray Enter must decide nothing. It never repeats a
+// wrong answer, which may be a password.
+func (c *change) choose(ctx context.Context, question string, words ...string) (string, error) {
+	for {
+		answer, err := c.person.Ask(ctx, question+" ("+strings.Join(words, "/")+")")
+		if err != nil {
+			return "", err
+		}
+		if word := strings.ToLower(strings.TrimSpace(answer)); slices.Contains(words, word) {
+			return word, nil
+		}
+		question = "Please enter one of these words."
+	}
+}
+
+func (c *change) confirm(ctx context.Context, question string) (bool, error) {
+	answer, err := c.choose(ctx, question, "yes", "no")
+	return answer == "yes", err
+}
+
+// An option is a way to continue.
+type option struct {
+	word, meaning string
+	next          step
+}
+
+// menu returns the step that the person chooses.
+func (c *change) menu(ctx context.Context, options ...option) (step, error) {
+	var words []string
+	for _, o := range options {
+		c.sayf("- %s: %s", o.word, o.meaning)
+		words = append(words, o.word)
+	}
+	answer, err := c.choose(ctx, "What next?", words...)
+	if err != nil {
+		return nil, err
+	}
+	return options[slices.Index(words, answer)].next, nil
+}
+
+// askPassword asks until the same password was entered twice.
+func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
+	for {
+		first, err := c.person.AskSecret(ctx, "Password:")
+		if err != nil {
+			return secret.Value{}, err
+		}
+		if first.IsZero() {
+			continue
+		}
+		second, err := c.person.AskSecret(ctx, "Once more:")
+		if err != nil || first.Equal(second) {
+			return first, err
+		}
+		c.sayf("The two differ, so nothing was sent.")
+	}
+}
+
+// askUnlocked reports whether Oracle may still refuse the right password after an unlock. The status may not have shown the lock.
+func (c *change) askUnlocked(ctx context.Context) (bool, error) {
+	if c.unlockDelay == 0 {
+		return false, nil
+	}
+	period := "minute"
+	if c.unlockDelay > time.Minute {
+		period = fmt.Sprintf("%.0f minutes", math.Ceil(c.unlockDelay.Minutes()))
+	}
+	return c.confirm(ctx, "Was the user unlocked in the last "+period+"?")
+}
+
+// askDate asks when the password was set in Fusion.
+func (c *change) askDate(ctx context.Context) (time.Time, error) {
+	for {
+		answer, err := c.person.Ask(ctx, "When was that password set? (today/YYYY-MM-DD)")
+		if err != nil {
+			return time.Time{}, err
+		}
+		if set, ok := parseDate(answer, c.now()); ok {
+			return set, nil
+		}
+		c.sayf("Enter today, or a past date in the form %s. If you are not sure, choose the earlier date.", c.now().Format(time.DateOnly))
+	}
+}
+
+// parseDate returns the time that text names, and reports whether it is one that has begun in some time zone.
+func parseDate(text string, now time.Time) (time.Time, bool) {
+	const earliestZone = 14 * time.Hour
+	text = strings.TrimSpace(text)
+	if strings.EqualFold(text, "today") || strings.EqualFold(text, "now") {
+		return now, true
+	}
+	for _, layout := range []string{"2006-1-2", time.RFC3339} {
+		if set, err := time.Parse(layout, text); err == nil && set.Year() >= 2000 && set.Before(now.Add(earliestZone)) {
+			return clock.Earlier(set, now), true
+		}
+	}
+	return time.Time{}, false
+}

@@ -1,0 +1,128 @@
+package byhand
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"golang.org/x/term"
+
+	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// indent precedes the lines within a step.
+const indent = "   "
+
+// A Terminal is a Person at a terminal.
+type Terminal struct {
+	in     *os.File
+	out    io.Writer
+	width  int
+	redraw bool
+	lines  *bufio.Reader
+	hidden *term.Terminal
+	// pending is the read that outlasted a countdown, or nil. A read cannot be cancelled, so the next call of Ask takes its line.
+	pending <-chan input
+}
+
+// NewTerminal returns a Terminal that wraps text at width, unless that is 0. If redraw is set, it moves the cursor to update a countdown.
+func NewTerminal(in *os.File, out io.Writer, width int, redraw bool) *Terminal {
+	lines := bufio.NewReader(in)
+	return &Terminal{in: in, out: out, width: width, redraw: redraw, lines: lines, hidden: term.NewTerminal(struct {
+		io.Reader
+		io.Writer
+	}{lines, out}, "")}
+}
+
+// Step implements Person.
+func (t *Terminal) Step(text string) { fmt.Fprintf(t.out, "\n%s\n", output.Line(text)) }
+
+// Say implements Person.
+func (t *Terminal) Say(text string) { fmt.Fprintln(t.out, output.Paragraph(text, indent, t.width)) }
+
+// Ask implements Person.
+func (t *Terminal) Ask(ctx context.Context, question string) (string, error) {
+	fmt.Fprint(t.out, output.Paragraph(question, indent, t.width), " ")
+	return t.await(ctx, t.nextLine())
+}
+
+// AskSecret implements Person. It turns the echo off before it shows the question, and on again however it returns.
+func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value, error) {
+	state, err := term.MakeRaw(int(t.in.Fd()))
+	if err != nil {
+		return secret.Value{}, fmt.Errorf("turn the terminal's echo off: %w", err)
+	}
+	defer term.Restore(int(t.in.Fd()), state) //nolint:errcheck // it fails only if the terminal is gone
+	text, err := t.await(ctx, readAside(func() (string, error) { return t.hidden.ReadPassword(indent + question + " ") }))
+	return secret.New(text), err
+}
+
+// Wait implements Person.
+func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
+	const lineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
+	end, over, tick := time.Now().Add(length), time.After(length), time.Tick(time.Second)
+	left := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
+	t.Say("If no application is running, enter skip to stop waiting.")
+	fmt.Fprintln(t.out, left())
+	for waiting := true; waiting; {
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-over:
+			waiting = false
+		case <-tick:
+		case line := <-t.nextLine():
+			t.pending = nil
+			if line.err != nil || strings.EqualFold(strings.TrimSpace(line.text), "skip") {
+				return line.err
+			}
+		}
+		if t.redraw {
+			fmt.Fprintf(t.out, lineAbove, left())
+		}
+	}
+	return nil
+}
+
+// An input is the result of a read.
+type input struct {
+	text string
+	err  error
+}
+
+// readAside calls read in a goroutine, because a signal does not interrupt it.
+func readAside(read func() (string, error)) <-chan input {
+	result := make(chan input, 1)
+	go func() {
+		text, err := read()
+		result <- input{text, err}
+	}()
+	return result
+}
+
+func (t *Terminal) nextLine() <-chan input {
+	if t.pending == nil {
+		t.pending = readAside(func() (string, error) { return t.lines.ReadString('\n') })
+	}
+	return t.pending
+}
+
+// await returns the result of a read, unless ctx ends first.
+func (t *Terminal) await(ctx context.Context, result <-chan input) (string, error) {
+	var got input
+	select {
+	case got = <-result:
+		t.pending = nil
+	case <-ctx.Done():
+		got.err = ctx.Err()
+	}
+	if got.err != nil {
+		fmt.Fprint(t.out, "\r\n") // ends the line of the question
+	}
+	return got.text, got.err
+}
