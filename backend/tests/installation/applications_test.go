@@ -27,8 +27,8 @@ const ledgers = "/fscmRestApi/resources/latest/ledgersLOV?limit=1"
 type application struct {
 	name, path string // path is creds or token
 	call       func() error
-	copy       credential // what an application sends if it does not read Vault
-	stopped    bool       // a person has stopped it until its integration is repaired
+	copy       credential  // what an application sends if it does not read Vault
+	stopped    func() bool // reports whether a person keeps it stopped; nil while it runs
 }
 
 func (w *world) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
@@ -69,9 +69,6 @@ func (w *world) addApplication(name, path string) {
 // callDirectly plays an ordinary application. It sends its own copy of the password, or whatever Vault gives it, and does not learn
 // from a refusal.
 func (w *world) callDirectly(app *application) error {
-	if app.stopped = app.stopped && w.readStatus("status/"+app.name).Severity == "critical"; app.stopped {
-		return errors.New("the application is stopped")
-	}
 	c := app.copy
 	if w.application != "copy" {
 		secret, err := w.ReadWithContext(w.t.Context(), app.path+"/"+app.name)
@@ -87,7 +84,7 @@ func (w *world) callDirectly(app *application) error {
 }
 
 // logIn reads ledgers as a program without any lockout guard. The product is not blamed for a lock to which such a program has added a
-// failed login. Whether the product gave it a reason to fail is asserted separately, in harm_test.go.
+// failed login before anybody acted on its advice; see actOnAdvice.
 func (w *world) logIn(c credential) error {
 	w.wantNoLocks()
 	err := getLedgers(w.http, w.podURL, basic(c.Username, c.Password))
@@ -123,8 +120,18 @@ func (w *world) failure(name string) (all error) {
 		if app.name != name {
 			continue
 		}
+		if app.stopped != nil && app.stopped() {
+			all = errors.Join(all, fmt.Errorf("%s/%s is stopped", app.path, name))
+			continue
+		}
+		app.stopped = nil
 		if err := app.call(); err != nil {
 			all = errors.Join(all, fmt.Errorf("%s/%s: %.250s", app.path, name, strings.Join(strings.Fields(err.Error()), " ")))
+		}
+	}
+	if all == nil {
+		for _, user := range usersOf(name) {
+			delete(w.advised, user)
 		}
 	}
 	return all

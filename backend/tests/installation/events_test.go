@@ -171,9 +171,9 @@ func (w *world) userTrouble() {
 	w.wantTrueStatus(1)
 	w.wantAccess(4, name)
 	w.advance(pick(w, time.Hour, 30*time.Hour))
-	byHand, managed := w.byHand, w.managed(name)
+	byHand, managed := w.byHand[name], w.managed(name)
 	w.wantRepair()
-	if w.hasDirectory() && managed && w.byHand > byHand {
+	if w.hasDirectory() && managed && w.byHand[name] > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
 	}
 }
@@ -198,9 +198,9 @@ func (w *world) blockStandby() {
 		}
 		w.wantTrueStatus(1)
 		w.run(write, "rotate/gl", nil)
-		byHand := w.byHand
+		byHand := w.byHand["gl"]
 		w.wantRepair()
-		if w.byHand > byHand {
+		if w.byHand["gl"] > byHand {
 			w.fail("guarantee 3: the advice was to set a password by hand, instead of repairing the standby")
 		}
 	}
@@ -308,8 +308,12 @@ func (w *world) slowPassword() {
 	}
 	w.advance(5 * time.Minute)
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 0 })
-	w.wantTrueStatus(0)
-	w.attend("gl")
+	if s := w.readStatus("status/gl"); pick(w, true, false) {
+		w.wantTrueStatus(0)
+		w.wantRepair()
+	} else if s.Severity != "ok" { // the person who has asked for the rotation is still watching
+		w.follow("gl", s)
+	}
 	w.advance(time.Minute)
 	w.wantAccess(3, "")
 }

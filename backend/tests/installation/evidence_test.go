@@ -25,7 +25,7 @@ func (w *world) wantExpiryAnnounced() {
 		s := w.readStatus("status/" + name)
 		expiry, ok := expiries[w.readStatus("integrations/"+name).Username]
 		slack := time.Hour
-		if w.directory != "domain" && w.knows(w.readStatus("integrations/"+name).Username) && w.byHand > 0 {
+		if w.directory != "domain" && w.knows(w.readStatus("integrations/"+name).Username) && len(w.byHand) > 0 {
 			slack = day // without a domain, a password that was set by hand is dated when it is stored, which can be hours later
 		}
 		if ok && time.Until(expiry) < expiryWarning-slack && s.State == "ok" && !s.assumesExpiry() {

@@ -30,7 +30,7 @@ func TestInstallation(t *testing.T) {
 		single-password-self-monthly-hand-direct-never single-both-none-manual-hand-client-never
 		single-token-domain-manual-hand-proxy-early single-password-domain-expiry-hand-direct-never
 		single-password-fusion-period-hand-direct-never single-password-domain-expiry-hand-copy-never
-		single-password-fusion-manual-hand-copy-never`)) {
+		single-password-fusion-manual-hand-copy-never single-password-none-manual-hand-direct-never`)) {
 		setups = append(setups, parseSetup(name))
 	}
 	if testing.Short() {
@@ -70,7 +70,8 @@ func (w *world) play(atLeast time.Duration) {
 	w.install()
 	w.endImport()
 	// If the schedule got no warning, the integrations must work without an operator.
-	w.unattended = w.schedule != "manual" && w.application != "copy" && len(w.readStatus("status/gl").Warnings) == 0
+	w.unattended = w.schedule != "manual" && w.application != "copy" &&
+		!slices.ContainsFunc(names, func(name string) bool { return len(w.readStatus("status/"+name).Warnings) > 0 })
 	// These do most harm before the first rotation, when no login has shown yet that the directory's passwords work.
 	for _, event := range w.selected(w.shutOutVault, w.scriptLocks, w.maintenance) {
 		event()
@@ -168,9 +169,12 @@ func (w *world) directories() (paths []string) {
 	return paths
 }
 
-// wantNoLocks asserts that the engine, package client and the proxy have locked no account (guarantee 7).
+// wantNoLocks asserts that the engine, package client and the proxy have locked no account (guarantee 7), nor has the advice (3).
 func (w *world) wantNoLocks() {
 	for _, s := range w.pod.States() {
+		if s.Locks > w.otherLocks[s.Name] && w.advised[s.Name] {
+			w.fail("guarantee 3: %s was locked while a person followed the advice", s.Name)
+		}
 		if s.Locks > w.otherLocks[s.Name] && !w.unguardedFailure[s.Name] {
 			w.fail("guarantee 7: %s was locked by failed logins", s.Name)
 		}

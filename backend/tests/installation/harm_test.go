@@ -75,6 +75,13 @@ func (w *world) scriptLocks() {
 		_ = w.logIn(credential{Username: user, Password: "Old-Horse-1"}) // the pod refuses it
 	}
 	w.run(write, "check/gl", nil)
+	w.advance(2 * agentDelay)
+	clear(w.tried)
+	w.attend("gl")
+	w.advance(3 * time.Hour)
+	if s := w.readStatus("status/gl"); s.Severity == "critical" {
+		w.fail("guarantee 3: three hours after the unlock and the action, gl is %s: %s", s.Reason, s.Message)
+	}
 	w.wantRepair()
 }
 

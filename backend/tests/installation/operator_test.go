@@ -88,9 +88,20 @@ func (w *world) attend(name string) {
 	if !w.mail.tellsOf(name) {
 		return
 	}
-	if s := w.readStatus("status/" + name); s.Severity != "ok" {
+	w.takeMinutes(name)
+	s := w.readStatus("status/" + name)
+	needsPassword := !w.pod.Switches().PasswordLoginsEnded && (asksForNewPassword.MatchString(s.Message) || w.failure(name) != nil)
+	switch {
+	case s.Severity == "ok":
+		return
+	case needsPassword && strings.Contains(s.Message, "change-password") && !strings.Contains(s.Message, "request a rotation") && pick(w, true, false):
+		w.changePassword(name, s.Message)
+	default:
+		start := w.stopApplications(name, s.Message)
 		w.follow(name, s)
+		start()
 	}
+	w.takeMinutes(name)
 }
 
 // follow does the step in Oracle that the message names, and then runs the action. If the action has been run without success, it tries
@@ -98,7 +109,13 @@ func (w *world) attend(name string) {
 func (w *world) follow(name string, s status) bool {
 	stepped := false
 	for _, step := range steps {
-		stepped = step.phrase.MatchString(s.Message) && step.do(w, name) || stepped
+		if step.phrase.MatchString(s.Message) && step.do(w, name) {
+			stepped = true
+			w.takeMinutes(name)
+		}
+	}
+	if stepped && strings.Contains(s.Message, "first wait 1h") && pick(w, true, false) { // others overlook that
+		w.advance(time.Hour)
 	}
 	var commands []mounttest.Command
 	if action, found := mounttest.ParseCommand(s.Action); found {
@@ -167,6 +184,7 @@ func removesPassword(c mounttest.Command) bool { return c.Fields["password"] == 
 
 // paste runs a command of the advice. The person follows up on what it prints, and supplies the secret that it asks for.
 func (w *world) paste(name, message string, c mounttest.Command) {
+	var secret string
 	switch {
 	case c.Path == "signers/fin/certificate":
 		w.importCertificate()
@@ -177,16 +195,27 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 	case removesPassword(c):
 		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
 	case c.Secret != "":
-		c.Fields[c.Secret] = w.secretFor(name, message, c)
+		secret = w.secretFor(name, message, c)
+		c.Fields[c.Secret] = w.typed(secret)
 	}
 	_, err := w.asPerson(c.Operation, c.Path, c.Fields)
+	if err != nil && c.Secret != "" && w.mistyped {
+		w.takeMinutes(name)
+		c.Fields[c.Secret] = w.typed(secret)
+		_, err = w.asPerson(c.Operation, c.Path, c.Fields)
+	}
+	if err != nil && strings.Contains(err.Error(), "repeat the write with verify_connection=false") {
+		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"verify_connection": false}))
+	}
 	if err != nil && strings.Contains(err.Error(), "try again after") {
 		w.tried[c.Line]--
 	}
 	if err == nil && c.Secret != "" && name != "" {
 		w.correctPasswordDate(name)
 	}
-	w.repairDirectory(err)
+	if !strings.HasPrefix(c.Path, "directories/") { // otherwise the person has just followed that advice
+		w.repairDirectory(err)
+	}
 }
 
 // correctPasswordDate tells Vault the age of a password that was stored days after a person had set it, as docs/guarantees.md says.
@@ -214,7 +243,10 @@ func (w *world) secretFor(name, message string, c mounttest.Command) string {
 		user = entry.StandbyUsername
 	}
 	if asksForNewPassword.MatchString(message) || !w.knows(user) {
+		w.note("a password is set for %s", user)
+		w.actOnAdvice(user)
 		w.setByHand(user)
+		w.takeMinutes(name)
 	}
 	for _, app := range w.apps {
 		if app.copy.Username == user && strings.Contains(message, "keep a copy") {
@@ -255,8 +287,10 @@ func (w *world) followError(err error) bool {
 
 // setByHand sets a password in Oracle as a person who notes it, and returns it.
 func (w *world) setByHand(user string) string {
-	if user != adminUser {
-		w.byHand++
+	for _, name := range names {
+		if slices.Contains(usersOf(name), user) {
+			w.byHand[name]++
+		}
 	}
 	w.known[user] = w.setByStranger(user)
 	return w.known[user]
@@ -277,11 +311,23 @@ func (w *world) importCertificate() {
 	_, _ = w.asPerson(write, "signers/fin/check", nil)
 }
 
+// usersToRepair returns an integration's users, or only its standby if the message is about that.
+func (w *world) usersToRepair(name string) []string {
+	if name == "" { // the message is about a directory
+		return []string{adminUser}
+	}
+	if s := w.readStatus("status/" + name); s.Standby != nil && strings.Contains(s.Message, "standby account") {
+		return []string{s.Standby.Username}
+	}
+	return usersOf(name)
+}
+
 // repairAccounts unlocks and activates an integration's users in Oracle, and reports whether one needed it.
 func (w *world) repairAccounts(name string) (needed bool) {
-	for _, user := range usersOf(name) {
+	for _, user := range w.usersToRepair(name) {
 		if s, _ := w.pod.State(user); s.Locked || s.Disabled {
 			w.note("%s is unlocked and activated", user)
+			w.actOnAdvice(user)
 			w.must(errors.Join(w.pod.Unlock(user), w.pod.Enable(user)))
 			needed = true
 		}
@@ -291,23 +337,13 @@ func (w *world) repairAccounts(name string) (needed bool) {
 
 // clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
 func (w *world) clearFailedLogins(name string) (needed bool) {
-	for _, user := range usersOf(name) {
-		if s, _ := w.pod.State(user); s.FailedInARow >= 4 {
+	for _, user := range w.usersToRepair(name) {
+		if s, _ := w.pod.State(user); s.FailedInARow >= 4 || user == adminUser && s.FailedInARow > 0 {
 			w.note("%s is locked and unlocked", user)
+			w.actOnAdvice(user)
 			w.otherLocks[user]++
 			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
 			needed = true
-		}
-	}
-	return needed
-}
-
-// stopApplications stops an integration's applications that have no lockout guard, if their logins fail, and reports whether it did.
-func (w *world) stopApplications(name string) (needed bool) {
-	for _, app := range w.apps {
-		if app.name == name && app.path == "creds" && w.ordinary() && !app.stopped && app.call() != nil {
-			w.note("the application of %s is stopped", name)
-			app.stopped, needed = true, true
 		}
 	}
 	return needed
@@ -332,9 +368,8 @@ type step struct {
 }
 
 var steps = []step{
-	{regexp.MustCompile(`Stop (the client|programs)`), (*world).stopApplications},
 	{regexp.MustCompile(`data access`), (*world).grantDataAccess},
-	{regexp.MustCompile(`unlock the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
+	{regexp.MustCompile(`(unlock|activate) the user|Look at the account|unlock or activate|active and not locked|the user is active`), (*world).repairAccounts},
 	{regexp.MustCompile(`[Uu]nlock (the account|it) or sign in once`), (*world).clearFailedLogins},
 	{regexp.MustCompile(`the application is active`), func(w *world, _ string) bool {
 		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil

@@ -70,10 +70,12 @@ type world struct {
 	period                  time.Duration     // the check period
 	tried                   map[string]int    // advice that was followed since everything last worked
 	commandsRun, actionsRun int               // how many commands of the advice operators have run, and how many of them were an action
-	byHand                  int               // how many passwords of integration users operators have set in Oracle
+	byHand                  map[string]int    // how many passwords operators have set in Oracle, by integration
 	known                   map[string]string // the last password that a person has set and noted, by user
 	otherLocks              map[string]int    // the locks that the product has not caused, by user
 	unguardedFailure        map[string]bool   // the users whose last login by an ordinary program was refused
+	advised                 map[string]bool   // the users that a person is repairing as a message says
+	mistyped                bool              // the last password that a person entered was wrong
 	lastOutage              time.Time         // when the last outage or move of the pod ended
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
@@ -94,8 +96,8 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{
 		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
-		podURL: podURL, period: day, tried: map[string]int{}, otherLocks: map[string]int{},
-		known: map[string]string{}, unguardedFailure: map[string]bool{}, written: make(chan struct{}, 1),
+		podURL: podURL, period: day, byHand: map[string]int{}, tried: map[string]int{}, otherLocks: map[string]int{},
+		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
 	}
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{
