@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
@@ -64,7 +65,7 @@ func runTest(t *testing.T, name string, test func(*fixture)) {
 func (f *fixture) change(script string) int {
 	f.T.Helper()
 	f.script = strings.Fields(script)
-	code := byhand.Change(f.T.Context(), mounttest.AgentClient(f.request), f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
+	code := byhand.Change(f.T.Context(), enginetest.Client(f.request), f, estate.Status{Mount: "oracle-financials", Name: "gl"}, time.Now())
 	shown := strings.Join(f.screen, "\n")
 	f.T.Log(shown)
 	last := f.screen[len(f.screen)-1]

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
+	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -24,7 +25,7 @@ func (w *world) changePassword(name, message string) {
 	if w.application == "copy" {
 		defer w.stopApplications(name, "stop all programs")()
 	}
-	client := mounttest.AgentClient(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
+	client := enginetest.Client(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
 		answer, err := w.asPerson(operation, path, data)
 		if err != nil {
 			return nil, nil, err

@@ -1,4 +1,5 @@
-package mounttest
+// Package enginetest connects the agent's code to a mount in the same process, for tests.
+package enginetest
 
 import (
 	"context"
@@ -12,26 +13,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An AgentClient sends a request to a mount. Its methods let the agent's code use it in place of an engine.Engine.
-type AgentClient func(operation logical.Operation, path string, fields map[string]any) (data map[string]any, warnings []string, err error)
+// A Client sends a request to a mount. Its methods let the agent's code use it in place of an engine.Engine.
+type Client func(operation logical.Operation, path string, fields map[string]any) (data map[string]any, warnings []string, err error)
 
 // Read is like engine.Engine.Read.
-func (c AgentClient) Read(ctx context.Context, _, path string, _ url.Values, out any) error {
+func (c Client) Read(ctx context.Context, _, path string, _ url.Values, out any) error {
 	_, err := c.send(ctx, logical.ReadOperation, path, nil, out)
 	return err
 }
 
 // Write is like engine.Engine.Write.
-func (c AgentClient) Write(ctx context.Context, _, path string, fields engine.Fields, out any) ([]string, error) {
+func (c Client) Write(ctx context.Context, _, path string, fields engine.Fields, out any) ([]string, error) {
 	return c.send(ctx, logical.UpdateOperation, path, fields, out)
 }
 
 // Patch is like engine.Engine.Patch.
-func (c AgentClient) Patch(ctx context.Context, _, path string, fields engine.Fields, out any) ([]string, error) {
+func (c Client) Patch(ctx context.Context, _, path string, fields engine.Fields, out any) ([]string, error) {
 	return c.send(ctx, logical.PatchOperation, path, fields, out)
 }
 
-func (c AgentClient) send(ctx context.Context, operation logical.Operation, path string, fields engine.Fields, out any) ([]string, error) {
+func (c Client) send(ctx context.Context, operation logical.Operation, path string, fields engine.Fields, out any) ([]string, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
