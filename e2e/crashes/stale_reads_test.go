@@ -150,13 +150,20 @@ func TestCredentialsFollowRestoredSnapshot(t *testing.T) {
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
 	n := newNumbered(t, e2etest.NewMount(t, server, ""))
 	n.next(server)
+	sys := server.Client().Sys()
 	var snapshot bytes.Buffer
-	e2etest.MustDo(t, server.Client().Sys().RaftSnapshotWithContext(t.Context(), &snapshot))
+	e2etest.MustDo(t, sys.RaftSnapshotWithContext(t.Context(), &snapshot))
+	e2etest.MustDo(t, sys.PutPolicyWithContext(t.Context(), "later", "# written after the snapshot"))
 	n.next(server)
 	if number, _ := n.read(t.Context(), server); number != 2 {
 		t.Fatalf("before, the credential is of write %d", number)
 	}
-	e2etest.MustDo(t, server.Client().Sys().RaftSnapshotRestoreWithContext(t.Context(), &snapshot, false))
+	e2etest.MustDo(t, sys.RaftSnapshotRestoreWithContext(t.Context(), &snapshot, false))
+	// Vault answers before it applies the snapshot. The policy shows when it has, without asking the engine.
+	e2etest.Await(t, time.Minute, "Vault to apply the snapshot", func() bool {
+		policy, err := sys.GetPolicyWithContext(t.Context(), "later")
+		return err == nil && policy == ""
+	})
 	n.written.Store(1)
 	var number int64
 	e2etest.Await(t, time.Minute, "Vault to answer again", func() (answered bool) {
