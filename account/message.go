@@ -37,7 +37,19 @@ func (t messageInput) repair() diagnosis { return t.withoutFutileLogin(t.unblock
 // diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
 func (t messageInput) diagnose() diagnosis {
 	d := t.withDoubts(t.repair())
-	return t.withDirectory(d.note(t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote()).withRole(t.Mount)
+	return t.withDirectory(d.note(t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote(), t.overtakenNote()).withRole(t.Mount)
+}
+
+// overtakenNote returns the cause of a problem with a module or the host, if the verdict shows an expiry or an imminent lock instead.
+func (t messageInput) overtakenNote() string {
+	if !slices.Contains([]Reason{ReasonPastExpiry, ReasonForeignFailures, ReasonLoginsHeld}, t.verdict.Reason) {
+		return ""
+	}
+	other := t.worstOf(t.record, t.now, couldNotAsk, moduleWithheld)
+	if !other.warning() {
+		return ""
+	}
+	return inputFor(t.Snapshot, other, t.now).ofReason().causes[0]
 }
 
 // withDoubts returns d with the reasons why it may be outdated. They do not displace the only cause for which the message has room.
@@ -140,6 +152,10 @@ func (t messageInput) neverChecked() diagnosis {
 	const scheduled = "The next scheduled check verifies it, or you can check it now."
 	if t.verdict.byToken {
 		return because("Access by tokens has not been verified yet.").do(scheduled, t.checkCommand())
+	}
+	if t.verdict.Raised {
+		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
+		return t.renewedNow(expired).note(wrongDateNote)
 	}
 	d := because("This password has not been verified yet.")
 	if status, _ := t.Ledger.Evidence(); t.Ledger.dateChanged(status) && t.Integration.Rotation.LoggedIn {

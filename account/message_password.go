@@ -204,8 +204,10 @@ func (t messageInput) expiring() diagnosis {
 func (t messageInput) pastExpiry() diagnosis {
 	d := because(fmt.Sprintf("The login still works, but by its age the password expired on %s, and Oracle may refuse it any day.",
 		clock.Stamp(t.verdict.Expiry)))
-	return t.renewedNow(d).note("If the date is wrong, correct password_set_time or the policy's password_max_age.")
+	return t.renewedNow(d).note(wrongDateNote)
 }
+
+const wrongDateNote = "If the date is wrong, correct password_set_time or the policy's password_max_age."
 
 // pastMaxAge returns the diagnosis for a password that is older than the policy allows, although Oracle does not expire it.
 func (t messageInput) pastMaxAge() diagnosis {

@@ -105,7 +105,7 @@ func settleText(s Snapshot, now time.Time) string {
 func tryText(s Snapshot, now time.Time) string {
 	at := s.ResumeAt(now)
 	switch {
-	case at.IsZero():
+	case at.IsZero(), Allow(s.rotating().Ledger, s.Policy, BySettling, now).Denial.NeedsPerson():
 		return "The engine does not log in by itself, so release the hold."
 	case at.After(now):
 		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."

@@ -39,6 +39,9 @@ func States() []State {
 	}
 }
 
+// LoginWorks reports whether an integration has this state only if Oracle accepted its last login.
+func (s State) LoginWorks() bool { return s == StateOK || s == StateLimited || s == StateExpiring }
+
 // Severity is how much a state matters.
 type Severity string
 
@@ -67,7 +70,7 @@ type Reason string
 const (
 	ReasonLoggedIn            Reason = "logged_in"              // every selected module answers, and at least one returns a row
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
-	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since the directory showed a change
+	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since a change; critical past its expiry date
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry

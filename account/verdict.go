@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// This file decides which of several problems a status shows: the first of the numbered cases that holds. Only a pause can hide it; see
-// shown. judgePassword and tokenReason each give that list one reason for their credential, again the first that holds, even if a later
-// one is more severe. The conditions of the password's rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
+// This file decides which of several problems a status shows: the first case of problem that holds. Only a pause can hide it; see shown.
+// judgePassword and tokenReason each give that list one reason for their credential, the first of the most severe. The conditions of the
+// rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
 
 // A Verdict is the engine's assessment of an integration.
 type Verdict struct {
@@ -17,7 +17,8 @@ type Verdict struct {
 	Confidence Confidence
 	Advice
 	Expiry time.Time // zero if there is none or it is unknown
-	// Raised is set if the severity is critical instead of the usual warning, because applications read a password that does not work.
+	// Raised is set if the severity is critical instead of the reason's usual one, because applications read a password that does not
+	// work or has expired.
 	Raised  bool
 	byToken bool // the verdict is about token access
 	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
@@ -48,60 +49,57 @@ func judge(s Snapshot, now time.Time) Verdict {
 func (a assessment) problem() Verdict {
 	switch {
 	// These are critical.
-	case a.Integration.Disabled: // 1. An operator has disabled the integration.
+	case a.Integration.Disabled: // An operator has disabled the integration.
 		return verdictOf(ReasonDisabled, Confirmed)
-	case a.password.critical() && !a.tokensReplacePassword(): // 2. The password has a critical reason.
+	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical reason.
 		return a.password
-	case a.token.critical() && a.tokensUsed(): // 3. Tokens fail, and applications use them.
+	case a.alerts(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
 		return a.token
 
-	// These are warnings.
-	case a.password.critical(): // 4. As case 2, but applications use only tokens, which work.
+	// These are warnings. Those about an imminent lock precede the password's own, which can last for weeks.
+	case a.password.critical(): // The password fails, but applications use only tokens, which work.
 		return verdictOf(ReasonPasswordTrouble, a.password.Confidence)
-	case a.password.warning() && !a.expiryPrevented: // 5. The password has a warning, other than that of case 13.
-		return a.password
-	case a.passwordOK && a.Ledger.stopped(a.now): // 6. One more failed login locks the account.
+	case a.password.State.LoginWorks() && a.Ledger.stopped(a.now): // One more failed login locks the account.
 		return verdictOf(ReasonForeignFailures, Inferred)
-	case a.passwordOK && foreignFailures(a.Current()) > 0: // 7. Another client's logins fail.
+	case a.password.State.LoginWorks() && foreignFailures(a.Current()) > 0: // Another client's logins fail.
 		return verdictOf(ReasonForeignFailures, Confirmed)
-	case a.passwordOK && a.heldIndefinitely(a.now): // 8. The engine's logins wait for an operator.
+	case a.password.State.LoginWorks() && a.heldIndefinitely(a.now): // The engine's logins wait for an operator.
 		return verdictOf(ReasonLoginsHeld, Inferred)
-	case a.passwordOK && a.rotationStopped(): // 9. Rotations have failed too often.
-		return verdictOf(ReasonRotationStopped, Confirmed)
-	case a.passwordOK && a.standbyInTrouble(a.now): // 10. The standby fails, is held, or lacks a module or its rows.
-		return verdictOf(ReasonStandby, Confirmed)
-	case a.token.warning() && a.tokensUsed() && a.password.Reason != ReasonNeverChecked: // 11. Tokens in use have a warning.
-		return a.token
-	case a.passwordOK && a.token.critical(): // 12. Tokens fail, but no application uses them.
-		return verdictOf(ReasonTokenTrouble, Confirmed)
-	case a.expiryPrevented: // 13. The password is expiring, but a scheduled rotation comes first.
+	case a.password.warning() && !a.expiryPrevented: // The password has a warning.
 		return a.password
-	case a.primary().Severity == SeverityOK && len(a.configurationTrouble(a.now).causes) > 0: // 14. The configuration cannot last.
+	case a.passwordOK && a.rotationStopped(): // Rotations have failed too often.
+		return verdictOf(ReasonRotationStopped, Confirmed)
+	case a.passwordOK && a.standbyInTrouble(a.now): // The standby fails, is held, or lacks a module or its rows.
+		return verdictOf(ReasonStandby, Confirmed)
+	case a.token.warning() && a.tokensUsed() && a.password.Reason != ReasonNeverChecked: // Tokens in use have a warning.
+		return a.token
+	case a.passwordOK && a.token.critical(): // Tokens fail, but no application uses them.
+		return verdictOf(ReasonTokenTrouble, Confirmed)
+	case (a.passwordOK || a.primary().Severity == SeverityOK) && len(a.configurationTrouble(a.now).causes) > 0:
 		return verdictOf(ReasonConfiguration, Confirmed)
 	}
 	return a.primary()
 }
 
-// shown returns the problem, unless there is none or a pause hides it, as it does a warning or an unreachable pod. Then the list
-// continues with the cases that no pause hides.
+// shown returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
+// An expiry that a rotation prevents comes last, because nobody is told of it.
 func (a assessment) shown(problem Verdict) Verdict {
 	paused := a.now.Before(a.Integration.PausedUntil)
-	found := problem.critical() || problem.warning()
-	hidden := paused && (problem.warning() || a.expectedInPause(problem))
+	prevented := a.expiryPrevented && problem.Reason == ReasonExpiring
 	switch {
-	case found && !hidden: // Cases 1 to 14.
+	case a.alerts(problem, a.now), problem.warning() && !paused && !prevented:
 		return problem
 
 	// These are warnings.
-	case a.Integration.Rotation.unconfirmed(a.now): // 15. The outcome of a password change has been unknown for some seconds.
+	case a.Integration.Rotation.unconfirmed(a.now): // The outcome of a password change has been unknown for some seconds.
 		return verdictOf(ReasonUnconfirmed, NoConfidence)
-	case a.StorageFailing: // 16. Results cannot be stored.
+	case a.StorageFailing: // Results cannot be stored.
 		return verdictOf(ReasonStorageFailing, NoConfidence)
 
 	// These need nobody.
-	case paused: // 17. An operator has paused the checks.
+	case paused: // An operator has paused the checks.
 		return verdictOf(ReasonPaused, problem.Confidence)
-	default: // 18. The login works, or was never checked.
+	default: // The login works, or was never checked.
 		return problem
 	}
 }
@@ -109,32 +107,58 @@ func (a assessment) shown(problem Verdict) Verdict {
 // judgePassword returns the verdict for the password that applications read.
 func judgePassword(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
-	for _, applies := range []rule{
+	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
+		return ended.classified() // it explains the refusal, which is critical only if the password is in use
+	}
+	return s.worstOf(r, now,
 		unresolvedRotation, // critical: rotation_unresolved
-		passwordsEnded,     // password_logins_ended, a warning unless the password is in use; if tokens fail too, their reason
 		observedProblem,    // critical: account_locked, then inactive, password_must_change and password_expired
 		loginRefused,       // critical: unlocked_waiting, then a known cause of a 401, then login_refused
 		unverifiedRotation, // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
 		couldNotAsk,        // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
 		moduleWithheld,     // all_modules_forbidden is critical; module_forbidden, module_not_found and module_error are warnings
 		nearExpiry,         // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
+		expiredUnchecked,   // never_checked, raised to critical
 		loggedIn,           // ok: logged_in or no_rows
-	} {
-		if v, found := applies(s, r, now); found {
-			return v.classified()
+	)
+}
+
+// worstOf returns the verdict of the first rule that alerts, or else of the first that holds, or else never_checked.
+func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
+	var first Verdict
+	for _, applies := range rules {
+		v, found := applies(s, r, now)
+		if !found {
+			continue
+		}
+		v = v.classified()
+		if s.alerts(v, now) {
+			return v
+		}
+		if first.Reason == "" {
+			first = v
 		}
 	}
-	return verdictOf(ReasonNeverChecked, NoConfidence)
+	if first.Reason == "" {
+		return verdictOf(ReasonNeverChecked, NoConfidence)
+	}
+	return first
+}
+
+// alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, which is usual during maintenance,
+// unless applications have reported so many failed logins that they wait for an operator.
+func (s Snapshot) alerts(v Verdict, now time.Time) bool {
+	maintenance := v.State == StateUnreachable && v.Reason != ReasonSigner && !s.Ledger.spentWithReaders()
+	hidden := maintenance && now.Before(s.Integration.PausedUntil)
+	return v.critical() && !hidden
 }
 
 // tokenReason returns the reason of the verdict for token access. The integration must have a signer.
 func tokenReason(s Snapshot, now time.Time) Reason {
 	r, signer := s.TokenRecord(), s.Token.Signer
-	ends, warnFrom := signer.CertificateEnds(), signer.WarnFrom()
+	ends := signer.CertificateEnds()
 	observed, _ := observedProblem(s, r, now)
-	module, limited := moduleWithheld(s, r, now)
-	login, works := loggedIn(s, r, now)
-	switch { // critical, unless a comment says otherwise
+	switch { // these are critical
 	case s.Integration.Disabled:
 		return ReasonDisabled
 	case signer.Disabled:
@@ -151,18 +175,8 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonTokenRefused
 	case r.Cause == ReasonTokenDenied:
 		return ReasonTokenDenied
-	case !s.HostAllowed: // a warning
-		return ReasonHostNotAllowed
-	case r.unreachable(s.Policy):
-		return r.Cause
-	case limited: // a warning, unless all modules are forbidden
-		return module.Reason
-	case r.Login == LoginAccepted && !warnFrom.IsZero() && !now.Before(warnFrom): // a warning
-		return ReasonCertificateExpiring
-	case works: // ok
-		return login.Reason
 	}
-	return ReasonNeverChecked
+	return s.worstOf(r, now, tokenUnreachable, moduleWithheld, certificateExpiring, loggedIn).Reason
 }
 
 // An assessment holds the verdict for each credential of an integration.
@@ -198,16 +212,10 @@ func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || inUse
 // tokensReplacePassword reports whether applications do not notice the password's problem. A locked or inactive account, an unreachable
 // pod and an unfinished rotation are more than a problem of the password.
 func (a assessment) tokensReplacePassword() bool {
-	onlyPassword := slices.Contains([]State{StateRejected, StateExpired, StateExpiring, StateMustChange}, a.password.State)
+	onlyPassword := slices.Contains([]State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}, a.password.State)
 	onlyTokensUsed := a.tokensUsed() && !inUse(a.Usage.Password, a.now)
 	tokensWork := a.TokenRecord().Login == LoginAccepted && !a.token.critical()
 	return onlyPassword && onlyTokensUsed && tokensWork
-}
-
-// expectedInPause reports whether v is an unreachable pod, which is usual during maintenance. It returns false if applications
-// have reported so many failed logins that they wait for an operator.
-func (a assessment) expectedInPause(v Verdict) bool {
-	return v.State == StateUnreachable && v.Reason != ReasonSigner && !a.Ledger.spentWithReaders()
 }
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.

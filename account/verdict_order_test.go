@@ -27,9 +27,9 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 		{"account_locked", accounttest.WithView(accounttest.LockedView())},
 		{"timeout", accounttest.WithFailures(3, account.ReasonTimeout)},
 		{"token_refused", tokens(now, refuse)},
-		{"module_forbidden", withModules(oracle.Accessible, oracle.NoPrivilege)},
 		{"foreign_failed_logins", accounttest.WithForeign(1)},
 		{"logins_held", withOthersRefused(account.ByEngine, 2)},
+		{"module_forbidden", withModules(oracle.Accessible, oracle.NoPrivilege)},
 		{"rotation_stopped", func(s *account.Snapshot) {
 			s.Policy.RotationPeriod = 30 * account.Day
 			s.Integration.Rotation.Method, s.Integration.Rotation.Retry.Stopped = account.MethodSelf, true
@@ -57,11 +57,11 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 
 func TestPreventedExpiryGivesWayToOtherWarnings(t *testing.T) {
 	t.Parallel()
-	for rotateBefore, want := range map[time.Duration]account.Reason{0: "password_expiring", 2 * account.Day: "foreign_failed_logins"} {
+	for rotateBefore, want := range map[time.Duration]account.Reason{0: "password_expiring", 2 * account.Day: "configuration_trouble"} {
 		s := accounttest.Snapshot()
 		s.Policy.RotateBeforeExpiry, s.Integration.BecameCurrent = rotateBefore, accounttest.Start
 		s.Integration.Rotation = account.RotationStatus{Method: account.MethodSelf, KnownUser: true}
-		accounttest.WithForeign(1)(&s)
+		s.Violations = []string{"A rule is broken."}
 		if got := account.Judge(s, accounttest.Start.Add(80*account.Day)).Reason; got != want {
 			t.Errorf("with rotate_before_expiry=%s: got %s, want %s", rotateBefore, got, want)
 		}
@@ -79,4 +79,28 @@ func TestUncheckedPasswordPrecedesWarningOfTokens(t *testing.T) {
 			t.Errorf("with the login %q: got %s, want %s", login, got, want)
 		}
 	}
+}
+
+func TestMessageNamesTheProblemThatGaveWay(t *testing.T) {
+	t.Parallel()
+	missing := withModules(oracle.Accessible, oracle.Missing)
+	expired := func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(-90 * account.Day) }
+	notAllowed := func(s *account.Snapshot) { s.HostAllowed = false }
+	checkMessages(t, map[string]messageCase{
+		"an expiry and a module":     {[]accounttest.Change{expired, missing}, []string{"password expired on", "AP (Payables)"}, ""},
+		"an expiry and the host":     {[]accounttest.Change{expired, notAllowed}, []string{"password expired on", "allowed_hosts"}, ""},
+		"failed logins and a module": {[]accounttest.Change{accounttest.WithForeign(1), missing}, []string{"did not send", "AP (Payables)"}, ""},
+	})
+}
+
+func TestUnverifiedRotationPromisesNoLoginThatTheGuardDenies(t *testing.T) {
+	t.Parallel()
+	stopped := func(s *account.Snapshot) {
+		s.Ledger = accounttest.Spent(accounttest.EngineUnanswered)
+		s.Ledger.ReaderFailures = 3
+		s.Integration.Rotation = account.RotationStatus{Phase: account.PhaseUnverified, Served: true, Begun: accounttest.Start}
+	}
+	checkMessages(t, map[string]messageCase{
+		"a fusion directory": {[]accounttest.Change{accounttest.WithDirectory, stopped}, []string{"action=release>"}, "The engine logs in"},
+	})
 }

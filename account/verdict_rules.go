@@ -16,11 +16,11 @@ func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 }
 
 // passwordsEnded returns a verdict if Oracle seems to have turned off password logins. If tokens fail too, it returns their verdict.
-func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
+func passwordsEnded(s Snapshot, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
 	}
-	if token := judgeToken(s, now); token.critical() {
+	if token := judgeToken(s, now); s.alerts(token, now) {
 		return token, true
 	}
 	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
@@ -54,8 +54,9 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	loginLeft := !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
 	waits := !s.Ledger.Lifted.IsZero() && loginLeft
 	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
+	failsSinceUnlock := s.Ledger.stopped(now) && s.Ledger.waitsAfterUnlock(s.Policy, now)
 	switch {
-	case r.Login != LoginRefused && waits: // no login was refused yet, but the next one would be
+	case r.Login != LoginRefused && (waits || failsSinceUnlock): // no login was refused yet, but the next one would be
 		refused.Reason, refused.Confidence = ReasonUnlockedWaiting, Inferred
 		return refused, true
 	case r.Login != LoginRefused:
@@ -89,7 +90,7 @@ func blamesPassword(v oracle.UserStatus) bool {
 }
 
 // unverifiedRotation returns a verdict while no login has verified a rotation's new password. The verdict is critical if applications read
-// a password that was replaced or refused, or if the pod does not answer.
+// a password that was replaced or refused, if their failed logins have stopped them, or if the pod does not answer.
 func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool) {
 	r := s.Integration.Rotation
 	v := Verdict{Reason: ReasonUnverified, Confidence: Inferred}
@@ -100,7 +101,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Phase == PhaseSent && r.Wait.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
-	v.Raised = !r.Served || r.Refusals > 0 || r.Wait.Failures >= s.Policy.FailureThreshold
+	v.Raised = !r.Served || r.Refusals > 0 || s.Ledger.spentWithReaders() || r.Wait.Failures >= s.Policy.FailureThreshold
 	return v, r.Phase == PhaseUnverified
 }
 
@@ -108,10 +109,10 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
-	case !s.HostAllowed:
-		unreachable.Reason = ReasonHostNotAllowed
 	case s.Ledger.spentUnanswered(s.Policy, now):
 		unreachable.Reason = ReasonLoginUnanswered
+	case !s.HostAllowed:
+		unreachable.Reason = ReasonHostNotAllowed
 	case r.Cause == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
 		return Verdict{}, false
 	case r.unreachable(s.Policy):
@@ -120,6 +121,14 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		return Verdict{}, false
 	}
 	return unreachable, true
+}
+
+// tokenUnreachable is like couldNotAsk for checks with a token, which use no login budget.
+func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
+	if !s.HostAllowed {
+		return Verdict{Reason: ReasonHostNotAllowed}, true
+	}
+	return Verdict{Reason: r.Cause}, r.unreachable(s.Policy)
 }
 
 // unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
@@ -162,6 +171,17 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		return Verdict{Reason: ReasonPastMaxAge, Confidence: Inferred}, true
 	}
 	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
+}
+
+// expiredUnchecked returns a critical verdict for a password that no login has verified, and that has expired by its age.
+func expiredUnchecked(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	verified := r.Login == LoginAccepted && len(r.Modules) > 0
+	return Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, Raised: true}, !verified && s.expired(now)
+}
+
+func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+	warnFrom := s.Token.Signer.WarnFrom()
+	return Verdict{Reason: ReasonCertificateExpiring}, r.Login == LoginAccepted && !warnFrom.IsZero() && !now.Before(warnFrom)
 }
 
 // loggedIn is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.

@@ -39,6 +39,9 @@ var verdicts = map[string]verdictRow{
 	},
 	"no module has a row": {[]accounttest.Change{withModules(oracle.Empty, oracle.Empty)}, account.Day, "ok", "ok", "no_rows", "confirmed"},
 	"never verified":      {[]accounttest.Change{accounttest.WithLogin(account.LoginNever)}, account.Day, "unchecked", "unknown", "never_checked", "none"},
+	"never verified, and past the date": {
+		[]accounttest.Change{accounttest.WithLogin(account.LoginNever)}, 90 * account.Day, "unchecked", "critical", "never_checked", "none",
+	},
 	"a record of the password before says nothing": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Record.Of.LoginRevision = 0 }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
@@ -464,7 +467,7 @@ var directoryVerdicts = map[string]verdictRow{
 			accounttest.WithLogin(account.LoginNever), accounttest.WithView(accounttest.LockedView()),
 			accounttest.WithView(accounttest.Counted(4)),
 		},
-		accounttest.Shortly, "unchecked", "unknown", "never_checked", "none",
+		accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
 	"unlocked, and never verified": {
 		[]accounttest.Change{
@@ -557,7 +560,7 @@ var directoryVerdicts = map[string]verdictRow{
 	},
 	"one more would lock, and a module is missing": {
 		[]accounttest.Change{accounttest.WithView(accounttest.Counted(4)), withModules(oracle.Accessible, oracle.Missing)},
-		accounttest.Shortly, "limited", "warning", "module_not_found", "confirmed",
+		accounttest.Shortly, "ok", "warning", "foreign_failed_logins", "inferred",
 	},
 	"one more would lock, and a login is under way": {
 		[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Second)},
@@ -585,8 +588,8 @@ var directoryVerdicts = map[string]verdictRow{
 	},
 	"somebody else's are refused, and it expires": {
 		[]accounttest.Change{accounttest.WithForeign(2)},
-		76 * account.Day, "expiring", "warning",
-		"password_expiring", "inferred",
+		76 * account.Day, "ok", "warning",
+		"foreign_failed_logins", "confirmed",
 	},
 	"somebody else's are refused, and it is paused": {
 		[]accounttest.Change{accounttest.WithForeign(2), accounttest.WithPause(2 * account.Day)},

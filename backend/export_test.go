@@ -1,8 +1,11 @@
 package backend
 
 import (
+	"time"
+
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -19,4 +22,10 @@ func PolicyFieldNames() []string {
 		names = append(names, row.name)
 	}
 	return names
+}
+
+// StatusOf returns the status that a mount shows for a snapshot, which need not be stored.
+func StatusOf(of logical.Backend, s account.Snapshot, now time.Time) map[string]any {
+	b, _ := of.(*backend)
+	return b.status(s, store.IntegrationEntry{ServerURL: s.Integration.ServerURL}, now)
 }

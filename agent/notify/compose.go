@@ -29,9 +29,6 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	if before.isCritical() && i.Severity != account.SeverityCritical {
 		e = e.markSent(easedFingerprint, p.now)
 	}
-	if before.isCriticalReminder() {
-		delete(p.ledger.Expiries, i.Key) // the reminder loses its alert, so it is sent again
-	}
 	e.Thread = before.openThread()
 	if before.Day != "" && i.State != string(account.StateExpiring) && i.State != string(account.StateExpired) {
 		e.Thread = "" // an expiry reminder stays open for weeks, and has nothing to do with a lockout during that time

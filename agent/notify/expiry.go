@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
@@ -30,10 +31,14 @@ func (p *planner) stillDue(key, day string) bool {
 func (p *planner) expiries() {
 	var due []Expiring
 	for _, e := range p.seen.Expiries {
-		critical, last := e.Severity == account.SeverityCritical, p.ledger.Expiries[e.Key]
+		critical := e.Severity == account.SeverityCritical
+		if critical && p.lostCriticalAlert(e.Key) {
+			delete(p.ledger.Expiries, e.Key) // the reminder is sent again, so that an alert stays open
+		}
+		last := p.ledger.Expiries[e.Key]
 		switch {
 		case e.Silent, !p.wants(e.Severity), p.quiet && !critical:
-		case last.Day == e.day() && last.Threshold <= e.Threshold, p.postponed(e):
+		case last.Day == e.day() && last.Threshold <= e.Threshold, !critical && p.postponed(e):
 		default:
 			p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
 			if critical || !p.announcedToday(e.Key) {
@@ -53,14 +58,21 @@ func (p *planner) expiries() {
 	}
 }
 
-// postponed reports whether an expiry reminder should wait for a worse problem to end. The reminder waits during a critical
-// incident. It also waits while the pod is unreachable or the signer is failing, unless the password expires within urgentDays.
+// lostCriticalAlert reports whether this call of Next has ended the integration's critical alert, or replaced it by a warning.
+func (p *planner) lostCriticalAlert(key string) bool {
+	open := func(e Entry) bool { return e.isCritical() || e.isCriticalReminder() }
+	return open(p.before.Entries[key]) && !open(p.ledger.Entries[key])
+}
+
+// postponed reports whether a reminder that is only a warning should wait for a worse problem to end. It waits during a critical
+// incident. It also waits while the pod is unreachable or the signer is failing, until the last days.
 func (p *planner) postponed(due Expiring) bool {
 	_, covered := p.seen.Covered[due.Key]
 	const own = string(account.ReasonExpiring)
 	i := p.current[due.Key]
 	e := p.ledger.Entries[due.Key] // a critical incident also counts if it has ended but the receiver has not been told yet
-	return i.Severity == account.SeverityCritical && i.Reason != own || e.isCritical() && e.Reason != own || covered && due.Threshold > urgentDays
+	return (i.Severity == account.SeverityCritical && i.Reason != own) || (e.isCritical() && e.Reason != own) ||
+		(covered && due.Threshold > estate.UrgentDays)
 }
 
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
@@ -71,7 +83,7 @@ func (p *planner) announcedToday(key string) bool {
 }
 
 // remindExpiry adds the expiry reminder for one password, and records it in the ledger as an incident that is resolved when the expiry
-// date changes or passes. If the integration has an open incident, a warning joins that instead, and a critical reminder replaces it.
+// date changes or passes. If the integration has an open incident, the reminder joins that instead, unless it is more severe.
 func (p *planner) remindExpiry(due Expiring) {
 	m := p.reminderOf(due)
 	e, known := p.ledger.Entries[due.Key]
@@ -79,7 +91,8 @@ func (p *planner) remindExpiry(due Expiring) {
 	if m.Severity == account.SeverityCritical && e.At.Equal(p.now) { // another incident may have replaced a reminder with this ID
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
-	if !known || e.Resolved || e.Day != "" || m.Severity == account.SeverityCritical {
+	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()
+	if !known || e.Resolved || e.Day != "" || moreSevere {
 		p.openReminder(m, due.day(), nil)
 		return
 	}

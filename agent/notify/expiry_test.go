@@ -201,3 +201,23 @@ func TestAlertmanagerKeepsCriticalReminderFiring(t *testing.T) {
 }
 
 func isSince(path cmp.Path) bool { return path.Last().String() == ".Since" }
+
+func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(4 * day))
+	to := onlyCritical()
+	to.RepeatInterval = 0
+	expect := newRestartingPlanner(t, to)
+	refusal := expect(1, 0, integration("gl", rejected, 2, soon))
+	for _, left := range []time.Duration{3 * day, day} {
+		reminder := expect(1, 4*day-left, integration("gl", rejected, 2, soon))
+		wantThread(t, refusal, reminder)
+		if m := reminder[0]; m.Kind != receiver.Expiry || m.Was != (receiver.AlertClass{}) {
+			t.Errorf("with %s left: got %+v, want a reminder that ends no alert", left, m)
+		}
+		expect(0, 4*day-left+time.Hour, integration("gl", rejected, 2, soon))
+	}
+	if after := expect(2, 3*day+2*time.Hour, integration("gl", expiring, 3, soon)); after[1].Kind != receiver.Expiry {
+		t.Errorf("the refusal's end leaves no alert open: %+v", after)
+	}
+}

@@ -152,7 +152,7 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 		}
 		return
 	}
-	if status.Reason == account.ReasonNeverChecked && status.Held && status.HeldUntil == nil {
+	if status.Reason == account.ReasonNeverChecked && !status.Critical() && status.Held && status.HeldUntil == nil {
 		status.Severity = account.SeverityWarning // no check verifies this password before a person acts
 	}
 	incident := Incident{

@@ -11,9 +11,6 @@ import (
 // Thresholds returns the days before an expiry on which reminders are sent, in descending order.
 func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 
-// urgentDays is the number of days left at which an expiry becomes critical. Its reminder is then sent even if the pod is unreachable.
-const urgentDays = 3
-
 // addExpiry adds the integration's expiry if it is near. It reports whether that is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
 	threshold, near := reachedThreshold(s.Expiry, now)
@@ -22,11 +19,11 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 	due := Expiring{
 		Key: key, At: *s.Expiry, Threshold: threshold, Severity: account.SeverityWarning, OnlyMaxAge: s.OutlivesMaxAge(),
-		Silent: s.RotatesInTime(now) && threshold > 1 || s.ExpiryMisleads(now),
-		Mount:  s.Mount, Name: s.Name, URL: s.ServerURL, About: aboutOf(s),
+		Silent: !s.NeedsReminder(now), Mount: s.Mount, Name: s.Name, URL: s.ServerURL, About: aboutOf(s),
 	}
 	due.Text, due.Action = expiryAdvice(s, now)
-	if critical = threshold <= urgentDays && !due.OnlyMaxAge; critical {
+	critical = s.ExpiryUrgent(now)
+	if critical {
 		due.Severity = account.SeverityCritical
 	}
 	f.Expiries = append(f.Expiries, due)

@@ -27,11 +27,8 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
 		severity := severities[signer.Name]
-		if !estate.Trouble(severity) {
+		if !estate.Trouble(severity) && !signer.CertificateUrgent(now) {
 			continue
-		}
-		if days, near := reachedThreshold(signer.CertificateEnds(), now); near && days <= urgentDays && standing == estate.SignerCertificateExpiring {
-			severity = account.SeverityCritical // like the reminders of a password
 		}
 		troubled[signer.Name] = true
 		incident := Incident{
@@ -39,7 +36,14 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 			Text: signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]), Action: signer.Action,
 			Mount: signer.Mount, Name: name, URL: signer.URL, Since: signer.Since(now),
 		}
-		if standing == account.SignerUnreachable {
+		if signer.CertificateUrgent(now) { // like the reminders of a password
+			incident.Severity = account.SeverityCritical
+			if standing != estate.SignerCertificateExpiring {
+				incident.Reason = string(account.ReasonCertificateExpiring)
+				incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
+			}
+		}
+		if standing == account.SignerUnreachable && incident.Reason == "" { // a host's message would omit the certificate
 			host := hostOf(signer.URL)
 			hosts[host] = append(hosts[host], incident)
 			continue

@@ -15,8 +15,7 @@ import (
 // provesOver reports whether the state now is evidence that a problem with the state before is over. The states limited and expiring
 // prove that the login works, but may hide a problem that does not concern the login.
 func provesOver(before, now string) bool {
-	loginWorks := []account.State{account.StateOK, account.StateLimited, account.StateExpiring}
-	return now == string(account.StateOK) || slices.Contains(loginWorks, account.State(now)) && !slices.Contains(loginWorks, account.State(before))
+	return now == string(account.StateOK) || (account.State(now).LoginWorks() && !account.State(before).LoginWorks())
 }
 
 // subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.

@@ -698,6 +698,15 @@ tests:
           - exp_labels:
               job: agent
               mount: oracle-financials
+              name: unchecked-past
+              severity: critical
+            exp_annotations:
+              summary: "oracle-financials/unchecked-past: the password has expired"
+              description: "The password of unchecked-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unchecked-past"
+              runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
+          - exp_labels:
+              job: agent
+              mount: oracle-financials
               name: unreachable-past
               severity: critical
             exp_annotations:
@@ -728,6 +737,8 @@ tests:
           - labels: '{alertname="OracleFinancialsPasswordExpired",name="unreachable-past"}'
             value: 1
           - labels: '{alertname="OracleFinancialsPasswordExpired",name="unverified-past"}'
+            value: 1
+          - labels: '{alertname="OracleFinancialsPasswordExpired",name="unchecked-past"}'
             value: 1
           - labels: '{alertname="OracleFinancialsAccountLocked",name="locked-past"}'
             value: 1

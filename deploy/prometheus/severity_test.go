@@ -34,7 +34,8 @@ func (mounts) Stored() bool                          { return true }
 func mountWith(path string, reason account.Reason, severity account.Severity, signer account.SignerState) estate.Mount {
 	mount := estate.Mount{Path: path, Up: true, Signers: []estate.Signer{{Name: "fin", State: signer, Disabled: reason == account.ReasonSignerDisabled}}}
 	past, expiry := time.Unix(1, 0), time.Unix(0, 0).Add(100*account.Day)
-	if reason == account.ReasonPastExpiry || reason == account.ReasonPastMaxAge {
+	expiredUnchecked := reason == account.ReasonNeverChecked && severity == account.SeverityCritical
+	if reason == account.ReasonPastExpiry || reason == account.ReasonPastMaxAge || expiredUnchecked {
 		expiry = past
 	}
 	if reason == account.ReasonCertificateExpired {

@@ -96,7 +96,7 @@ groups:
             (
               (time() - oracle_financials_credential_password_expiry_timestamp_seconds) > 0
               and
-              max without (state) (oracle_financials_credential_state{state=~"expired|expiring|limited|unreachable|unverified"}) == 1
+              max without (state) (oracle_financials_credential_state{state=~"expired|expiring|limited|unreachable|unverified|unchecked"}) == 1
               unless
               max without (reason) (oracle_financials_credential_reason{reason=~"password_past_max_age|rotation_unconfirmed"}) == 1
               unless
@@ -316,12 +316,15 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-finance-module-cannot-be-used
 
+      # An unchecked password is critical only if it has expired, which has its own alert.
       - alert: OracleFinancialsPasswordUnchecked
         expr: |-
           max without (instance, pod) (
             max without (state) (oracle_financials_credential_state{state="unchecked"}) == 1
             unless
             max without (reason) (oracle_financials_credential_reason{reason="storage_failing"}) == 1
+            unless
+            max without (severity) (oracle_financials_credential_severity{severity="critical"}) == 1
             unless
             oracle_financials_credential_held == 1
           )

@@ -1,0 +1,32 @@
+package estate
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// UrgentDays is the number of days before an expiry from which its reminders are critical. The Prometheus rules use the same value.
+const UrgentDays = 3
+
+// endsWithin reports whether end lies ahead by at most the given number of days.
+func endsWithin(end *time.Time, days time.Duration, now time.Time) bool {
+	return end != nil && now.Before(*end) && end.Sub(now) <= days*account.Day
+}
+
+// ExpiryUrgent reports whether Oracle expires the password within UrgentDays.
+func (s Status) ExpiryUrgent(now time.Time) bool {
+	return endsWithin(s.Expiry, UrgentDays, now) && !s.OutlivesMaxAge()
+}
+
+// NeedsReminder reports whether people should hear of the password's expiry. They need not if the password is already out of use or,
+// until its last day, if a rotation will replace it.
+func (s Status) NeedsReminder(now time.Time) bool {
+	prevented := s.RotatesInTime(now) && !endsWithin(s.Expiry, 1, now)
+	return !prevented && !s.ExpiryMisleads(now)
+}
+
+// CertificateUrgent reports whether the signer's certificate is overdue for renewal, and expires within UrgentDays.
+func (s Signer) CertificateUrgent(now time.Time) bool {
+	return endsWithin(s.CertificateEnds(), UrgentDays, now) && !now.Before(*s.CertificateDue())
+}

@@ -1,0 +1,197 @@
+package backend_test
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file lists the problems and the kinds of integration that problem_pairs_test.go combines.
+
+// judged is the time at which the problems hold.
+var judged = accounttest.Start.Add(3 * time.Hour)
+
+// A problem is one thing that can be wrong with an integration.
+type problem struct {
+	name string
+	// part is what the problem changes. Two problems of one part cannot hold together.
+	part  string
+	needs func(account.Snapshot) bool // nil if any integration can have the problem
+	apply accounttest.Change
+}
+
+func hasPassword(s account.Snapshot) bool { return !s.Integration.NoPassword }
+func hasSigner(s account.Snapshot) bool   { return s.Token != nil }
+func hasDomain(s account.Snapshot) bool   { return s.Ledger.Observation != nil }
+func hasBoth(s account.Snapshot) bool     { return hasPassword(s) && hasDomain(s) }
+func isPair(s account.Snapshot) bool      { return s.Standby != nil }
+func isSingle(s account.Snapshot) bool    { return hasBoth(s) && !isPair(s) }
+
+// kindsOfIntegration returns a healthy integration of each kind, by name.
+func kindsOfIntegration() map[string]account.Snapshot {
+	domain := func(s *account.Snapshot) {
+		accounttest.WithView(accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = new(90 * account.Day) }))(s)
+		s.Integration.Rotation = account.RotationStatus{Method: account.MethodDirectory, Phase: account.PhaseIdle, KnownUser: true, LoggedIn: true}
+		s.Integration.BecameCurrent = accounttest.Start
+	}
+	reads := func(usage account.Usage) accounttest.Change { return func(s *account.Snapshot) { s.Usage = usage } }
+	schedule := func(s *account.Snapshot) { s.Policy.RotateBeforeExpiry = 5 * account.Day }
+	kinds := map[string]account.Snapshot{}
+	for name, changes := range map[string][]accounttest.Change{
+		"password":      nil,
+		"domain":        {domain},
+		"schedule":      {domain, schedule},
+		"pair":          {domain, schedule, accounttest.BesideStandby(domain, schedule)},
+		"unused tokens": {domain, accounttest.WithToken(), reads(account.Usage{Password: judged})},
+		"used tokens":   {domain, accounttest.WithToken(), reads(account.Usage{Password: judged, Token: judged})},
+		"moved":         {domain, accounttest.WithToken(), reads(account.Usage{Token: judged})},
+		"tokens":        {domain, accounttest.TokenOnly()},
+	} {
+		s := accounttest.Snapshot()
+		for _, change := range changes {
+			change(&s)
+		}
+		kinds[name] = s
+	}
+	return kinds
+}
+
+func problems() []problem {
+	return slices.Concat(accountProblems(), podProblems(), vaultProblems(), tokenProblems())
+}
+
+func expiresIn(left time.Duration) accounttest.Change {
+	return func(s *account.Snapshot) { s.Integration.PasswordSet = judged.Add(left - 90*account.Day) }
+}
+
+func domainShows(change func(*oracle.UserStatus)) accounttest.Change {
+	return func(s *account.Snapshot) { change(&s.Ledger.Observation.Status) }
+}
+
+func charged(charges ...account.Charge) accounttest.Change {
+	return func(s *account.Snapshot) {
+		for _, c := range charges {
+			c.Time = accounttest.Start
+			if !c.Other {
+				c.For = s.Integration.Subject()
+			}
+			s.Ledger.Charges = append(s.Ledger.Charges, c)
+		}
+	}
+}
+
+func ofStandby(change accounttest.Change) accounttest.Change {
+	return func(s *account.Snapshot) { change(s.Standby) }
+}
+
+func accountProblems() []problem {
+	lock := domainShows(func(v *oracle.UserStatus) { v.Locked = oracle.Yes })
+	deactivate := domainShows(func(v *oracle.UserStatus) { v.Active = oracle.No })
+	typo := account.Charge{By: account.ByEngine, State: account.ChargeRefused, Other: true}
+	return []problem{
+		{"expires in ten days", "age", hasPassword, expiresIn(10 * account.Day)},
+		{"expires in two days", "age", hasPassword, expiresIn(2 * account.Day)},
+		{"expires today", "age", hasPassword, expiresIn(time.Hour)},
+		{"past its expiry", "age", hasPassword, expiresIn(-account.Day)},
+		{"past its maximum age", "age", hasBoth, func(s *account.Snapshot) {
+			s.Ledger.Observation.Status.Rules.MaxAge = nil
+			expiresIn(-account.Day)(s)
+		}},
+		{"locked", "lock", hasDomain, lock},
+		{"inactive", "activity", hasDomain, deactivate},
+		{"must change", "change", hasBoth, domainShows(func(v *oracle.UserStatus) { v.MustChange = oracle.Yes })},
+		{"expired early", "expiry", hasBoth, domainShows(func(v *oracle.UserStatus) { v.Expired = oracle.Yes })},
+		{"just unlocked", "lock", hasPassword, func(s *account.Snapshot) { s.Ledger.Lifted = judged }},
+		{"refused", "login", hasPassword, charged(accounttest.EngineRefused)},
+		{"not verified", "login", hasPassword, accounttest.WithLogin(account.LoginNever)},
+		{"logins held", "login", hasPassword, charged(typo, typo)},
+		{"logins unanswered", "login", hasPassword, charged(accounttest.EngineUnanswered, accounttest.EngineUnanswered)},
+		{"proxy stopped", "login", hasPassword, func(s *account.Snapshot) {
+			charged(accounttest.EngineUnanswered)(s)
+			s.Ledger.ReaderFailures = 3
+		}},
+		{"failed logins", "count", hasBoth, accounttest.WithForeign(1)},
+		{"one attempt left", "count", hasBoth, domainShows(func(v *oracle.UserStatus) { v.LoginAttempts = new(4) })},
+		{"standby locked", "standby's account", isPair, ofStandby(lock)},
+		{"standby inactive", "standby's account", isPair, ofStandby(deactivate)},
+		{"standby past its expiry", "standby's age", isPair, ofStandby(expiresIn(-account.Day))},
+		{"standby lacks a module", "standby's modules", isPair, ofStandby(modulesAnswer(oracle.Accessible, oracle.NoPrivilege))},
+	}
+}
+
+// checksFind changes the results of the checks with each credential.
+func checksFind(change func(*account.Record)) accounttest.Change {
+	return func(s *account.Snapshot) {
+		change(&s.Record)
+		if s.Token != nil {
+			change(&s.Token.Record)
+		}
+	}
+}
+
+func modulesAnswer(gl, ap oracle.ModuleResult) accounttest.Change {
+	return checksFind(func(r *account.Record) { r.Modules = accounttest.Findings(gl, ap) })
+}
+
+func podProblems() []problem {
+	return []problem{
+		{"module forbidden", "modules", nil, modulesAnswer(oracle.Accessible, oracle.NoPrivilege)},
+		{"module missing", "modules", nil, modulesAnswer(oracle.Accessible, oracle.Missing)},
+		{"module fails", "modules", nil, modulesAnswer(oracle.Accessible, oracle.ModuleInError)},
+		{"all modules forbidden", "modules", nil, modulesAnswer(oracle.NoPrivilege, oracle.NoPrivilege)},
+		{"pod down", "pod", nil, checksFind(func(r *account.Record) {
+			r.Failures = 3
+			r.Cause = account.ReasonTimeout
+		})},
+		{"host not allowed", "pod", nil, func(s *account.Snapshot) { s.HostAllowed = false }}, // no check reaches the pod
+	}
+}
+
+func rotationIn(phase account.Phase, failures int) accounttest.Change {
+	return func(s *account.Snapshot) {
+		r := &s.Integration.Rotation
+		r.Phase = phase
+		r.Begun = judged.Add(-time.Hour)
+		r.Deadline = r.Begun
+		r.Wait.Failures = failures
+		r.Served = phase == account.PhaseUnverified && !r.Pair
+	}
+}
+
+func vaultProblems() []problem {
+	return []problem{
+		{"disabled", "switch", nil, func(s *account.Snapshot) { s.Integration.Disabled = true }},
+		{"paused", "pause", nil, accounttest.WithPause(30 * account.Day)},
+		{"storage fails", "storage", nil, func(s *account.Snapshot) { s.StorageFailing = true }},
+		{"breaks a rule", "rules", nil, func(s *account.Snapshot) { s.Violations = []string{"A rule is broken."} }},
+		{"rotation unresolved", "rotation", hasBoth, rotationIn(account.PhaseUnresolved, 0)},
+		{"rotation unverified", "rotation", hasBoth, rotationIn(account.PhaseUnverified, 0)},
+		{"rotation unconfirmed", "rotation", isSingle, rotationIn(account.PhaseSent, 0)},
+		{"rotation unsettled", "rotation", isSingle, rotationIn(account.PhaseSent, 1)},
+		{"rotation stopped", "rotation", hasBoth, func(s *account.Snapshot) {
+			s.Policy.RotationPeriod = 30 * account.Day
+			s.Integration.Rotation.Retry = account.Retry{Failures: account.MaxRotationRetries, Stopped: true}
+		}},
+	}
+}
+
+func tokenProblems() []problem {
+	certificateEndsIn := func(left time.Duration) accounttest.Change {
+		return func(s *account.Snapshot) { s.Token.Signer.Keys[0].NotAfter = judged.Add(left) }
+	}
+	return []problem{
+		{"token refused", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record.Login = account.LoginRefused }},
+		{"token denied", "token", hasSigner, func(s *account.Snapshot) { s.Token.Record.Cause = account.ReasonTokenDenied }},
+		{"not signed", "permission", hasSigner, func(s *account.Snapshot) { s.Token.NotServed = errors.New("not allowed") }},
+		{"signer disabled", "signer's switch", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Disabled = true }},
+		{"signer refused", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerRefused }},
+		{"domain down", "signer", hasSigner, func(s *account.Snapshot) { s.Token.Signer.Health.State = account.SignerUnreachable }},
+		{"certificate ends in ten days", "certificate", hasSigner, certificateEndsIn(10 * account.Day)},
+		{"certificate ends in two days", "certificate", hasSigner, certificateEndsIn(2 * account.Day)},
+		{"certificate expired", "certificate", hasSigner, certificateEndsIn(-time.Hour)},
+	}
+}
