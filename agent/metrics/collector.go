@@ -162,6 +162,9 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	s.timestamp(s.descs.nextCheck, status.NextCheck, mount, name)
 	s.timestamp(s.descs.lastRotation, status.LastRotation, mount, name)
 	s.timestamp(s.descs.rotationDue, status.NextRotation, mount, name)
+	if status.RotationError != "" {
+		s.gauge(s.descs.rotationFailed, 1, mount, name)
+	}
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}

@@ -12,7 +12,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 
-	severity, signerSeverity, unenforced *prometheus.Desc
+	severity, signerSeverity, unenforced, rotationFailed *prometheus.Desc
 
 	access, passwordEnd, passwordRead, signer, signerExpiry, signerDue *prometheus.Desc
 
@@ -41,6 +41,8 @@ func newDescs() descs {
 			"Time of the last rotation by the engine. No series before the first rotation.", "mount", "name"),
 		rotationDue: desc("credential_rotation_due_timestamp_seconds",
 			"Time of the next scheduled rotation. No series without a rotation schedule.", "mount", "name"),
+		rotationFailed: desc("credential_rotation_failed",
+			"1 if the last rotation failed. No series otherwise.", "mount", "name"),
 		held: desc("credential_held",
 			"1 while the lockout guard holds the engine's logins.", "mount", "name"),
 		module: desc("credential_module_accessible",
@@ -86,7 +88,7 @@ func newDescs() descs {
 func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
-		d.severity, d.signerSeverity, d.unenforced,
+		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed,
 		d.access, d.passwordEnd, d.passwordRead, d.signer, d.signerExpiry, d.signerDue,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}

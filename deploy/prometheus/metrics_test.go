@@ -26,6 +26,7 @@ var contract = map[string][]string{
 	"oracle_financials_credential_next_check_timestamp_seconds":         {"mount", "name"},
 	"oracle_financials_credential_last_rotation_timestamp_seconds":      {"mount", "name"},
 	"oracle_financials_credential_rotation_due_timestamp_seconds":       {"mount", "name"},
+	"oracle_financials_credential_rotation_failed":                      {"mount", "name"},
 	"oracle_financials_credential_max_age_unenforced":                   {"mount", "name"},
 	"oracle_financials_credential_held":                                 {"mount", "name"},
 	"oracle_financials_credential_module_accessible":                    {"mount", "name", "module"},

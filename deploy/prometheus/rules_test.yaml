@@ -1310,6 +1310,31 @@ tests:
           - labels: '{alertname="OracleFinancialsSourceDown",mount="oracle-financials"}'
             value: 1
 
+  - name: "a mount that loses all integrations alerts until it has one again, and a new mount does not"
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_credentials{mount="emptied",access="password",job="agent",instance="agent:9720"}'
+        values: '2 2 0 0 0 0'
+      - series: 'oracle_financials_credentials{mount="emptied",access="token",job="agent",instance="agent:9720"}'
+        values: '0 0 0 0 1 1'
+      - series: 'oracle_financials_credentials{mount="new",access="password",job="agent",instance="agent:9720"}'
+        values: '0x5'
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: OracleFinancialsMountEmpty
+        exp_alerts:
+          - exp_labels:
+              job: agent
+              mount: emptied
+              severity: critical
+            exp_annotations:
+              summary: "emptied: all integrations are gone"
+              description: "The mount emptied had integrations, and has none any more, so applications get no credentials from it. Disabling a mount deletes all its data. Start with: vault read emptied/report"
+              runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-mount-has-lost-all-its-integrations
+      - eval_time: 4m
+        alertname: OracleFinancialsMountEmpty
+        exp_alerts: []
+
   - name: "a missing agent alerts after five minutes, and nothing else does"
     interval: 1m
     input_series:

@@ -87,7 +87,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerUnreachable",signer="fin"}'
             value: 1
 
-  - name: "a certificate alerts once its renewal is overdue, and more severely once it has expired"
+  - name: "a certificate alerts once its renewal is overdue, and as a refused signer once it has expired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -97,9 +97,9 @@ tests:
       - series: 'oracle_financials_signer_certificate_due_timestamp_seconds{mount="oracle-financials",signer="fin",job="agent",instance="agent:9720"}'
         values: '600x200'
       - series: 'oracle_financials_signer_certificate_expiry_timestamp_seconds{mount="oracle-financials",signer="renewed",job="agent",instance="agent:9720"}'
-        values: '3600x20 99999x180'
+        values: '262800x20 999999x180'
       - series: 'oracle_financials_signer_certificate_due_timestamp_seconds{mount="oracle-financials",signer="renewed",job="agent",instance="agent:9720"}'
-        values: '600x20 88888x180'
+        values: '600x20 888888x180'
       - series: 'oracle_financials_signer_state{mount="oracle-financials",signer="fin",state="ok",job="agent",instance="agent:9720"}'
         values: '1x60 0x140'
       - series: 'oracle_financials_signer_state{mount="oracle-financials",signer="fin",state="unreachable",job="agent",instance="agent:9720"}'
@@ -109,7 +109,7 @@ tests:
       - series: 'oracle_financials_credential_reason{mount="oracle-financials",name="gl-prod",reason="certificate_expired",job="agent",instance="agent:9720"}'
         values: '_x59 1x140'
     alert_rule_test:
-      - eval_time: 24m
+      - eval_time: 9m
         alertname: OracleFinancialsSignerCertificateExpiring
         exp_alerts: []
       - eval_time: 25m
@@ -118,11 +118,11 @@ tests:
           - exp_labels:
               job: agent
               mount: oracle-financials
-              severity: warning
+              severity: critical
               signer: fin
             exp_annotations:
               summary: "oracle-financials: the certificate of the signer fin expires in 35m 0s"
-              description: "The certificate of the signer fin expires in 35m 0s, and the identity domain does not trust the next one yet. Import the next certificate. The engine then uses it by itself. Start with: vault read oracle-financials/signers/fin/certificate"
+              description: "The certificate of the signer fin expires in 35m 0s. After that, applications get no tokens. Import the next certificate. The engine then uses it by itself. Start with: vault read oracle-financials/signers/fin/certificate"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
       - eval_time: 60m
         alertname: OracleFinancialsSignerCertificateExpiring

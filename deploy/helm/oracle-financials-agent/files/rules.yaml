@@ -6,6 +6,8 @@
 #   can have either severity has two rules with the same name.
 # - A paused integration has no warnings, because the engine shows paused instead of every state that is not critical.
 #   A pause also hides an unreachable pod, but not the last three days before an expiry.
+# - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due before the expiry, is
+#   at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
 # - While a mount cannot be read, the agent exports its last known states, and the alerts for overdue work do not fire.
 # - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
@@ -119,14 +121,29 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
       # Escalates the expiry warning in the last three days. It has no "for" delay, so that it starts as soon as the warning ends.
+      # Other problems do not suppress it, unless they show that the password is already out of use.
       - alert: OracleFinancialsPasswordExpiresNow
         expr: |-
           max without (instance, pod) (
             (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 0 < 3 * 86400
-            and
-            max without (state) (oracle_financials_credential_state{state=~"expiring|limited|unreachable|unverified|paused"}) == 1
+            unless
+            (
+              max without (state) (oracle_financials_credential_state{state=~"expired|must_change|unresolved"}) == 1
+              unless
+              max without (reason) (oracle_financials_credential_reason{reason="certificate_expired"}) == 1
+            )
+            unless
+            max without (reason) (oracle_financials_credential_reason{reason=~"wrong_password|password_set_elsewhere|no_such_user|password_logins_ended|password_trouble|rotation_unsettled"}) == 1
             unless
             oracle_financials_credential_max_age_unenforced == 1
+            unless
+            (
+              (oracle_financials_credential_password_expiry_timestamp_seconds - time()) > 86400
+              and
+              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) < oracle_financials_credential_password_expiry_timestamp_seconds
+              unless
+              oracle_financials_credential_rotation_failed == 1
+            )
           )
         for: 0m
         labels:
@@ -161,8 +178,20 @@ groups:
               (
                 (oracle_financials_credential_password_expiry_timestamp_seconds - time()) < 14 * 86400
                 and
-                max without (state) (oracle_financials_credential_state{state=~"limited|unreachable|unverified"}) == 1
+                (
+                  max without (state) (oracle_financials_credential_state{state=~"limited|unreachable|unverified"}) == 1
+                  or
+                  max without (reason) (oracle_financials_credential_reason{reason=~"foreign_failed_logins|logins_held"}) == 1
+                )
               )
+            )
+            unless
+            (
+              (oracle_financials_credential_password_expiry_timestamp_seconds - time()) > 86400
+              and
+              (oracle_financials_credential_rotation_due_timestamp_seconds >= time() - 900) < oracle_financials_credential_password_expiry_timestamp_seconds
+              unless
+              oracle_financials_credential_rotation_failed == 1
             )
           )
         for: 15m
@@ -594,7 +623,7 @@ groups:
       # Fires when the engine starts to warn too, which is at most one day after it is due to create the next certificate.
       - alert: OracleFinancialsSignerCertificateExpiring
         expr: |-
-          (max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) - time()) > 0
+          (max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) - time()) > 3 * 86400
           and
           max without (instance, pod) (oracle_financials_signer_certificate_due_timestamp_seconds) <= time()
         for: 15m
@@ -605,6 +634,22 @@ groups:
           description: >-
             The certificate of the signer {{ $labels.signer }} expires in {{ $value | humanizeDuration }}, and the identity domain
             does not trust the next one yet. Import the next certificate. The engine then uses it by itself.
+            Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}/certificate
+          runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
+
+      - alert: OracleFinancialsSignerCertificateExpiring
+        expr: |-
+          (max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) - time()) > 0 <= 3 * 86400
+          and
+          max without (instance, pod) (oracle_financials_signer_certificate_due_timestamp_seconds) <= time()
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: the certificate of the signer {{ $labels.signer }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            The certificate of the signer {{ $labels.signer }} expires in {{ $value | humanizeDuration }}. After that, applications get
+            no tokens. Import the next certificate. The engine then uses it by itself.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}/certificate
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
 
@@ -757,6 +802,23 @@ groups:
             sealed, no checks run. The agent's log shows the reason.
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#the-agent-cannot-read-a-mount
+
+      # Fires for a day after a mount has lost its last integration. A new mount that never had one causes no alert.
+      - alert: OracleFinancialsMountEmpty
+        expr: |-
+          max without (access, instance, pod) (oracle_financials_credentials) == 0
+          and
+          max without (access, instance, pod) (max_over_time(oracle_financials_credentials[1d])) > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: all integrations are gone"
+          description: >-
+            The mount {{ $labels.mount }} had integrations, and has none any more, so applications get no credentials from it.
+            Disabling a mount deletes all its data.
+            Start with: vault read {{ $labels.mount }}/report
+          runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-mount-has-lost-all-its-integrations
 
       # Fires only if Prometheus scrapes no agent at all. If you run agents for several Vaults, copy the rule for each job label.
       - alert: OracleFinancialsAgentDown
