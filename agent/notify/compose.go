@@ -16,6 +16,7 @@ func (p *planner) announce(i Incident) {
 	i.Text = p.givesWay(i) + i.Text
 	before, e := p.ledger.Entries[i.Key], p.openEntry(i, p.baseID(i))
 	e.Affected = affectedBy(i, before)
+	e.Told = keysOf(i.Members)
 	p.ledger.Entries[i.Key] = e
 	m := messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now)
 	m.Was = e.replacedAlert(before)
@@ -117,7 +118,7 @@ func (p *planner) repeat(i Incident) {
 	if e.continuedBy(i) {
 		i.Title = e.Title
 	}
-	e.At, e.Title = p.now, i.Title
+	e = e.shownAs(i, p.now)
 	p.ledger.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now))
 }
@@ -204,8 +205,7 @@ func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time)
 	return m
 }
 
-func keysOf(members []Member) []string {
-	keys := make([]string, 0, len(members))
+func keysOf(members []Member) (keys []string) {
 	for _, member := range members {
 		keys = append(keys, member.Key)
 	}
@@ -236,7 +236,7 @@ func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") 
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
 func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 	p := &planner{seen: seen, now: now, ledger: ledger, current: map[string]Incident{}}
-	for _, i := range seen.Incidents {
+	for _, i := range slices.Concat(seen.Incidents, p.emptiedMounts()) {
 		p.current[i.Key] = i
 	}
 	var open []receiver.Message

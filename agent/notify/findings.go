@@ -46,11 +46,14 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	seen := Findings{
 		Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}, Pauses: map[string]string{},
+		Empty: map[string]bool{}, Verified: map[string]time.Time{},
 	}
 	for _, mount := range snapshot.Mounts {
 		seen.Mounts[mount.Path] = true
 		if mount.Revision == "" {
 			seen.Unread[mount.Path] = true
+		} else if len(mount.Statuses) == 0 {
+			seen.Empty[mount.Path] = true
 		}
 		seen.addMount(mount, down, now)
 		seen.addStorage(mount)
@@ -123,6 +126,7 @@ func (f *Findings) addStorage(mount estate.Mount) {
 func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
+	f.noteVerified(key, status.Since, status.LastCheck)
 	if status.State == account.StatePaused {
 		f.Pauses[key] = status.Message
 	}
@@ -173,12 +177,24 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	f.Incidents = append(f.Incidents, incident)
 }
 
+// noteVerified records the latest of the times that are not nil.
+func (f *Findings) noteVerified(key string, times ...*time.Time) {
+	for _, at := range times {
+		if at != nil && at.After(f.Verified[key]) {
+			f.Verified[key] = *at
+		}
+	}
+}
+
 // addDirectory adds an incident if the directory has a problem. If the directory is unreachable, the incident goes into hosts instead, to
 // be merged with the other incidents of the same host.
 func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]Incident) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
 	f.States[key] = string(directory.State)
+	if directory.State == account.DirectoryOK {
+		f.noteVerified(key, directory.LastSuccess)
+	}
 	if !estate.Trouble(directory.Severity()) {
 		return
 	}

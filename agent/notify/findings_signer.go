@@ -26,6 +26,7 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		key, name := keyOf("signer", signer.Mount, signer.Name), "signers/"+signer.Name
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
+		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
 		severity := severities[signer.Name]
 		if !estate.Trouble(severity) && !signer.CertificateUrgent(now) {
 			continue

@@ -11,6 +11,7 @@ import (
 const (
 	StateSourceDown      = receiver.StateSourceDown // a mount cannot be read
 	StateSweepLate       = "sweep_late"             // a mount's scheduled work is overdue
+	StateMountEmpty      = "mount_empty"            // a mount has lost all its integrations
 	StateExpiry          = "expiry"                 // a password expires soon, and nothing else is wrong
 	StateRolesChanged    = "roles_changed"          // a user gained or lost roles in Oracle
 	StateReceiverFailing = "receiver_failing"       // notifications do not reach another receiver
@@ -53,7 +54,7 @@ func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 const lockedByEndedPassword = "locked/password_ended/critical"
 
 // fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits
-// the reason and the members, because they change often while a pod is down.
+// the reason and the members, because they change often while a pod is down; see planner.spreads.
 func (i Incident) fingerprint() string {
 	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
@@ -104,6 +105,10 @@ type Findings struct {
 	Unread map[string]bool
 	// Mounts is the set of configured mounts.
 	Mounts map[string]bool
+	// Empty is the set of mounts that have been read, and have no integration.
+	Empty map[string]bool
+	// Verified holds the time of Oracle's latest answer that the state of an integration, directory or signer rests on, by key.
+	Verified map[string]time.Time
 	// States are the states of all integrations, directories and signers that exist, by key.
 	States map[string]string
 	// Pauses holds the engine's message about each paused integration, by key. It says until when and why.

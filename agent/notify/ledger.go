@@ -17,6 +17,8 @@ type Ledger struct {
 	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
 	// Roles holds the time of each change of a user's Oracle roles, by incident key. It prevents a second message about a change.
 	Roles map[string]time.Time `json:"roles,omitempty"`
+	// Filled is the set of mounts that have had an integration.
+	Filled map[string]bool `json:"filled,omitempty"`
 	// Delayed holds the messages about role changes until the quiet hours end.
 	Delayed []receiver.Message `json:"delayed,omitempty"`
 }
@@ -56,6 +58,8 @@ type Entry struct {
 	Members []string `json:"members,omitempty"`
 	// Affected is set if the entry is for an unreachable host. It holds the keys of all that were unreachable during the incident.
 	Affected []string `json:"affected,omitempty"`
+	// Told holds the keys in Affected that the last message counted, and that have been unreachable ever since.
+	Told []string `json:"told,omitempty"`
 	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
 	// Ended lists recently resolved alerts. The messages that resolved them are resent, in case the receiver missed them.
@@ -108,6 +112,18 @@ func (e Entry) isCriticalReminder() bool {
 	return !e.Resolved && e.Day != "" && e.Severity == account.SeverityCritical
 }
 
+// reportedByOracle reports whether e is a problem that only another answer of Oracle can end, as opposed to a change in Vault.
+func (e Entry) reportedByOracle() bool {
+	states := []string{
+		string(account.StateLocked), string(account.StateMustChange), string(account.StateExpired), string(account.StateRejected),
+		string(account.StateUnreachable), string(account.StateLimited), string(account.StateUnresolved),
+		string(account.DirectoryHeld), string(account.DirectoryForbidden), string(account.SignerRefused),
+	}
+	reason := account.Reason(e.Reason)
+	inVault := reason == account.ReasonHostNotAllowed || reason == account.ReasonNotSigned
+	return e.Day == "" && !inVault && (reason == account.ReasonInactive || slices.Contains(states, e.State))
+}
+
 // continuedBy reports whether i is the wait after an unlock, and e the lock or refusal that led to it. Both are one problem.
 func (e Entry) continuedBy(i Incident) bool {
 	return i.Reason == string(account.ReasonUnlockedWaiting) && e.isCritical()
@@ -153,6 +169,7 @@ const (
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l Ledger) clone() Ledger {
 	next := Ledger{Entries: maps.Clone(l.Entries), Expiries: maps.Clone(l.Expiries), Roles: maps.Clone(l.Roles), Delayed: l.Delayed}
+	next.Filled = l.Filled // Next replaces this map
 	if next.Entries == nil {
 		next.Entries = map[string]Entry{}
 	}
@@ -174,6 +191,16 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 	e.At = now
 	e.Changed = now
 	e.Gone = time.Time{}
+	return e
+}
+
+// shownAs returns a copy of e that records what a message sent now says about i. The title and the user belong together, because the
+// message that ends the incident shows both.
+func (e Entry) shownAs(i Incident, now time.Time) Entry {
+	e.At = now
+	e.Title = i.Title
+	e.About = i.About
+	e.Told = keysOf(i.Members)
 	return e
 }
 
@@ -259,4 +286,4 @@ func elapsed(at, now time.Time) time.Duration {
 	return max(gone, 0)
 }
 
-func sortedKeys(entries map[string]Entry) []string { return slices.Sorted(maps.Keys(entries)) }
+func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

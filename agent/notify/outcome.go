@@ -67,6 +67,8 @@ func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
 	case e.State == StateSourceDown:
 		return "", "The mount can be read again."
+	case e.State == StateMountEmpty:
+		return "", "The mount has integrations again."
 	case e.State == StateSweepLate:
 		return "", "Checks and rotations are no longer late."
 	case key == keyOf("storage", e.Mount):

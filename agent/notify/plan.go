@@ -47,7 +47,8 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 	p := &planner{
 		seen: seen, to: to, now: now, quiet: Quiet(to.QuietHours, now), before: ledger, ledger: ledger.clone(), current: map[string]Incident{},
 	}
-	for _, incident := range seen.Incidents {
+	p.ledger.Filled = p.filledMounts()
+	for _, incident := range slices.Concat(seen.Incidents, p.emptiedMounts()) {
 		if p.wants(incident.Severity) && incident.Key != receiverKey(to.Name) {
 			p.current[incident.Key] = incident
 			p.consider(incident)
@@ -70,8 +71,14 @@ func (p *planner) wants(severity account.Severity) bool {
 // consider decides whether a current incident needs an announcement, a reminder or no message.
 func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
+	spreads := p.spreads(i, e)
 	if known {
-		e.Gone, e.About, e.Affected = time.Time{}, i.About, affectedBy(i, e)
+		e.Gone = time.Time{}
+		if i.isGroup() {
+			e = e.withMembersOf(i)
+		} else {
+			e.About = i.About
+		}
 		if e.continuedBy(i) && !e.announces(i) { // no message, but the next lock is a change, and is announced at once
 			e = e.withoutCooldown()
 			e.Fingerprint = i.fingerprint()
@@ -80,11 +87,15 @@ func (p *planner) consider(i Incident) {
 	}
 	switch {
 	case e.remindedDuring(i) && p.stillDue(i.Key, e.Day): // the warning is announced again if it outlasts the password
+	case p.quiet && i.Severity != account.SeverityCritical:
+	case known && e.announces(i) && spreads:
+		p.announceSpread(i)
 	case known && e.announces(i):
-		if e.Group == "" && !i.hasExpiryReminders() && p.reminderDue(e) {
+		if e.Group == "" && !i.hasExpiryReminders() && i.State != StateMountEmpty && p.reminderDue(e) {
 			p.repeat(i)
 		}
-	case p.quiet && i.Severity != account.SeverityCritical, e.delays(i, p.now):
+	case e.delays(i, p.now):
+	case i.Severity != account.SeverityCritical && p.outdated(i.Key, e):
 	default:
 		p.fresh = append(p.fresh, i)
 	}
@@ -142,7 +153,7 @@ func (p *planner) endings() {
 		_, active := p.current[key]
 		_, covered := p.seen.Covered[key]
 		switch {
-		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], p.stillExpires(key, e):
+		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], p.stillExpires(key, e), p.outdated(key, e):
 		case !e.hasOwnAlert():
 			e.Resolved, e.At = true, p.now
 			p.ledger.Entries[key] = p.rearmed(key, e)
@@ -191,6 +202,17 @@ func (p *planner) end(key string, e Entry) {
 func (p *planner) awaitsCheck(key string, e Entry) bool {
 	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
 	return elapsed(e.Gone, p.now) < uncheckedAfter && slices.ContainsFunc(e.subjects(key), unchecked)
+}
+
+// outdated reports whether Vault knows a subject of the open incident e only from before that began, as it does after a restore. Such
+// a state does not show that the problem is over.
+func (p *planner) outdated(key string, e Entry) bool {
+	older := func(subject string) bool {
+		verified, known := p.seen.Verified[subject]
+		return known && verified.Before(e.Since.Truncate(time.Second))
+	}
+	wrongClock := e.Since.After(p.now.Add(clockSlack))
+	return !e.Resolved && e.reportedByOracle() && !wrongClock && slices.ContainsFunc(e.subjects(key), older)
 }
 
 // groups resolves each group of incidents in which no member has the problem any more. For other groups it adds the due reminders.

@@ -219,7 +219,10 @@ func TestNextPlansMessages(t *testing.T) {
 				0, snapshotOf(integration("a", unreachable, 2), integration("b", ok, 1)),
 				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())},
 			},
-			{minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), nil},
+			{
+				minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)),
+				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d/t1", start.Unix())},
+			},
 			{
 				2 * minute,
 				snapshotOf(integration("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }),
@@ -228,12 +231,12 @@ func TestNextPlansMessages(t *testing.T) {
 			},
 			{3 * minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), nil},
 			{
-				day, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
-				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/r03-03", start.Unix())},
+				day + minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
+				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/t1/r03-03", start.Unix())},
 			},
 			{
-				day + minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
-				[]string{fmt.Sprintf("resolved host/m/pod.example.com/%d/resolved", start.Unix())},
+				day + 2*minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
+				[]string{fmt.Sprintf("resolved host/m/pod.example.com/%d/t1/resolved", start.Unix())},
 			},
 		}},
 		"an integration's own incident is sent during the pod's outage": {steps: []step{

@@ -32,10 +32,10 @@ func newReader(t *testing.T, to config.Receiver) *reader {
 	return &reader{t: t, to: to, open: map[string]receiver.Message{}, last: map[string]receiver.Message{}, ids: map[string]bool{}, critical: map[string]bool{}}
 }
 
-// same reports whether two messages have the same meaning.
+// same reports whether two messages have the same meaning. A host is announced again for new members, which outage_test.go covers.
 func same(a, z receiver.Message) bool {
 	return (a.Kind == receiver.Resolved) == (z.Kind == receiver.Resolved) && a.Kind != receiver.Expiry && z.Kind != receiver.Expiry &&
-		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity
+		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity && !strings.HasPrefix(z.Key, "host/")
 }
 
 func (r *reader) read(m receiver.Message) {

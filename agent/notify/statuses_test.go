@@ -71,8 +71,11 @@ func many(n int, state account.State, seq int64, change ...func(*estate.Status))
 	return all
 }
 
-// snapshotOf returns a snapshot of one readable mount.
+// snapshotOf returns a snapshot of one readable mount. Without statuses, the mount keeps a healthy integration, so that it is not empty.
 func snapshotOf(statuses ...estate.Status) estate.Snapshot {
+	if len(statuses) == 0 {
+		statuses = []estate.Status{integration("other", account.StateOK, 1)}
+	}
 	return estate.Snapshot{Mounts: []estate.Mount{{Path: "m", Revision: "r", Up: true, Statuses: statuses}}}
 }
 
