@@ -17,6 +17,7 @@ type Receiver struct {
 	Waiting      int       `json:"waiting"`                // messages that it has not accepted yet
 	FailingSince time.Time `json:"failing_since,omitzero"` // zero unless it is failing
 	Fault        string    `json:"fault,omitempty"`        // the last error; also set if only some recipients were missed
+	Untested     bool      `json:"-"`                      // its first probe has not ended yet
 }
 
 // Failing reports whether messages do not reach the receiver.

@@ -4,6 +4,7 @@ package heartbeat
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -77,7 +78,10 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 		h.log.Info("the heartbeat was accepted")
 		h.accepted = true
 		clear(h.logged)
-	case err != nil && ctx.Err() == nil && h.isNew(err.Error()):
+	case err == nil, ctx.Err() != nil, !h.isNew(err.Error()):
+	case errors.Is(err, receiver.ErrWebPage):
+		h.log.Warn("the heartbeat may not have arrived", "error", err)
+	default:
 		h.log.Error("the heartbeat failed", "error", err)
 	}
 	return now.Add(period)

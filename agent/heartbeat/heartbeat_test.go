@@ -163,3 +163,17 @@ func TestReloadAddsAndRemovesHeartbeat(t *testing.T) {
 		f.wantLog(accepted)
 	})
 }
+
+func TestAnswerThatShowsNoMonitorIsNotAccepted(t *testing.T) {
+	t.Parallel()
+	for body, logged := range map[string]string{
+		"OK": accepted, `{"ok":true}`: accepted, "OK (not found)": "[ERROR]", "OK (rate limited)": "[ERROR]", "<!DOCTYPE html>" + address: "[WARN]",
+	} {
+		run(t, func(f *fixture) {
+			f.answer = func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(body)) }
+			f.wait(61)
+			f.wantCalls(0, 60)
+			f.wantLog(logged)
+		})
+	}
+}

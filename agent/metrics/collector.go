@@ -26,7 +26,7 @@ type Source interface {
 type Waiting struct {
 	Receiver string
 	Count    int
-	Since    time.Time // time of the oldest message, or zero if there is none
+	Since    time.Time // time of the oldest message or of a failed probe, or zero
 }
 
 // Notification is the number of messages for one combination of receiver and delivery result.

@@ -73,7 +73,7 @@ func newDescs() descs {
 		pending: desc("notifications_pending",
 			"Notifications that a receiver has not accepted yet, and open problems that could not be sent to it again.", "receiver"),
 		pendingSince: desc("notifications_pending_since_timestamp_seconds",
-			"Time since which the oldest pending notification has been waiting. No series if none is pending.", "receiver"),
+			"Time since which the oldest pending notification has been waiting, or the receiver has failed its test. No series otherwise.", "receiver"),
 		stored: desc("notifications_stored",
 			"1 if the record of sent notifications is stored, 0 if the agent cannot write to state_dir. No series without receivers."),
 		tokenExpiry: desc("vault_token_expiry_timestamp_seconds",

@@ -101,12 +101,17 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	name := to.Settings.Name
 	var q queue
 	resend := newRefresh(to, time.Now())
+	var test probe
+	test.to, _ = to.Receiver.(receiver.Prober)
 	for ctx.Err() == nil {
 		now := time.Now()
-		pending := n.pending(name)
+		pending := test.orPending(n.pending(name), now)
 		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)
 		switch {
+		case found && m.ID == probeID:
+			q = n.runProbe(ctx, name, &test, q)
+			continue
 		case found:
 			n.awaitStored(ctx, name, m.ID)
 			if ctx.Err() != nil {
@@ -122,7 +127,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 			n.refresh(ctx, &resend, pending) // resends only one batch of open incidents, so that new messages need not wait long
 			continue
 		}
-		pause(ctx, wake, resend.soonest(wait, now))
+		pause(ctx, wake, resend.soonest(test.soonest(wait, now), now))
 	}
 }
 

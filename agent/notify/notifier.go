@@ -69,7 +69,8 @@ type Notifier struct {
 	counts          map[string]map[Result]int64
 	open            map[string][]receiver.Message // messages that must be resent regularly, by receiver
 	full            map[string]bool               // receivers whose queue has overflowed
-	failures        map[string]failure            // failures to send pending messages, by receiver
+	failures        map[string]failure            // failed deliveries and probes, by receiver
+	probed          map[string]bool               // receivers that have been probed since the start
 	refreshFailures map[string]refreshFailures    // failures to resend open messages, by receiver
 }
 
@@ -104,7 +105,7 @@ func New(options Options, to []To) (*Notifier, error) {
 	n := &Notifier{
 		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{},
 		open: map[string][]receiver.Message{}, full: map[string]bool{}, refreshFailures: map[string]refreshFailures{},
-		failures: map[string]failure{}, down: Outages{}, store: newStore(),
+		failures: map[string]failure{}, probed: map[string]bool{}, down: Outages{}, store: newStore(),
 	}
 	state, warning, mustRename := load(options.Disk)
 	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}

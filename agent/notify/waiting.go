@@ -4,13 +4,14 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 // Waiting describes the pending messages of one receiver.
 type Waiting struct {
 	Receiver string
 	Count    int       // pending messages, plus open incidents that could not be resent
-	Since    time.Time // time of the oldest message or failure, or zero if Count is 0
+	Since    time.Time // time of the oldest message or failure, which may be that of a probe; otherwise zero
 }
 
 // failure describes the failed deliveries to a receiver since it last worked. It is zero if there are none.
@@ -49,6 +50,9 @@ func (n *Notifier) Waiting() []Waiting {
 func (n *Notifier) backlog(name string) Waiting {
 	pending, failures := n.state.Receivers[name].Pending, n.refreshFailures[name]
 	backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
+	if backlog.Count == 0 {
+		backlog.Since = n.failures[name].since
+	}
 	for _, m := range pending {
 		if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
 			backlog.Since = m.Time
@@ -69,7 +73,10 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 		if resent := n.refreshFailures[name]; resent.count > 0 && (f.since.IsZero() || resent.since.Before(f.since)) {
 			f = resent.failure
 		}
-		state.Receivers = append(state.Receivers, estate.Receiver{Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault})
+		_, probes := to.Receiver.(receiver.Prober)
+		state.Receivers = append(state.Receivers, estate.Receiver{
+			Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault, Untested: probes && !n.probed[name],
+		})
 	}
 	snapshot.Notifications = &state
 	return snapshot

@@ -69,11 +69,34 @@ func (e *email) Send(ctx context.Context, m Message) error {
 	return nil
 }
 
-func (e *email) send(ctx context.Context, m Message) error {
+// Probe implements Prober. It goes through a delivery as far as the sender's address.
+func (e *email) Probe(ctx context.Context) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if _, _, err := e.deliver(ctx, envelope{from: e.from.Address}); err != nil {
+		return fmt.Errorf("test the receiver %s: %w", e.cfg.Name, err)
+	}
+	return nil
+}
+
+// deliver is like smtpServer.deliver, with the receiver's password. It returns a *Refused if the server refused a step.
+func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refused []*replyError, err error) {
 	password, err := e.password()
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
+	reached, refused, err = e.server.deliver(ctx, password, m)
+	if reply, is := errors.AsType[*replyError](err); is {
+		if reply.step == stepLogin && reply.permanent() {
+			e.refusedPassword = password
+			e.refusedAt = time.Now()
+		}
+		return nil, nil, reply.refusal()
+	}
+	return reached, refused, err
+}
+
+func (e *email) send(ctx context.Context, m Message) error {
 	// A message that a newer one has replaced is never retried, so nothing else would delete its record.
 	maps.DeleteFunc(e.unfinished, func(id string, p progress) bool { return id != m.ID && time.Since(p.since) > account.Day })
 	done := e.unfinished[m.ID]
@@ -83,13 +106,7 @@ func (e *email) send(ctx context.Context, m Message) error {
 			envelope.to = append(envelope.to, to.Address)
 		}
 	}
-	reached, refused, err := e.server.deliver(ctx, password, envelope)
-	if reply, is := errors.AsType[*replyError](err); is {
-		if reply.step == stepLogin && reply.permanent() {
-			e.refusedPassword, e.refusedAt = password, time.Now()
-		}
-		return reply.refusal()
-	}
+	reached, refused, err := e.deliver(ctx, envelope)
 	if err != nil {
 		return err
 	}

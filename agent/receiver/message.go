@@ -108,6 +108,12 @@ type Receiver interface {
 	Send(ctx context.Context, m Message) error
 }
 
+// Prober is a receiver that can find some of its faults without sending a message.
+type Prober interface {
+	// Probe returns the error with which Send would fail, as far as that can be known without a message.
+	Probe(ctx context.Context) error
+}
+
 // EndsFor is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss the first
 // message if it restarts or its clock is slow.
 const EndsFor = 15 * time.Minute

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -84,14 +85,21 @@ func alertKey(problem string, class AlertClass) string {
 	return dedupKey(problem)
 }
 
-// encodePagerDuty returns a "resolve" event for a Resolved message, and a "trigger" event for any other message.
-func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error) {
-	routing := key.Reveal()
-	if len(routing) > maxRoutingKey || strings.ContainsAny(routing, " \t\r\n") {
-		return payload{}, fmt.Errorf("the content of routing_key_file is not an integration key: " +
+// checkRoutingKey returns an error if key cannot be an integration key.
+func checkRoutingKey(key secret.Value) error {
+	if len(key.Reveal()) > maxRoutingKey || strings.ContainsAny(key.Reveal(), " \t\r\n") {
+		return errors.New("the content of routing_key_file is not an integration key: " +
 			"write only the 32 characters from the integration's page into it")
 	}
-	out := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: alert}
+	return nil
+}
+
+// encodePagerDuty returns a "resolve" event for a Resolved message, and a "trigger" event for any other message.
+func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error) {
+	if err := checkRoutingKey(key); err != nil {
+		return payload{}, err
+	}
+	out := pagerDutyEvent{RoutingKey: key.Reveal(), Action: "resolve", DedupKey: alert}
 	if m.Kind != Resolved {
 		out.Action = "trigger"
 		out.Client = "oracle-financials-agent"

@@ -1,17 +1,23 @@
 package receiver
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// Ping sends a GET to the secret address in urlFile, under the rules for receivers, and returns nil if the answer is 2xx. Its error
-// quotes neither the address nor the answer's body.
+// ErrWebPage means that a page has answered the heartbeat. The monitor may have got it, but its dashboard or a web filter answers so too.
+var ErrWebPage = errors.New("a web page answered, which may be the monitor's dashboard or a web filter: " +
+	"check that the monitor shows the calls, and that the file has its push address")
+
+// Ping sends a GET to the secret address in urlFile, under the rules for receivers, and returns nil if the monitor has accepted it. Its
+// error quotes neither the address nor the answer's body.
 func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	address, err := config.ReadURL(urlFile)
 	if err != nil {
@@ -29,7 +35,19 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	if err != nil {
 		return err
 	}
-	_ = response.Body.Close()
+	defer func() { _ = response.Body.Close() }()
 	advice := fmt.Sprintf("check the address in %s, and that its monitor exists, is not paused and accepts GET", urlFile)
-	return responseError(response.StatusCode, nil, "", advice, time.Time{})
+	if err := responseError(response.StatusCode, nil, "", advice, time.Time{}); err != nil {
+		return err
+	}
+	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
+	switch {
+	case bytes.HasPrefix(answer, []byte("OK (not found)")): // hosted Healthchecks answers so, with 200
+		return fmt.Errorf("it knows no monitor with this address: %s", advice)
+	case bytes.HasPrefix(answer, []byte("OK (rate limited)")):
+		return errors.New("it ignored the call because of its rate limit: give each agent a monitor of its own")
+	case isWebPage(answer):
+		return ErrWebPage
+	}
+	return nil
 }

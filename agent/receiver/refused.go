@@ -1,8 +1,11 @@
 package receiver
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -49,6 +52,24 @@ func responseError(status int, header http.Header, message, advice string, now t
 		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", text)}
 	}
 	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
+}
+
+// markup matches a text that begins with a tag, or has one of those that nearly every HTML page has.
+var markup = regexp.MustCompile(`(?i)^\s*<|</?(html|head|title|body)\b`)
+
+// isWebPage reports whether the start of a response's body is HTML. The content type does not tell, because Slack's "ok" is text/html.
+func isWebPage(body []byte) bool {
+	body = bytes.TrimPrefix(body, []byte("\ufeff"))
+	return markup.Match(body) && !json.Valid(body)
+}
+
+// webPageError returns the error for a page that has answered in place of the receiver, as that of a web filter does.
+func webPageError(status int, header http.Header, now time.Time) error {
+	if status == http.StatusProxyAuthRequired {
+		return responseError(status, header, "", "", now)
+	}
+	return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("a web page answered in its place (%d), and the agent tries again by itself: "+
+		"check its address, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass", status)}
 }
 
 // isTransient reports whether a retry of the same message may succeed.

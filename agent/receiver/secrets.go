@@ -8,6 +8,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
+// secrets reads the receiver's URL, and its key if it has one.
+func (s *sender) secrets() (address, key secret.Value, err error) {
+	address, err = s.address()
+	if err == nil && s.format.keyFile != "" {
+		key, err = config.ReadSecret(s.format.keyFile)
+	}
+	return address, key, err
+}
+
 // address returns the receiver's URL. It is a secret, because many webhook URLs contain credentials.
 func (s *sender) address() (secret.Value, error) {
 	given := secret.New(s.cfg.URL)

@@ -26,13 +26,15 @@ type format struct {
 	keyFile string // optional file with the secret for the encode function
 	advice  string // what the operator should do after a permanent refusal
 	encode  func(m Message, key secret.Value, now time.Time) (payload, error)
+
+	checkKey func(secret.Value) error // returns the error with which the content of keyFile would be refused
 }
 
 func formatOf(cfg config.Receiver) (format, error) {
 	switch cfg.Type {
 	case config.ReceiverWebhook:
 		return format{
-			keyFile: cfg.SecretFile, encode: encodeWebhook,
+			keyFile: cfg.SecretFile, checkKey: CheckSigningSecrets, encode: encodeWebhook,
 			advice: "check its address, and check that it verifies signatures with the secret in secret_file",
 		}, nil
 	case config.ReceiverSlack:
@@ -41,8 +43,8 @@ func formatOf(cfg config.Receiver) (format, error) {
 		return format{encode: encodeTeams, advice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
 	case config.ReceiverPagerDuty:
 		return format{
-			keyFile: cfg.RoutingKeyFile,
-			advice:  "check that routing_key_file has the integration key of an Events API v2 integration",
+			keyFile: cfg.RoutingKeyFile, checkKey: checkRoutingKey,
+			advice: "check that routing_key_file has the integration key of an Events API v2 integration",
 		}, nil
 	case config.ReceiverAlertmanager:
 		return format{
@@ -99,21 +101,27 @@ func (s *sender) sendWith(ctx context.Context, m Message, encode func(Message, s
 }
 
 func (s *sender) send(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
-	address, err := s.address()
+	address, key, err := s.secrets()
 	if err != nil {
 		return err
-	}
-	var key secret.Value
-	if s.format.keyFile != "" {
-		if key, err = config.ReadSecret(s.format.keyFile); err != nil {
-			return err
-		}
 	}
 	p, err := encode(m.sanitized(), key, time.Now())
 	if err != nil {
 		return err
 	}
 	return s.post(ctx, address, key, p)
+}
+
+// Probe implements Prober. It checks only the files with the address and the key, because any request would be a message.
+func (s *sender) Probe(context.Context) error {
+	_, key, err := s.secrets()
+	if err == nil && s.format.checkKey != nil {
+		err = s.format.checkKey(key)
+	}
+	if err != nil {
+		return fmt.Errorf("test the receiver %s: %w", s.cfg.Name, err)
+	}
+	return nil
 }
 
 // maxResponseBytes limits how much of a response is read. Only the start of an error message is needed.
@@ -142,6 +150,10 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 	}
 	defer func() { _ = response.Body.Close() }()
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
+	// The other types never answer with a page, but a webhook can be any program.
+	if s.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
+		return webPageError(response.StatusCode, response.Header, time.Now())
+	}
 	message := ""
 	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
 		message = quotable(string(answer), s.secretParts(address, key))

@@ -171,3 +171,39 @@ func TestFakeInjectsEachFault(t *testing.T) {
 		}
 	}
 }
+
+func TestWebPageIsNoDelivery(t *testing.T) {
+	t.Parallel()
+	const page = "<!DOCTYPE html><html><title>Web filter</title>This site is blocked.</html>"
+	for _, row := range []struct {
+		status            int
+		contentType, body string
+		want, webhook     outcome
+	}{
+		{200, "text/html", "ok", delivered, delivered},
+		{202, "application/json", `{"message":"<html>"}`, delivered, delivered},
+		{200, "text/html", page, retried, delivered},
+		{200, "text/plain", "\ufeff\r\n<meta http-equiv=refresh content=0>", retried, delivered},
+		{200, "text/html", "Blocked. </BODY>", retried, delivered},
+		{403, "text/html", page, retried, refused},
+		{302, "text/html", page, retried, refused},
+		{407, "text/html", page, refused, refused},
+		{403, "text/html", "invalid_token", refused, refused},
+	} {
+		for _, kind := range httpTypes() {
+			err := withHandler(t, kind, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				w.Header().Set("Content-Type", row.contentType)
+				w.Header().Set("Location", "https://filter.example")
+				w.WriteHeader(row.status)
+				_, _ = io.WriteString(w, row.body)
+			})).Send(t.Context(), locked())
+			want := row.want
+			if kind == config.ReceiverWebhook {
+				want = row.webhook
+			}
+			if got := outcomeOf(err); got != want || (want == retried && !strings.Contains(err.Error(), "HTTPS_PROXY")) {
+				t.Errorf("%s, %d %q: %s (%v), want %s", kind, row.status, row.body, got, err, want)
+			}
+		}
+	}
+}

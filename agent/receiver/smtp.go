@@ -57,6 +57,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 
 // deliver sends one message. It returns the recipients for whom the server took the message, and its replies to the others. After an
 // error both are empty. The error is a *replyError if the server refused a step.
+// Without recipients, it ends the dialogue after the sender's address.
 func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelope) (reached []string, refused []*replyError, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -1722,7 +1722,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Notifications to the receiver old are not delivered"
-              description: "The receiver old has not accepted a notification that has been waiting for 2h 0m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
+              description: "The receiver old has not accepted a notification, or has failed the agent's test, for 2h 0m 0s. The agent tries again. Start with: journalctl -u oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 25m
         alertname: OracleFinancialsNotificationsFailing
@@ -1736,7 +1736,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
-              description: "The receiver pager has not accepted a notification that has been waiting for 16m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
+              description: "The receiver pager has not accepted a notification, or has failed the agent's test, for 16m 0s. The agent tries again. Start with: journalctl -u oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 70m
         alertname: OracleFinancialsNotificationsFailing
@@ -1747,7 +1747,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
-              description: "The receiver pager has not accepted a notification that has been waiting for 1h 0m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
+              description: "The receiver pager has not accepted a notification, or has failed the agent's test, for 1h 0m 0s. The agent tries again. Start with: journalctl -u oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 199m
         alertname: OracleFinancialsNotificationsFailing
@@ -1758,7 +1758,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "Notifications to the receiver pager are not delivered"
-              description: "The receiver pager has not accepted a notification that has been waiting for 3h 9m 0s. The agent keeps it and tries again. Start with: journalctl -u oracle-financials-agent"
+              description: "The receiver pager has not accepted a notification, or has failed the agent's test, for 3h 9m 0s. The agent tries again. Start with: journalctl -u oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
       - eval_time: 205m
         alertname: OracleFinancialsNotificationsFailing

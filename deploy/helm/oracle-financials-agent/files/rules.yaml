@@ -893,8 +893,8 @@ groups:
         annotations:
           summary: "Notifications to the receiver {{ $labels.receiver }} are not delivered"
           description: >-
-            The receiver {{ $labels.receiver }} has not accepted a notification that has been waiting for
-            {{ $value | humanizeDuration }}. The agent keeps it and tries again.
+            The receiver {{ $labels.receiver }} has not accepted a notification, or has failed the agent's test, for
+            {{ $value | humanizeDuration }}. The agent tries again.
             Start with: journalctl -u oracle-financials-agent
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#a-receiver-does-not-accept-notifications
 

@@ -1,0 +1,67 @@
+package notify
+
+import (
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// A healthy installation sends nothing, so a broken receiver would show only with the first incident. Each receiver is therefore probed
+// at the start and once a day. The probe takes the place of a message in the queue, so that its failure is retried like a delivery.
+
+// probeID is the ID and the key of the message that stands for a probe.
+const probeID = "probe"
+
+// probe is the schedule of one receiver's probes.
+type probe struct {
+	to receiver.Prober // nil if the receiver has no probe
+	at time.Time       // when the next probe is due; zero for the first
+}
+
+// orPending returns the pending messages or, if there are none and a probe is due, the message that stands for it.
+func (p probe) orPending(pending []receiver.Message, now time.Time) []receiver.Message {
+	if p.to == nil || len(pending) > 0 || now.Before(p.at) {
+		return pending
+	}
+	return []receiver.Message{{ID: probeID, Key: probeID}}
+}
+
+// soonest returns wait or the time until the next probe, whichever is shorter. A wait of zero counts as infinite.
+func (p probe) soonest(wait time.Duration, now time.Time) time.Duration {
+	if until := p.at.Sub(now); until > 0 && (wait == 0 || until < wait) {
+		return until
+	}
+	return wait
+}
+
+// runProbe probes the named receiver and records the result. It returns the updated queue.
+func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue) queue {
+	limited, cancel := context.WithTimeout(ctx, sendTimeout)
+	defer cancel()
+	err := p.to.Probe(limited)
+	if ctx.Err() != nil {
+		return q
+	}
+	now := time.Now()
+	q, shouldLog := q.after(probeID, err, now, randomFraction())
+	log := n.options.Log.With("receiver", name)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.probed[name] = true
+	if err != nil {
+		n.count(name, Failed, 1)
+		n.failures[name] = n.failures[name].after(err, now)
+		if shouldLog {
+			log.Warn("a notification would not be delivered, the agent tests the receiver again", "error", err)
+		}
+		return q
+	}
+	p.at = now.Add(account.Day)
+	if !n.failures[name].since.IsZero() { // the fault of a message that missed some recipients stays
+		delete(n.failures, name)
+		log.Info("the receiver has passed its test")
+	}
+	return q
+}
