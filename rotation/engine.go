@@ -110,7 +110,7 @@ type services struct {
 	tokens      *tokens.Manager
 }
 
-// Start starts the scheduler if this node may write to storage. Vault calls Start again after restarting a crashed plugin. Start
+// Start starts the scheduler if this node may write to storage. Further calls have no effect. Start
 // must not wait for storage or the network, because it blocks Vault's unsealing.
 func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) error {
 	if !e.vault.WriteSafeReplicationState() {

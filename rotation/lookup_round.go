@@ -31,12 +31,19 @@ type round struct {
 
 	mu         sync.Mutex
 	logins     map[string]chan struct{} // by directory, for those that have used their one login; closed when it has ended
-	unanswered []string
+	unanswered []string                 // the integrations for which the domain did not answer
+	results    map[string]pollResult    // by directory: an answer if it gave any, and otherwise its last failure
 }
 
-// round looks up the accounts of the named integrations, and returns the names for which the domain did not answer.
-func (w *domainWatch) round(ctx context.Context, names []string, started time.Time) (unanswered []string) {
-	r := &round{domainWatch: w, started: started, logins: map[string]chan struct{}{}}
+// A pollResult is the result of a round's lookup in a directory.
+type pollResult struct {
+	directory account.Directory
+	look      oracle.LookUp
+}
+
+// round looks up the accounts of the named integrations, and returns the finished round.
+func (w *domainWatch) round(ctx context.Context, names []string, started time.Time) *round {
+	r := &round{domainWatch: w, started: started, logins: map[string]chan struct{}{}, results: map[string]pollResult{}}
 	var group errgroup.Group
 	group.SetLimit(maxLookups)
 	for _, name := range names {
@@ -51,7 +58,26 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 		})
 	}
 	_ = group.Wait() // always nil
-	return r.unanswered
+	return r
+}
+
+// noteResult records the result of a lookup, unless no request was made.
+func (r *round) noteResult(d account.Directory, look oracle.LookUp) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if look.Answer.Outcome != "" && !r.results[d.Name].look.Answered() {
+		r.results[d.Name] = pollResult{d, look}
+	}
+}
+
+// saveHealthAfter stores the health of each directory that answered no lookup of the previous round. So a directory is in trouble once
+// it has failed two rounds in a row, and a short outage of the domain alerts nobody.
+func (r *round) saveHealthAfter(ctx context.Context, previous *round) {
+	for name, result := range r.results {
+		if before, asked := previous.results[name]; asked && !before.look.Answered() && ctx.Err() == nil {
+			r.engine.directories.saveHealth(ctx, result.directory, result.look)
+		}
+	}
 }
 
 // lookUpAccounts looks up an integration's accounts, and makes a check due if one has changed. It reports whether it is done.
@@ -60,7 +86,9 @@ func (r *round) lookUpAccounts(ctx context.Context, name string) (done bool) {
 	since := cmp.Or(r.started, time.Now())
 	accounts := r.accountsOf(name, since)
 	for _, before := range accounts {
+		directory, _ := r.engine.cache.Directory(before.Integration.Directory)
 		look := r.pacedLookUp(ctx, before.Integration)
+		r.noteResult(directory.Entry.ToAccount(before.Integration.Directory), look)
 		if !look.Answered() {
 			done = false
 			continue
@@ -194,7 +222,7 @@ func singleRequest(target oracle.Directory) oracle.Directory {
 }
 
 // notePoll stores what a round's lookup shows about the directory: that its login was refused, or that it answers again. Other failures
-// are left to the checks, so that a short outage of the domain alerts nobody. A missing right may be one that a lookup does not need.
+// are left to saveHealthAfter. A missing right may be one that a lookup does not need.
 func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, i account.Integration, look oracle.LookUp) {
 	c.store.NoteLookup(ctx, i, look.Status)
 	known, _ := c.store.Cache().Directory(d.Name)

@@ -92,14 +92,17 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	var retries sync.WaitGroup
 	defer retries.Wait()
 	started := time.Now()
-	unanswered := w.round(ctx, first, started)
+	last := w.round(ctx, first, started)
+	unanswered := last.unanswered
 	retries.Go(func() {
 		for delay := firstLookupRetry; len(unanswered) > 0 && jobs.Sleep(ctx, delay); delay = min(2*delay, maxLookupRetry) {
-			unanswered = w.round(ctx, unanswered, started)
+			unanswered = w.round(ctx, unanswered, started).unanswered
 		}
 	})
 	for w.awaitRound(ctx, time.Now()) {
-		w.round(ctx, w.integrations(), time.Time{})
+		next := w.round(ctx, w.integrations(), time.Time{})
+		next.saveHealthAfter(ctx, last)
+		last = next
 	}
 }
 

@@ -306,11 +306,44 @@ func TestLostAnswersDoNotHoldDirectory(t *testing.T) {
 		if clientLogins(m) != 6 {
 			t.Errorf("%d logins of the client in 6 rounds", clientLogins(m))
 		}
-		mounttest.AssertFields(t, "during the outage", m.Read("directories/idm"), fields{"state": "ok"})
+		mounttest.AssertFields(t, "during the outage", m.Read("directories/idm"), fields{"state": "unreachable"})
 		m.Sim.Pod().ClearFaults()
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		m.Advance(round)
 		wantStatus(m, "after the outage", fields{"state": "locked"})
+	})
+}
+
+func TestTwoFailedRoundsShowInTheDirectory(t *testing.T) {
+	t.Parallel()
+	for status, state := range map[int]string{http.StatusServiceUnavailable: "unreachable", http.StatusForbidden: "forbidden"} {
+		withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			for i, step := range []struct {
+				down  bool
+				state string
+			}{{true, "ok"}, {false, "ok"}, {true, "ok"}, {true, state}, {true, state}, {false, "ok"}} {
+				m.Sim.Pod().ClearFaults()
+				if step.down {
+					mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, Domain: true}))
+				}
+				m.Advance(round)
+				mounttest.AssertFields(t, fmt.Sprintf("%d, round %d", status, i+1), m.Read("directories/idm"), fields{"state": step.state})
+			}
+		})
+	}
+}
+
+func TestOneFailingUserIsNoTroubleOfTheDirectory(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addUsers(m, 1)
+		for range 3 {
+			m.Advance(4 * time.Minute)
+			m.Sim.Pod().ClearFaults()
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500, Domain: true, Skip: 1}))
+			m.Advance(time.Minute + time.Second)
+		}
+		mounttest.AssertFields(t, "after three rounds", m.Read("directories/idm"), fields{"state": "ok"})
 	})
 }
 
