@@ -89,7 +89,7 @@ func TestUnitsHaveRequiredSettings(t *testing.T) {
 			"Service.Type":                  "notify",
 			"Service.ExecStart":             "/usr/local/bin/oracle-financials-agent run --config /etc/oracle-financials-agent/agent.yaml",
 			"Service.ExecReload":            "/bin/kill -HUP $MAINPID",
-			"Service.Restart":               "on-failure",
+			"Service.Restart":               "always",
 			"Service.WatchdogSec":           "2min",
 			"Service.StateDirectory":        "oracle-financials-agent",
 			"Unit.StartLimitIntervalSec":    "0", // never stop restarting
@@ -107,7 +107,7 @@ func TestUnitsHaveRequiredSettings(t *testing.T) {
 		},
 		"oracle-financials-sweep.service": {
 			"Service.Type":              "oneshot",
-			"Service.ExecStart":         "/usr/local/bin/oracle-financials-agent sweep --config /etc/oracle-financials-agent/sweep.yaml",
+			"Service.ExecStart":         "/usr/local/bin/oracle-financials-agent sweep --fail-before-expiry --config /etc/oracle-financials-agent/sweep.yaml",
 			"Service.SuccessExitStatus": "1", // a warning does not fail the unit; critical and unknown do
 			"Service.Restart":           "",  // the next sweep is the retry
 			"Service.StateDirectory":    "oracle-financials-sweep",

@@ -30,3 +30,25 @@ func (s Status) NeedsReminder(now time.Time) bool {
 func (s Signer) CertificateUrgent(now time.Time) bool {
 	return endsWithin(s.CertificateEnds(), UrgentDays, now) && !now.Before(*s.CertificateDue())
 }
+
+// A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
+type Reminder struct {
+	Mount   string
+	Name    string // of an integration, or signers/NAME
+	Expires time.Time
+}
+
+// CriticalReminders returns the critical reminders that are due for the mount.
+func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
+	for _, s := range m.Statuses {
+		if s.ExpiryUrgent(now) && s.NeedsReminder(now) {
+			due = append(due, Reminder{m.Path, s.Name, *s.Expiry})
+		}
+	}
+	for _, s := range m.Signers {
+		if s.CertificateUrgent(now) {
+			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateEnds()})
+		}
+	}
+	return due
+}

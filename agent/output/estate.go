@@ -30,6 +30,8 @@ type Estate struct {
 
 	Services      []estate.Service // the directories and signers in trouble
 	CountServices bool             // Services affect the exit code; otherwise they are only shown
+
+	Reminders []estate.Reminder // each makes the result critical, whatever the severity of its subject
 }
 
 // Style describes the capabilities of a terminal. The zero value suits a file.
@@ -56,6 +58,9 @@ func (e Estate) ExitCode() int { return codeOf(e.severity()) }
 // severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
 // that could not be read may be critical.
 func (e Estate) severity() account.Severity {
+	if len(e.Reminders) > 0 {
+		return account.SeverityCritical
+	}
 	worst := estate.Worst(e.Statuses)
 	if e.CountServices {
 		worst = estate.Worst(e.Statuses, e.Services...)

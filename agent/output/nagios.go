@@ -132,6 +132,9 @@ func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|"
 
 func (e Estate) headline() string {
 	var parts []string
+	if len(e.Reminders) > 0 {
+		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.Reminders), estate.UrgentDays))
+	}
 	counts := e.tally()
 	if problems := counts[account.SeverityCritical] + counts[account.SeverityWarning]; problems > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", problems, len(e.Statuses), e.urgentNames(problems)))

@@ -66,6 +66,7 @@ settings. Flags override them.`,
 
 // proxy runs one proxy until ctx ends.
 func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
+	outliveLog()
 	loaded, err := s.load()
 	if err != nil {
 		return err

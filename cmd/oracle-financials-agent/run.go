@@ -58,6 +58,7 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 
 // run runs the daemon with its notifier, HTTP server and proxies until ctx ends.
 func (s *settings) run(ctx context.Context) error {
+	outliveLog()
 	loaded, err := s.load()
 	if err != nil {
 		return err
@@ -168,6 +169,9 @@ func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context
 	running.Wait()
 	return err
 }
+
+// outliveLog keeps the process running when the program that reads its log has ended. The next line would otherwise end it by SIGPIPE.
+func outliveLog() { signal.Ignore(syscall.SIGPIPE) }
 
 // hangups returns a channel that receives each SIGHUP until ctx ends.
 func hangups(ctx context.Context) <-chan os.Signal {

@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -21,8 +22,11 @@ const (
 	reportTime = time.Minute
 )
 
+// sweepOptions holds the flags of the sweep command.
+type sweepOptions struct{ dryRun, failBeforeExpiry bool }
+
 func sweepCommand(s *settings) *cobra.Command {
-	dryRun := false
+	var options sweepOptions
 	cmd := &cobra.Command{
 		Use:   "sweep",
 		Short: "Run every check and rotation that is due, and wait until they end",
@@ -35,15 +39,20 @@ The output lists the rotations, the skipped integrations, and the checks that fo
 exit code describes all integrations after the sweep, including those that were not due. A
 directory or signer in trouble is shown, but does not change the exit code; status counts it.
 
+A sweep sends no notifications, and a coming expiry is only a warning. With --fail-before-expiry,
+the exit code is 2 whenever the daemon would send a critical reminder: in the last three days of a
+password or a signer's certificate. If a rotation is due in time, only the last day counts.
+
 The command stops waiting after 15m, or after the time in --timeout. Checks and rotations that have
 started then continue in Vault.` + statusCodeHelp,
 		Example: `  oracle-financials-agent sweep
   oracle-financials-agent sweep --dry-run
   */15 * * * *  oracle-financials-agent sweep --timeout 10m --config /etc/oracle-financials-agent/agent.yaml`,
 		Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), dryRun) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), options) },
 	}
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would run, and why")
+	cmd.Flags().BoolVar(&options.dryRun, "dry-run", false, "only show what would run, and why")
+	cmd.Flags().BoolVar(&options.failBeforeExpiry, "fail-before-expiry", false, "exit with 2 also if a password or certificate expires within three days")
 	return cmd
 }
 
@@ -57,23 +66,29 @@ same as sweep --dry-run.` + statusCodeHelp,
 		Example: `  oracle-financials-agent plan
   oracle-financials-agent plan --output json | jq '.mounts[].results[]'`,
 		Args: noArguments,
-		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), true) },
+		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), sweepOptions{dryRun: true}) },
 	}
 }
 
 // sweep runs or plans a sweep, and then reads all statuses to compute the exit code.
-func (s *settings) sweep(ctx context.Context, dryRun bool) error {
+func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 	c, bounded, cancel, err := s.connect(ctx, sweepTime)
 	if err != nil {
 		return err
 	}
 	defer cancel()
 	bar := c.progress(0)
-	swept := once.Sweep(bounded, c.engine, c.config.Mounts, dryRun, sweepProgress(bar))
+	swept := once.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
 	bar.End()
 	reading, done := context.WithTimeout(ctx, reportTime)
 	defer done()
-	answer := output.Sweep{DryRun: dryRun, Estate: c.estateOfMounts(once.Read(reading, c.engine, c.config.Mounts))}
+	mounts := once.Read(reading, c.engine, c.config.Mounts)
+	answer := output.Sweep{DryRun: options.dryRun, Estate: c.estateOfMounts(mounts)}
+	if options.failBeforeExpiry {
+		for _, mount := range mounts {
+			answer.Estate.Reminders = append(answer.Estate.Reminders, mount.CriticalReminders(answer.Estate.Now)...)
+		}
+	}
 	for _, mount := range swept {
 		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
@@ -84,6 +99,9 @@ func (s *settings) sweep(ctx context.Context, dryRun bool) error {
 		}
 	}
 	c.printFaults(answer.Estate.Faults)
+	for _, due := range answer.Estate.Reminders {
+		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, clock.Stamp(due.Expires))
+	}
 	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.Estate.ExitCode())
 }
 

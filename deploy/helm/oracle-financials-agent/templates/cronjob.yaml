@@ -32,7 +32,7 @@ spec:
           restartPolicy: Never
           containers:
             - name: agent
-              {{- include "agent.container" (dict "root" . "args" (list "sweep") "resources" .Values.cronJob.resources) | nindent 14 }}
+              {{- include "agent.container" (dict "root" . "args" (list "sweep" "--fail-before-expiry") "resources" .Values.cronJob.resources) | nindent 14 }}
           volumes:
             {{- include "agent.volumes" . | nindent 12 }}
             # A sweep needs no persistent state. This volume exists only because the configuration sets state_dir.

@@ -1,0 +1,41 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func TestDaemonOutlivesTheReaderOfItsLog(t *testing.T) {
+	t.Parallel()
+	socket, end, err := systemdSocket()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer end()
+	reader, log, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = log.Close() }()
+	_ = reader.Close()
+
+	daemon := exec.CommandContext(t.Context(), program, "run", "--listen", "none")
+	daemon.Env = []string{
+		"HOME=" + t.TempDir(), "VAULT_ADDR=unix://" + t.TempDir() + "/none", "VAULT_TOKEN=t", "NOTIFY_SOCKET=" + socket.LocalAddr().String(),
+	}
+	daemon.Stderr = log
+	if err := daemon.Start(); err != nil {
+		t.Fatal(err)
+	}
+	_ = socket.SetReadDeadline(time.Now().Add(30 * time.Second))
+	_, notReady := socket.Read(make([]byte, 64)) // it logs its start before it is ready
+	_ = daemon.Process.Signal(syscall.SIGTERM)
+	if err := daemon.Wait(); err != nil || notReady != nil {
+		t.Errorf("the daemon ended with %v; waiting for it to be ready: %v", err, notReady)
+	}
+}
