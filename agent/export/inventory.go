@@ -46,6 +46,8 @@ type User struct {
 	Invalidated  bool           `json:"password_invalidated"`
 
 	Removed time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
+
+	PasswordSource string `json:"password_set_source,omitempty"` // the source of PasswordSet
 }
 
 // An inventory computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
@@ -231,7 +233,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 		if maxAge == ownLimit || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
-		r.cover(end, maxAge)
+		r.cover(end, maxAge, t.schedule)
 		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
 }
@@ -354,6 +356,8 @@ func (u *User) describe(status, a estate.Status) {
 		u.Signer = status.Token.Signer
 	}
 	if status.Access != account.AccessToken {
-		u.PasswordSet, u.MaxAgeDays = setTime(a), a.Rules.MaxAge/int64(account.Day/time.Second)
+		u.PasswordSet = setTime(a)
+		u.PasswordSource = a.SetSource
+		u.MaxAgeDays = a.Rules.MaxAge / int64(account.Day/time.Second)
 	}
 }

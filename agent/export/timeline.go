@@ -45,6 +45,7 @@ type row struct {
 type password struct {
 	account.UserFacts           // the latest facts
 	earliest          time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
+	scheduled         bool      // a rotation schedule has applied
 	to                time.Time // the last time in the period at which it was stored; zero if none
 	replaced          time.Time // when a write replaced it; zero otherwise
 }
@@ -170,10 +171,11 @@ func (r *row) learn(facts account.UserFacts, held time.Time) {
 	r.password.UserFacts, r.lastSet = facts, facts.SetTime
 }
 
-// cover records that the password was stored with this age limit until end, which is in the period.
-func (r *row) cover(end time.Time, maxAgeSeconds int64) {
+// cover records that the password was stored with this age limit and schedule until end, which is in the period.
+func (r *row) cover(end time.Time, maxAgeSeconds int64, schedule account.RotationSchedule) {
 	p := &r.password
 	p.to = end
+	p.scheduled = p.scheduled || schedule != account.RotationSchedule{}
 	if maxAgeSeconds > 0 {
 		p.earliest = clock.Later(p.earliest, end.Add(-time.Duration(maxAgeSeconds)*time.Second))
 	}
@@ -208,15 +210,18 @@ func (p password) reason(verifiedSet time.Time) Reason {
 	// A password that never logged in and was soon replaced was mistyped. Oracle then still had the last one that it accepted.
 	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.HeldSince) <= account.CorrectionWindow &&
 		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliest))
+	limited := !p.earliest.IsZero() || p.scheduled
 	switch {
+	case p.SetTime.IsZero():
+		return NoPassword
+	case limited && p.SetSource == account.SetAssumed && !mistyped:
+		return AgeAssumed
 	case p.Retired && p.SetTime.Before(p.earliest):
 		return NotInvalidated
-	case p.Retired || p.SetTime.IsZero():
+	case p.Retired:
 		return NoPassword
-	case p.earliest.IsZero():
+	case !limited:
 		return NoLimit
-	case p.SetSource == account.SetAssumed && !mistyped:
-		return AgeAssumed
 	case !p.Withdrawn.IsZero() && p.Withdrawn.Before(p.earliest):
 		return AgeCorrected
 	case p.Unverified && !mistyped:

@@ -137,6 +137,34 @@ func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
 	})
 }
 
+func TestUndatedPasswordIsUnknownWhileALimitOrScheduleApplies(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct {
+		policy  fields
+		retired bool
+		want    export.Reason
+	}{
+		"only a schedule":   {fields{"password_max_age": 0, "rotation_period": "90d"}, false, export.AgeAssumed},
+		"no limit":          {fields{"password_max_age": 0}, false, export.NoLimit},
+		"retired":           {fields{"password_max_age": "90d"}, true, export.AgeAssumed},
+		"retired, no limit": {fields{"password_max_age": 0}, true, export.NoPassword},
+	} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Ok(patch, "policies/default", row.policy)
+			source := account.SetAssumed
+			if row.retired {
+				m.AddSigner(nil)
+				m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+				source = ""
+			}
+			m.Advance(2 * day)
+			if users := exportOf(m, time.Now().Add(-day), open).Inventory; users[0].Reason != row.want || users[0].PasswordSource != source {
+				t.Errorf("%s: got %+v", name, users)
+			}
+		})
+	}
+}
+
 func TestInventoryHasOneRowPerUser(t *testing.T) {
 	t.Parallel()
 	const first, second = mounttest.User, mounttest.StandbyUser
