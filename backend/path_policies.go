@@ -276,9 +276,27 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 		if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
 			warnings = append(warnings, inPlaceWarning(single...))
 		}
+		warnings = append(warnings, lifetimeWarnings(b.cache, req.name, p)...)
 		return p, err
 	})
 	return warnings, err
+}
+
+// lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.
+func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+	now := time.Now()
+	next.Modified = now
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
+		s, _ := cache.Snapshot(name)
+		s.Policy = next
+		if s.Standby != nil {
+			s.Standby.Policy = next
+		}
+		if warning := s.LifetimeWarning(now); warning != "" {
+			return []string{warning}
+		}
+	}
+	return nil
 }
 
 // rotationsMadeDue returns the integrations that have never been rotated, and would be rotated at once if next replaced the named policy.

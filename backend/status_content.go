@@ -248,7 +248,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
-	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning()} {
+	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning(), s.LifetimeWarning(now)} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}
