@@ -29,20 +29,20 @@ type ReconcileOptions struct {
 	Actor     string
 }
 
-// DateOf returns the best estimate of when the password that an operator chose was set.
-func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) time.Time {
+// DateOf returns the best estimate of when the password that an operator chose was set. The date is zero for the stored one.
+func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) (time.Time, DateRemark) {
 	passwords := c.Side(o.Side)
-	// Nothing shows that Oracle ever had a password that an operator stored and that never logged in, so the previous one keeps its age.
-	undoesWrite := password.Equal(passwords.Previous) && !passwords.LoggedIn && !passwords.Own
-	if (o.Statement == UsePrevious || undoesWrite) && !passwords.PreviousSet.IsZero() {
-		return passwords.PreviousSet
+	request := passwords.DateRequestFor(password)
+	if o.Statement == UsePrevious {
+		request.Known = passwords.PreviousSet
 	}
 	for _, candidate := range passwords.Candidates {
-		if candidate.Password.Equal(password) {
-			return clock.Earlier(candidate.Deadline, now)
+		if candidate.Password.Equal(password) && request.Known.IsZero() {
+			request.Known = clock.Earlier(candidate.Deadline, now)
 		}
 	}
-	return now
+	date, remark := request.Date(now)
+	return date.Set, remark
 }
 
 // PasswordFor returns the password that a statement refers to, or zero if there is none.

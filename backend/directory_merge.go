@@ -33,31 +33,29 @@ func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields,
 	_, secretField := store.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
 	m.Changed = !found || moved || m.Entry.Secret != old.Secret
-	if err := mergeDirectoryAge(&m, old, f, now); err != nil {
+	remark, err := mergeDirectoryAge(&m, old, f, now)
+	if err != nil {
 		return rotation.DirectoryChange{}, err
 	}
+	m.Warnings = append(m.Warnings, dateWarnings(remark, "directories/"+name)...)
 	m.Verification = m.Changed || f.has(secretField)
 	if err := carryDirectoryPasswords(name, &m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
+	m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, remark, f)
 	return m, nil
 }
 
-// mergeDirectoryAge updates password_set_time of a directory of type fusion. It ignores a time in the request that equals the stored time,
-// because the client has then only written back what it read.
-func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
-	stated := get(f, "password_set_time", time.Time{})
-	m.Entry.PasswordSetTime = old.PasswordSet()
-	switch {
-	case m.Entry.Kind != oracle.FusionDirectory:
-	case stated.After(now.Add(clockSkew)):
-		return errSetInFuture
-	case !stated.IsZero() && !stated.Equal(old.PasswordSet().Truncate(time.Second)):
-		m.Entry.PasswordSetTime = stated
-	case m.Entry.Secret != old.Secret:
-		m.Entry.PasswordSetTime = now
+// mergeDirectoryAge updates password_set_time of a directory of type fusion, and returns the remark about it.
+func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) (account.DateRemark, error) {
+	if m.Entry.Kind != oracle.FusionDirectory {
+		return account.NoRemark, nil
 	}
-	return nil
+	otherUser := account.IDOf(m.Entry.User, "") != account.IDOf(old.User, "")
+	request, err := withStatedDate(dateRequest(old.Passwords(), m.Entry.Secret, otherUser), f, now)
+	date, remark := request.Date(now)
+	m.Entry.PasswordSetTime = date.Set
+	return remark, err
 }
 
 // carryDirectoryPasswords carries the directory's earlier passwords over to the new entry. While a rotation is unfinished, it refuses
@@ -77,6 +75,7 @@ func carryDirectoryPasswords(name string, m *rotation.DirectoryChange, old store
 	m.Entry.LoggedIn = carried.LoggedIn
 	m.Entry.KnownUser = carried.KnownUser
 	m.Entry.Previous = carried.Previous
+	m.Entry.PreviousSet = carried.PreviousSet
 	m.Entry.Candidates = carried.Candidates
 	m.Entry.Own = carried.Own
 	m.Entry.Rotation.Revision++

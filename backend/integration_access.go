@@ -29,7 +29,9 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 		m.Entry.SelfManaged = false
 	}
 	if m.Entry.NoPassword {
-		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource, m.AgeAssumed = time.Time{}, "", false
+		m.Entry.PasswordSetTime = time.Time{}
+		m.Entry.PasswordSetSource = ""
+		m.Date = account.NoRemark
 	}
 	return mergeProxy(m, old, f)
 }

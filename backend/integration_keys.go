@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -109,9 +110,12 @@ func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f f
 			}
 		}
 		m.NewStandby = old.Standby == nil || password != old.Standby.Password || standby.Username != old.Standby.Username
-		if m.NewStandby {
-			standby.PasswordSetTime, standby.PasswordSetSource = now, store.SetAssumed
-		}
+		before := cmp.Or(old.Standby, &store.PasswordsEntry{})
+		other := account.IDOf(before.Username, old.ServerURL) != account.IDOf(standby.Username, m.Entry.ServerURL)
+		var date account.PasswordDate
+		date, m.StandbyDate = dateRequest(*before, password, other).Date(now)
+		standby.PasswordSetTime = date.Set
+		standby.PasswordSetSource = date.Source
 		standby.Password = password
 	}
 	m.Entry.Standby = &standby

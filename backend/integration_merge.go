@@ -27,8 +27,6 @@ const (
 	maxPauseReason = 200
 	maxOwner       = 200
 	maxDescription = 1000
-	// clockSkew is how far password_set_time may be in the future, to allow for differences between clocks.
-	clockSkew = 5 * time.Minute
 )
 
 // selfManagedWarning describes the risk of self_managed, which an operator must accept by sending accept_broad_privilege.
@@ -63,7 +61,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	if err := mergePause(&m, f, now); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	if err := mergePasswordTime(&m, old, found, f, now); err != nil {
+	if err := mergePasswordTime(&m, old, f, now); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	if err := mergeStandby(&m, old, f, now); err != nil {
@@ -90,6 +88,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	}
 	if !m.Entry.NoPassword {
 		carryPasswords(&m, old, now)
+		m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, m.Date, f)
 	}
 	err := mergeFormerUsers(name, &m, old, f, now)
 	return m, err
@@ -240,23 +239,14 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	return nil
 }
 
-var errSetInFuture = usererror.BadRequest("password_set_time is in the future: send the time at which the password was set in Oracle")
-
-func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields, now time.Time) error {
-	value, sent := f["password_set_time"]
-	stated, _ := value.(time.Time)
-	another := m.NewPassword || m.Entry.Username != old.Username || m.Entry.ServerURL != old.ServerURL
-	echoed := found && sent && stated.Equal(old.PasswordSetTime.Truncate(time.Second)) // the client wrote back the time that it read
-	switch {
-	case echoed && !another:
-	case sent && !stated.IsZero() && !echoed:
-		if stated.After(now.Add(clockSkew)) {
-			return errSetInFuture
-		}
-		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, store.SetByOperator
-	case sent || another: // the time was cleared, or the login changed without a new time: assume that the password was set now
-		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = now, store.SetAssumed
-		m.AgeAssumed = true
+func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+	request, err := withStatedDate(dateRequest(old.PasswordsEntry, m.Entry.Password, m.Entry.Account() != old.Account()), f, now)
+	if err != nil {
+		return err
 	}
+	var date account.PasswordDate
+	date, m.Date = request.Date(now)
+	m.Entry.PasswordSetTime = date.Set
+	m.Entry.PasswordSetSource = date.Source
 	return nil
 }

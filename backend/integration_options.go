@@ -16,11 +16,21 @@ func hidePasswords(old store.IntegrationEntry, f fields) store.IntegrationEntry 
 	old = old.Clone()
 	if f["password"] != nil && !old.NoPassword {
 		old.Password = rand.Text()
+		old.Previous = hidden(old.Previous)
 	}
 	if f["standby_password"] != nil && old.Standby != nil {
 		old.Standby.Password = rand.Text()
+		old.Standby.Previous = hidden(old.Standby.Previous)
 	}
 	return old
+}
+
+// hidden returns a random value in place of a password that is not empty.
+func hidden(password string) string {
+	if password == "" {
+		return ""
+	}
+	return rand.Text()
 }
 
 // standbyRefused reports whether the integration is a pair whose standby password Oracle refuses.

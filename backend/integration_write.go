@@ -97,9 +97,9 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		m.Warnings = append(m.Warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
 		m.Warnings = append(m.Warnings, stillLogsIn(req.name, m.Entry))
 	}
-	if _, byDirectory := snapshot.PasswordSet(); m.AgeAssumed && !byDirectory {
-		m.Warnings = append(m.Warnings, "password_set_time was not sent, so the password's age is counted from now: "+
-			"if the password is older, run `vault patch MOUNT/integrations/"+req.name+" password_set_time=YYYY-MM-DD`")
+	m.Warnings = append(m.Warnings, accountDateWarnings(m.Date, snapshot)...)
+	if snapshot.Standby != nil {
+		m.Warnings = append(m.Warnings, accountDateWarnings(m.StandbyDate, *snapshot.Standby)...)
 	}
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
@@ -108,7 +108,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 				"replace it as `vault read MOUNT/status/"+req.name+"` says, or correct password_set_time or the policy's password_max_age")
 		}
 	}
-	if req.fields["password"] != nil && !m.NewPassword && !req.fields.has("password_set_time") {
+	if req.fields["password"] != nil && !m.NewPassword && m.Date == account.NoRemark && get(req.fields, "password_set_time", time.Time{}).IsZero() {
 		m.Warnings = append(m.Warnings, samePasswordWarnings(snapshot, now)...)
 	}
 	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Refusal().Refused {
@@ -126,11 +126,8 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if err := snapshot.Integration.NotOwnPod; err != nil {
 		m.Warnings = append(m.Warnings, err.Error())
 	}
-	if warning := snapshot.PolicyWarning(); warning != "" {
-		m.Warnings = append(m.Warnings, warning)
-	}
-	for _, warning := range snapshot.ConfigurationWarnings(now) {
-		if !slices.Contains(m.Warnings, warning) {
+	for _, warning := range append([]string{snapshot.PolicyWarning(), snapshot.LifetimeWarning(now)}, snapshot.ConfigurationWarnings(now)...) {
+		if warning != "" && !slices.Contains(m.Warnings, warning) {
 			m.Warnings = append(m.Warnings, warning)
 		}
 	}

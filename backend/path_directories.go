@@ -35,8 +35,9 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"policy": textField("Name of the policy for the directory's own password. " +
 			"Without one, the ages of the default policy apply, but not its schedule."),
 		"password_set_time": {
-			Type:        framework.TypeTime,
-			Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write).",
+			Type: framework.TypeTime,
+			Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write). " +
+				"The rules are those of an integration's password_set_time.",
 		},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},

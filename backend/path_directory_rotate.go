@@ -132,10 +132,15 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		}
 	}
 	options.Side, options.Actor = account.SideCurrent, req.actor
-	if err := b.applyStatement(ctx, owner, options, known.Entry.URL); err != nil {
+	remark, err := b.applyStatement(ctx, owner, options, known.Entry.URL)
+	if err != nil {
 		return nil, err
 	}
-	return b.directoryRead(ctx, req)
+	answer, err := b.directoryRead(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return withWarnings(answer, dateWarnings(remark, "directories/"+req.name)), nil
 }
 
 // releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The

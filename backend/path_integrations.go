@@ -38,7 +38,8 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"password_set_time": {
 			Type: framework.TypeTime,
 			Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
-				"The engine calculates the expiry from it.",
+				"The engine calculates the expiry from it. It ignores, with a warning, a date that belongs to an earlier password. " +
+				"An empty value keeps the date of an unchanged password, and null resets it.",
 		},
 		"ca_cert": textField("PEM certificates to trust for this pod in addition to the system's."),
 		"paused_until": {

@@ -118,7 +118,7 @@ func TestWriteWarnings(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().RemoveModule("FA"))
 	answer := m.Write(map[string]any{"modules": "fixed assets, General Ledger,accounts payable"})
 	warnings := strings.Join(answer.Warnings, "\n")
-	for _, part := range []string{"no REST resource for FA", "AP returned no row", "password_set_time was not sent"} {
+	for _, part := range []string{"no REST resource for FA", "AP returned no row", "the audit needs that date"} {
 		if !strings.Contains(warnings, part) {
 			t.Errorf("no warning of %q in %q", part, warnings)
 		}

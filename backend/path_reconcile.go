@@ -134,16 +134,23 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 	options.Side, options.Actor = side, req.actor
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	if err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
+	remark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
+	if err != nil {
 		return nil, err
 	}
 	answer, err := b.statusOf(req)
+	if err != nil {
+		return nil, err
+	}
 	after, _ := b.cache.Snapshot(req.name)
 	same := side == account.SideCurrent && after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
-	if err == nil && same && options.Statement == account.Adopt {
+	if same && options.Statement == account.Adopt {
 		answer = withWarnings(answer, samePasswordWarnings(after, time.Now()))
 	}
-	return answer, err
+	if side == account.SideStandby && after.Standby != nil {
+		after = *after.Standby
+	}
+	return withWarnings(answer, accountDateWarnings(remark, after)), nil
 }
 
 // planRelease is the dry run of action=release.
@@ -198,10 +205,15 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
-// applyStatement logs in with the password that the operator named and stores it if Oracle accepts it. Otherwise it returns an
-// error that explains why nothing changed.
-func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
+// applyStatement logs in with the password that the operator named. If Oracle accepts it, it is stored, and the result is the remark
+// about its date. Otherwise the error explains why nothing changed.
+func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) (account.DateRemark, error) {
 	result, err := b.engine.Reconcile(ctx, owner, o)
+	return result.Date, statementError(result, err, owner, o, serverURL)
+}
+
+// statementError returns the error for a result of Reconcile, or nil if the password was stored.
+func statementError(result rotation.Reconciled, err error, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
 		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: "+

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"context"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -19,6 +20,7 @@ type Reconciled struct {
 	Writable bool
 	Decision account.Decision
 	Findings oracle.Findings
+	Date     account.DateRemark // about the date of the password that was stored
 }
 
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
@@ -48,7 +50,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		if err != nil || !verified.Accepted() {
 			return Outcome{}, err
 		}
-		return Outcome{}, r.saveReconciled(ctx, cred, o, password, &verified)
+		result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
+		return Outcome{}, err
 	})
 	if outcome.Denial != account.Allowed { // the wait for the account's lock timed out
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
@@ -59,7 +62,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 // saveReconciled stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.
 func (r *Rotator) saveReconciled(
 	ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification,
-) error {
+) (remark account.DateRemark, err error) {
 	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
 	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
 	newOne := password.Equal(cred.Progress.Password) || cred.Progress.Served && password.Equal(cred.Rotating().Stored)
@@ -70,8 +73,10 @@ func (r *Rotator) saveReconciled(
 		next, step = r.completed(cred, password, step)
 		step.Done = step.Done && changed
 	} else {
-		next = cred.Stated(o.Side, password, password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password),
-			cred.DateOf(o, password, step.At), result.Began, step.At)
+		var set time.Time
+		set, remark = cred.DateOf(o, password, step.At)
+		own := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
+		next = cred.Stated(o.Side, password, own, set, result.Began, step.At)
 		if cred.Rotating() == cred.Side(o.Side) {
 			next.Retry, next.LastError, next.LastErrorDetail = account.Retry{}, account.NoFailure, ""
 		}
@@ -82,6 +87,6 @@ func (r *Rotator) saveReconciled(
 			next.LastError, next.LastErrorDetail = account.StoppedByPerson, ""
 		}
 	}
-	_, err := r.save(ctx, cred, next, step)
-	return err
+	_, err = r.save(ctx, cred, next, step)
+	return remark, err
 }

@@ -44,12 +44,13 @@ type IntegrationChange struct {
 	StandbyVerification bool
 	TokenVerification   bool // a token check is needed, because a field that affects token access has changed
 	RemovesPassword     bool // the integration keeps only token access
-	AgeAssumed          bool // the request did not state when the password was set
 	ModulesAssumed      bool // the request creates the integration, and names no modules
 	Moves               bool // the write carries out a move that an administrator has permitted
 	Warnings            []string
 	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
 	StartsInPlace       bool      // the write gives a single account with a password a schedule
+
+	Date, StandbyDate account.DateRemark // about the dates that the passwords get
 
 	Planned account.Snapshot // for a dry run: the integration as it would be after the write
 }

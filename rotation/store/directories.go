@@ -31,6 +31,7 @@ type DirectoryEntry struct {
 	LoggedIn           bool                 `json:"logged_in,omitempty"`
 	KnownUser          bool                 `json:"known_user,omitempty"`
 	Previous           string               `json:"previous,omitempty"`
+	PreviousSet        time.Time            `json:"previous_set,omitzero"`
 	Own                bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
 	Candidates         []candidateEntry     `json:"candidates,omitempty"`
 	Rotation           rotationEntry        `json:"rotation,omitzero"`
@@ -63,9 +64,14 @@ func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL
 
 // Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
+	source := SetByOperator // a directory stores no source, and only the engine's own matters
+	if e.Own {
+		source = setByEngine
+	}
 	return PasswordsEntry{
 		Username: e.User, Password: e.Secret, LoginRevision: e.LoginRevision, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser,
-		Previous: e.Previous, Candidates: e.Candidates, Own: e.Own,
+		Previous: e.Previous, PreviousSet: e.PreviousSet, Candidates: e.Candidates, Own: e.Own,
+		PasswordSetTime: e.PasswordSet(), PasswordSetSource: source,
 	}
 }
 
@@ -80,6 +86,7 @@ func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	e.LoggedIn = passwords.LoggedIn
 	e.KnownUser = passwords.KnownUser
 	e.Previous = passwords.Previous
+	e.PreviousSet = passwords.PreviousSet
 	e.Candidates = passwords.Candidates
 	e.Rotation = e.Rotation.with(cred)
 	e.Own = passwords.Own

@@ -19,7 +19,8 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
 		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, fields)
-		if answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
+		undated := map[string]int{"fusion": 1}[kind] // only that type has a password, whose age is assumed
+		if answer.Data["state"] != "ok" || len(answer.Warnings) != undated {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
 		}
 		got := maps.Clone(m.Read("directories/" + kind))

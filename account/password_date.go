@@ -1,0 +1,116 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// This file decides the date of a password that a person stores, for integrations, standbys and directories, by a write or by adopt.
+//
+// A playbook or a daily job sends the same password_set_time for years, while the password changes. Such a date must not age a newer
+// password. But a password can really be older than the one that it replaces, as after the refresh of a pod. A request that changes
+// nothing but the date is therefore believed, unless the engine has set the password itself.
+
+// A PasswordDate is when a password was set in Oracle, and the source of that knowledge.
+type PasswordDate struct {
+	Set    time.Time
+	Source string // SetByOperator, SetAssumed or SetByEngine
+}
+
+// A PasswordChange says how the password of a request relates to the stored one.
+type PasswordChange int
+
+// The changes of a password.
+const (
+	SamePassword      PasswordChange = iota
+	NextPassword                     // it replaces a password that the account has had
+	CorrectedPassword                // it replaces one that an operator stored, and that never worked
+)
+
+// A DateRequest holds all that decides a password's date.
+type DateRequest struct {
+	Change       PasswordChange
+	OtherAccount bool         // the password is for another user or pod than the stored one, or none is stored
+	Stored       PasswordDate // the date of the stored password; zero if there is none
+	Previous     time.Time    // the date of the password before the stored one, or zero
+	Known        time.Time    // the date of a password that the engine has held before and now returns to, or zero
+
+	Stated   time.Time // the password_set_time that was sent; zero if it is missing or empty
+	Reset    bool      // password_set_time is null
+	OnlyDate bool      // the request changes no other field
+}
+
+// A DateRemark is what a person has to know about the date that a password got.
+type DateRemark int
+
+// The remarks.
+const (
+	NoRemark       DateRemark = iota
+	AgeAssumed                // nobody gave a date, so the password's age counts from the request
+	OwnDateKept               // the stated date was ignored, because the engine has set the password since
+	StaleIgnored              // the stated date was ignored, because it belongs to an earlier password
+	BeforePrevious            // the stated date was taken, although it is not after that of an earlier password
+)
+
+// Date returns the date that the password has after the request.
+func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
+	repeated := sameSecond(r.Stated, r.Stored.Set)
+	// A date that is sent again still holds if the request only corrects a mistyped password, user or address.
+	stillHolds := r.Change != NextPassword && (!r.OtherAccount || r.Stored.Source == SetByOperator)
+	switch {
+	case r.Reset:
+		return PasswordDate{now, SetAssumed}, AgeAssumed
+	case r.Stated.IsZero():
+		return r.unstated(now)
+	case repeated && stillHolds:
+		return r.Stored, NoRemark
+	case r.unchanged() && r.Stored.Source == SetByEngine && r.Stated.Before(r.Stored.Set):
+		return r.Stored, OwnDateKept
+	case repeated, r.predatesPrevious() && !r.OnlyDate:
+		date, _ := r.unstated(now)
+		return date, StaleIgnored
+	case r.predatesPrevious(), r.Change == NextPassword && !r.OtherAccount && r.Stated.Before(r.Stored.Set):
+		return PasswordDate{r.Stated, SetByOperator}, BeforePrevious
+	}
+	return PasswordDate{r.Stated, SetByOperator}, NoRemark
+}
+
+func (r DateRequest) unchanged() bool { return r.Change == SamePassword && !r.OtherAccount }
+
+// unstated returns the date of the password if the request states none.
+func (r DateRequest) unstated(now time.Time) (PasswordDate, DateRemark) {
+	switch {
+	case r.unchanged():
+		return r.Stored, NoRemark
+	case !r.Known.IsZero():
+		return PasswordDate{r.Known, SetAssumed}, NoRemark
+	}
+	return PasswordDate{now, SetAssumed}, AgeAssumed
+}
+
+// predatesPrevious reports whether the stated date is that of the previous password, or earlier. Another account's password may be older.
+func (r DateRequest) predatesPrevious() bool {
+	if r.Previous.IsZero() || !r.Known.IsZero() {
+		return false
+	}
+	return sameSecond(r.Stated, r.Previous) || (!r.OtherAccount && r.Stated.Before(r.Previous))
+}
+
+// sameSecond reports whether two times are equal at the precision with which the engine shows them.
+func sameSecond(a, b time.Time) bool { return a.Truncate(time.Second).Equal(b.Truncate(time.Second)) }
+
+// DateRequestFor returns the request, without a stated date, that stores password in place of the stored one of the same account.
+func (p Passwords) DateRequestFor(password secret.Value) DateRequest {
+	r := DateRequest{Change: NextPassword, Previous: p.PreviousSet}
+	switch {
+	case password.Equal(p.Stored):
+		r.Change = SamePassword
+	case !p.LoggedIn && !p.Own:
+		r.Change = CorrectedPassword
+		if password.Equal(p.Previous) { // nothing shows that Oracle ever had the stored one, so the previous one keeps its age
+			r.Known = p.PreviousSet
+		}
+	}
+	return r
+}
