@@ -91,7 +91,7 @@ func TestEveryPathOfTheConfigurationIsMounted(t *testing.T) {
 		named := paths(agentConfig(t, read(t, file)))
 		for name, pod := range pods(t, read(t, file)) {
 			container := pod.Containers[0]
-			_, config, _ := strings.Cut(container.Args[1], "--config=")
+			_, config, _ := strings.Cut(container.Args[len(container.Args)-1], "--config=")
 			for _, path := range append(named, config) {
 				if !slices.ContainsFunc(container.VolumeMounts, func(mount core.VolumeMount) bool {
 					return path == mount.MountPath || strings.HasPrefix(path, mount.MountPath+"/")

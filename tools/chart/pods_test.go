@@ -203,8 +203,8 @@ func TestStateIsPersistentByDefault(t *testing.T) {
 
 // The pods run the commands run and sweep, with the file from the ConfigMap.
 func TestPodsStartTheDaemonAndASweep(t *testing.T) {
-	for name, command := range map[string]string{"deployment.yaml": "run", "cronjob.yaml": "sweep"} {
-		want := []string{command, "--config=/etc/oracle-financials-agent/config/config.yaml"}
+	for name, command := range map[string][]string{"deployment.yaml": {"run"}, "cronjob.yaml": {"sweep", "--fail-before-expiry"}} {
+		want := slices.Concat(command, []string{"--config=/etc/oracle-financials-agent/config/config.yaml"})
 		if got := pods(t, "cronJob: {enabled: true}")[name].Containers[0].Args; !slices.Equal(got, want) {
 			t.Errorf("%s starts %q, and should start %q", name, got, want)
 		}

@@ -133,7 +133,7 @@ spec:
             - name: agent
               image: "registry.example.com/oracle-financials-agent:v1.2.3@sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"
               imagePullPolicy: IfNotPresent
-              args: ["sweep","--config=/etc/oracle-financials-agent/config/config.yaml"]
+              args: ["sweep","--fail-before-expiry","--config=/etc/oracle-financials-agent/config/config.yaml"]
               env:
                 - name: HTTPS_PROXY
                   value: http://proxy.example.com:3128

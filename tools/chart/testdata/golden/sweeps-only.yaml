@@ -102,7 +102,7 @@ spec:
             - name: agent
               image: "oracle-financials-agent:v0.1.0"
               imagePullPolicy: IfNotPresent
-              args: ["sweep","--config=/etc/oracle-financials-agent/config/config.yaml"]
+              args: ["sweep","--fail-before-expiry","--config=/etc/oracle-financials-agent/config/config.yaml"]
               resources:
                 limits:
                   memory: 128Mi
