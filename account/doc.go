@@ -60,7 +60,9 @@
 //	a reason                          a constant and a row in reason.go, a rule in verdict.go, and a heading in
 //	                                  scripts/reference/runbook.go; then run make docs. Add a new cause of a state to its
 //	                                  section of the runbook, deploy/prometheus and agent/page too
-//	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the password's rules
+//	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
+//	                                  backend/problems_test.go, which tries it with every other one
+//	a password's date                 DateRequest.Date in password_date.go; backend/password_date.go has the warnings
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
 //	when a login is allowed           guard.go
 //	whether the password is refused   Snapshot.Refusal in refusal.go
