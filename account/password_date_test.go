@@ -46,7 +46,9 @@ func TestDateOfAPassword(t *testing.T) {
 		"a corrected password":          {request{Change: corrected, Stored: stated(85), Stated: ago(85)}, stated(85), account.NoRemark},
 		"a corrected address":           {request{OtherAccount: true, Stored: stated(85), Stated: ago(85)}, stated(85), account.NoRemark},
 		"another account":               {request{OtherAccount: true, Stored: stated(85)}, assumed(0), account.AgeAssumed},
-		"another account, older":        {request{Change: next, OtherAccount: true, Stored: rotated, Previous: ago(40), Stated: ago(50)}, stated(50), account.NoRemark},
+		"another account, older": {
+			request{Change: next, OtherAccount: true, Stored: rotated, Previous: ago(40), Stated: ago(50)}, stated(50), account.NoRemark,
+		},
 		"another account, a read date":  {request{OtherAccount: true, Stored: rotated, Stated: ago(10)}, assumed(0), account.StaleIgnored},
 		"back from a typo":              {request{Change: corrected, Stored: assumed(0), Previous: ago(85), Known: ago(85)}, assumed(85), account.NoRemark},
 		"back from a typo, with a date": {request{Change: corrected, Previous: ago(85), Known: ago(85), Stated: ago(85)}, stated(85), account.NoRemark},

@@ -57,7 +57,8 @@ func TestHealthyYearSendsNothingAndFiresNoAlert(t *testing.T) {
 			report, err := estate.ReadReport("m", data)
 			mounttest.Must(m.T, err)
 			source := mounts{estate.Mount{Path: "m"}.With(report)}
-			sent, next := notify.Next(ledger, notify.Look(source.Snapshot(), nil, time.Now()), config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())
+			seen := notify.Look(source.Snapshot(), nil, time.Now())
+			sent, next := notify.Next(ledger, seen, config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())
 			if len(sent) > 0 {
 				m.T.Fatalf("after %s: %s: %s", time.Since(began), sent[0].Title, sent[0].Text)
 			}
