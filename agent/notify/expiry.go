@@ -27,18 +27,18 @@ func (p *planner) stillDue(key, day string) bool {
 }
 
 // expiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
-// that has passed several thresholds at once gets only one reminder.
+// that has passed several thresholds at once gets only one reminder. A critical one is sent again if no critical alert is open.
 func (p *planner) expiries() {
 	var due []Expiring
+	alerted := p.criticalAlerts()
 	for _, e := range p.seen.Expiries {
 		critical := e.Severity == account.SeverityCritical
-		if critical && p.lostCriticalAlert(e.Key) {
-			delete(p.ledger.Expiries, e.Key) // the reminder is sent again, so that an alert stays open
-		}
 		last := p.ledger.Expiries[e.Key]
+		e.repeated = last.Day == e.day() && last.Threshold <= e.Threshold
 		switch {
-		case e.Silent, !p.wants(e.Severity), p.quiet && !critical:
-		case last.Day == e.day() && last.Threshold <= e.Threshold, !critical && p.postponed(e):
+		case e.Silent, !p.wants(e.Severity):
+		case critical && e.repeated && alerted[e.Key]:
+		case !critical && (e.repeated || p.quiet || p.postponed(e)):
 		default:
 			p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
 			if critical || !p.announcedToday(e.Key) {
@@ -58,10 +58,20 @@ func (p *planner) expiries() {
 	}
 }
 
-// lostCriticalAlert reports whether this call of Next has ended the integration's critical alert, or replaced it by a warning.
-func (p *planner) lostCriticalAlert(key string) bool {
-	open := func(e Entry) bool { return e.isCritical() || e.isCriticalReminder() }
-	return open(p.before.Entries[key]) && !open(p.ledger.Entries[key])
+// criticalAlerts returns the keys that have an open critical alert, either their own or the reminder of a group.
+func (p *planner) criticalAlerts() map[string]bool {
+	alerted := map[string]bool{}
+	for key, e := range p.ledger.Entries {
+		if e.isCritical() || e.isCriticalReminder() {
+			alerted[key] = true
+		}
+		if e.isCriticalReminder() {
+			for _, member := range e.Members {
+				alerted[member] = true
+			}
+		}
+	}
+	return alerted
 }
 
 // postponed reports whether a reminder that is only a warning should wait for a worse problem to end. It waits during a critical
@@ -88,7 +98,7 @@ func (p *planner) remindExpiry(due Expiring) {
 	m := p.reminderOf(due)
 	e, known := p.ledger.Entries[due.Key]
 	m.Thread = e.openThread()
-	if m.Severity == account.SeverityCritical && e.At.Equal(p.now) { // another incident may have replaced a reminder with this ID
+	if due.repeated { // receivers may drop a message whose ID they have seen
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
 	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()

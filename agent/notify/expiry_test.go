@@ -221,3 +221,23 @@ func TestCriticalRemindersJoinACriticalProblem(t *testing.T) {
 		t.Errorf("the refusal's end leaves no alert open: %+v", after)
 	}
 }
+
+func TestCriticalReminderReturnsWithItsDate(t *testing.T) {
+	t.Parallel()
+	for _, count := range []int{1, estate.GroupAbove + 1} {
+		expiringOn := func(at time.Time) (all []estate.Status) {
+			for n := range count {
+				all = append(all, integration(fmt.Sprint("gl", n), expiring, 2, expires(at)))
+			}
+			return all
+		}
+		soon := expiringOn(start.Add(2 * day))
+		expect := newRestartingPlanner(t, onlyCritical())
+		first := expect(1, 0, soon...)
+		expect(1, time.Minute, expiringOn(start.Add(10*day))...)
+		if again := expect(1, 2*time.Minute, soon...); again[0].Kind != receiver.Expiry || again[0].ID == first[0].ID {
+			t.Errorf("%d passwords: got %+v, want a reminder with a new ID", count, again[0])
+		}
+		expect(0, time.Hour, soon...)
+	}
+}

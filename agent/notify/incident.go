@@ -86,6 +86,8 @@ type Expiring struct {
 	Name       string
 	URL        string
 	About      receiver.About
+
+	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.expiries
 }
 
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.

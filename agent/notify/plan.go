@@ -35,7 +35,6 @@ type planner struct {
 	now   time.Time
 	quiet bool
 
-	before   Ledger // as it was passed to Next
 	ledger   Ledger
 	current  map[string]Incident // incidents that reach the receiver's minimum severity, by key
 	fresh    []Incident
@@ -44,9 +43,7 @@ type planner struct {
 
 // Next returns the new messages for a receiver, in sending order, and its updated ledger.
 func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
-	p := &planner{
-		seen: seen, to: to, now: now, quiet: Quiet(to.QuietHours, now), before: ledger, ledger: ledger.clone(), current: map[string]Incident{},
-	}
+	p := &planner{seen: seen, to: to, now: now, quiet: Quiet(to.QuietHours, now), ledger: ledger.clone(), current: map[string]Incident{}}
 	p.ledger.Filled = p.filledMounts()
 	for _, incident := range slices.Concat(seen.Incidents, p.emptiedMounts()) {
 		if p.wants(incident.Severity) && incident.Key != receiverKey(to.Name) {
