@@ -51,6 +51,7 @@ const (
 	OwnDateKept               // the stated date was ignored, because the engine has set the password since
 	StaleIgnored              // the stated date was ignored, because it belongs to an earlier password
 	BeforePrevious            // the stated date was taken, although it is not after that of an earlier password
+	MadeYounger               // the stated date was taken, although the password is the same and had an earlier one
 )
 
 // Date returns the date that the password has after the request.
@@ -67,6 +68,10 @@ func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
 		return r.Stored, NoRemark
 	case r.unchanged() && r.Stored.Source == SetByEngine && r.Stated.Before(r.Stored.Set):
 		return r.Stored, OwnDateKept
+	case r.unchanged() && !r.OnlyDate && r.Stated.After(r.Stored.Set):
+		return PasswordDate{r.Stated, SetByOperator}, MadeYounger
+	case !r.OtherAccount && now.Sub(r.Stated) < Day: // several passwords can be set on one day
+		return PasswordDate{r.Stated, SetByOperator}, NoRemark
 	case repeated, r.predatesPrevious() && !r.OnlyDate:
 		date, _ := r.unstated(now)
 		return date, StaleIgnored

@@ -63,6 +63,9 @@ func dateWarnings(remark account.DateRemark, entry string) []string {
 	case account.BeforePrevious:
 		return []string{"password_set_time is not after the date of an earlier password: unless the password is that old, " +
 			"as after a refresh of the pod, correct it with " + patch}
+	case account.MadeYounger:
+		return []string{"the password is the same, but password_set_time has moved its expiry to a later time: unless it was set again " +
+			"in Fusion, restore its date with " + patch + ", and omit the field from repeated writes"}
 	case account.NoRemark:
 	}
 	return nil
