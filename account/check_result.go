@@ -192,7 +192,7 @@ func neverVerified(s Snapshot, now time.Time) Record {
 }
 
 // StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
-// password is the same as before. A refusal then still holds, and so do the facts that explain it.
+// password is the same as before. A refusal then still holds, and so do the facts that explain it. A new password ends no outage.
 func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.Time) Snapshot {
 	after.Record = neverVerified(after, now)
 	sameAccount := before.Integration.ID == after.Integration.ID && before.Integration.Account() == after.Integration.Account()
@@ -200,6 +200,12 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 	case newPassword != "": // the stored ledger learns of it only after the write's event
 		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy, now)
 		after.Record = after.Current()
+		if old := before.Current(); sameAccount && old.Failures > 0 {
+			after.Record.LastCheck = old.LastCheck
+			after.Record.Failures = old.Failures
+			after.Record.Cause = old.Cause
+			after.Record.CauseDetail = old.CauseDetail
+		}
 	case sameAccount && before.Refusal().Refused:
 		r, old := &after.Record, before.Current()
 		r.Login, r.LastCheck, r.LastSuccess = old.Login, old.LastCheck, old.LastSuccess

@@ -70,8 +70,12 @@ func (t messageInput) moduleForbidden() diagnosis {
 }
 
 func (t messageInput) allModulesForbidden() diagnosis {
-	return because(fmt.Sprintf("The login works, but every selected module answers 403: %s has no privilege for %s.",
-		t.Integration.Username, forbiddenModules(t.record.Modules))).
+	answers := "every selected module answers 403"
+	if missing := modulesIn(t.record.Modules, oracle.Missing); missing != "" {
+		answers = "this pod has no REST resource for " + missing + ", and every other selected module answers 403"
+	}
+	return because(fmt.Sprintf("The login works, but %s: %s has no privilege for %s.",
+		answers, t.Integration.Username, forbiddenModules(t.record.Modules))).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 

@@ -77,7 +77,7 @@ const (
 	ReasonRefusedPastAge      Reason = "login_refused_past_age" // Oracle answers 401, and the password is older than password_max_age
 	ReasonRefused             Reason = "login_refused"          // Oracle answers 401, for an unknown reason
 	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module answers 403
-	ReasonAllModulesForbidden Reason = "all_modules_forbidden"  // every selected module answers 403, because of missing roles or location-based access
+	ReasonAllModulesForbidden Reason = "all_modules_forbidden"  // every selected module that the pod has answers 403: missing roles or location-based access
 	ReasonModuleMissing       Reason = "module_not_found"       // a selected module answers 404
 	ReasonModuleError         Reason = "module_error"           // a selected module gave no usable answer
 	ReasonNoOracleAPI         Reason = "no_oracle_api"          // every selected module answers 404

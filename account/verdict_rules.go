@@ -143,12 +143,13 @@ func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	}
 	limited := Verdict{Confidence: Confirmed}
 	forbidden := countResults(r, oracle.NoPrivilege)
+	missing := countResults(r, oracle.Missing)
 	switch {
-	case forbidden > 0 && forbidden == len(r.Modules):
+	case forbidden > 0 && forbidden+missing == len(r.Modules):
 		limited.Reason = ReasonAllModulesForbidden
 	case forbidden > 0:
 		limited.Reason = ReasonModuleForbidden
-	case countResults(r, oracle.Missing) > 0:
+	case missing > 0:
 		limited.Reason = ReasonModuleMissing
 	case countResults(r, oracle.ModuleInError) > 0:
 		limited.Reason = ReasonModuleError

@@ -72,6 +72,11 @@ var verdicts = map[string]verdictRow{
 		account.Day, "limited", "critical",
 		"all_modules_forbidden", "confirmed",
 	},
+	"one module is forbidden, and the other is missing": {
+		[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.Missing)},
+		account.Day, "limited", "critical",
+		"all_modules_forbidden", "confirmed",
+	},
 	"a module is missing": {
 		[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)},
 		account.Day, "limited", "warning",

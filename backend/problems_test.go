@@ -143,6 +143,7 @@ func podProblems() []problem {
 		{"module missing", "modules", nil, modulesAnswer(oracle.Accessible, oracle.Missing)},
 		{"module fails", "modules", nil, modulesAnswer(oracle.Accessible, oracle.ModuleInError)},
 		{"all modules forbidden", "modules", nil, modulesAnswer(oracle.NoPrivilege, oracle.NoPrivilege)},
+		{"no module left", "modules", nil, modulesAnswer(oracle.NoPrivilege, oracle.Missing)},
 		{"pod down", "pod", nil, checksFind(func(r *account.Record) {
 			r.Failures = 3
 			r.Cause = account.ReasonTimeout

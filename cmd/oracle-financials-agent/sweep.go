@@ -40,8 +40,9 @@ exit code describes all integrations after the sweep, including those that were 
 directory or signer in trouble is shown, but does not change the exit code; status counts it.
 
 A sweep sends no notifications, and a coming expiry is only a warning. With --fail-before-expiry,
-the exit code is 2 whenever the daemon would send a critical reminder: in the last three days of a
-password or a signer's certificate. If a rotation is due in time, only the last day counts.
+the exit code is 2 whenever the daemon would send a critical reminder: in the last three days of an
+integration's password or a signer's certificate. If a rotation is due in time, only the last day
+counts.
 
 The command stops waiting after 15m, or after the time in --timeout. Checks and rotations that have
 started then continue in Vault.` + statusCodeHelp,
@@ -52,7 +53,7 @@ started then continue in Vault.` + statusCodeHelp,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), options) },
 	}
 	cmd.Flags().BoolVar(&options.dryRun, "dry-run", false, "only show what would run, and why")
-	cmd.Flags().BoolVar(&options.failBeforeExpiry, "fail-before-expiry", false, "exit with 2 also if a password or certificate expires within three days")
+	cmd.Flags().BoolVar(&options.failBeforeExpiry, "fail-before-expiry", false, "exit with 2 also if a critical reminder of an expiry is due")
 	return cmd
 }
 

@@ -89,6 +89,23 @@ func TestTypoStoredUnverifiedStaysHeld(t *testing.T) {
 	m.AssertLogins(0)
 }
 
+func TestPasswordStoredUnverifiedEndsNoOutage(t *testing.T) {
+	t.Parallel()
+	const next = "Second-Horse-2"
+	m := mounttest.NewMount(t)
+	m.Write()
+	m.Ok(logical.PatchOperation, "policies/default", map[string]any{"failure_threshold": 1})
+	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Path: "/fscmRestApi"}))
+	down := map[string]any{"state": "unreachable", "severity": "critical"}
+	m.CheckAndAssert("during the outage", down)
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, next))
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": next, "verify_connection": false})
+	mounttest.AssertFields(t, "after the write", m.Read("status/gl"), down)
+	m.AssertSameAfterRestart("after the write")
+	m.Sim.Pod().ClearFaults()
+	m.CheckAndAssert("after the outage", map[string]any{"state": "ok"})
+}
+
 // However long operators keep writing wrong passwords, no login is sent that could lock the account.
 func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	t.Parallel()
