@@ -181,6 +181,7 @@ linters:
             - { pkg: vault-plugin-secrets-oracle-financials/, desc: "applications should get few dependencies" }
           allow:
             - vault-plugin-secrets-oracle-financials/internal/evidence
+            - vault-plugin-secrets-oracle-financials/internal/netproxy
         simulator:
           list-mode: lax
           files:

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
@@ -85,6 +86,9 @@ func New(options Options) logical.Factory {
 		b := newBackend(options, config.StorageView)
 		if err := b.Setup(ctx, config); err != nil {
 			return nil, fmt.Errorf("set up the engine: %w", err)
+		}
+		if err := netproxy.CheckEnvironment(); err != nil {
+			b.Logger().Warn(err.Error())
 		}
 		return b, nil
 	}

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 const (
@@ -161,7 +163,9 @@ func New(options Options) (*Client, error) {
 		if !ok {
 			return nil, errors.New("make a client: http.DefaultTransport was replaced, so Base is needed")
 		}
-		options.Base = withoutHTTP2(base)
+		own := withoutHTTP2(base)
+		own.OnProxyConnectResponse = netproxy.CheckConnect
+		options.Base = own
 	}
 	if options.RotationWait == 0 {
 		options.RotationWait = defaultRotationWait

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -44,6 +45,7 @@ func askThroughProxy(encoded string) {
 func TestProxyFromEnvironment(t *testing.T) {
 	t.Parallel()
 	const proxyLogin = "Basic ZWdyZXNzOnByb3h5LXNlY3JldA==" // egress:proxy-secret
+	refusal := func(status int) string { return (&netproxy.RefusedError{Status: status}).Error() }
 	tests := map[string]struct {
 		reply   string // the proxy's response to CONNECT; empty if it connects
 		noProxy string
@@ -57,19 +59,19 @@ func TestProxyFromEnvironment(t *testing.T) {
 		},
 		"it wants another login": {
 			reply: "HTTP/1.1 407 Proxy Authentication Required\r\n\r\n",
-			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Proxy Authentication Required"}, asked: 1,
+			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: refusal(407)}, asked: 1,
 		},
 		"it does not reach the pod": {
 			reply: "HTTP/1.1 502 Bad Gateway\r\n\r\n",
-			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Bad Gateway"}, asked: 1,
+			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: refusal(502)}, asked: 1,
 		},
 		"it answers 401 itself": { // not Oracle's 401: the user's password was not sent
 			reply: "HTTP/1.1 401 Unauthorized\r\n\r\n",
-			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Unauthorized"}, asked: 1,
+			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: refusal(401)}, asked: 1,
 		},
 		"it answers with a page of its own": {
 			reply: "HTTP/1.1 403 Forbidden\r\nContent-Type: text/html\r\nContent-Length: 6\r\n\r\n<html>",
-			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Forbidden"}, asked: 1,
+			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: refusal(403)}, asked: 1,
 		},
 		"it is not for this host": {
 			noProxy: "127.0.0.1", host: "127.0.0.1",

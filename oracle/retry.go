@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-retryablehttp"
+
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 type retries struct {
@@ -71,11 +73,14 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	case trip.sent() && !errors.Is(err, errTooLate):
 		answer.Delivery = Unanswered
 	}
-	switch {
+	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		answer.Detail = "the request was cancelled"
 		return answer
 	case answer.Delivery == Answered:
+	case proxy != nil:
+		answer.Detail = proxy.Error()
+		return answer
 	case isTimeout(err):
 		answer.Outcome, answer.Detail = Timeout, "no answer in time"
 		return answer

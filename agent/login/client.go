@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 // requestTimeout limits a login, renewal or lookup. Vault itself waits up to 30 seconds for a Kubernetes API server.
@@ -19,6 +20,13 @@ const requestTimeout = 40 * time.Second
 
 // revokeTimeout limits the revocation of a token at the end of a command.
 const revokeTimeout = 5 * time.Second
+
+// With HTTP/2, all requests share one connection, and would keep timing out on it after a firewall has dropped it. So the client pings a
+// connection that was silent for pingAfter, and closes it if no answer comes within pingTimeout.
+const (
+	pingAfter   = 5 * time.Second
+	pingTimeout = 10 * time.Second
+)
 
 // newClient returns a Vault client without a token and without retries, and a function that closes its idle connections. Settings
 // in cfg override the environment. If wrap is not nil, it wraps the client's transport.
@@ -31,6 +39,8 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	if !ok {
 		return nil, nil, errors.New("the Vault client's transport cannot be configured")
 	}
+	transport.OnProxyConnectResponse = netproxy.CheckConnect
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
 	if openBao {
 		if err := readOpenBaoEnvironment(settings, transport); err != nil {
 			return nil, nil, fmt.Errorf("read OpenBao's environment variables: %w", err)

@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 // Reason classifies a Failure.
@@ -172,9 +173,11 @@ func transportFailure(err error) *Failure {
 	cause := withoutURL(err)
 	text := "cannot connect to Vault (" + oneLine(cause.Error()) + "): check that it is running, and check vault.address (or VAULT_ADDR)"
 	var network net.Error
-	switch {
+	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		text = "the request to Vault was cancelled before the response arrived"
+	case proxy != nil:
+		text = "cannot connect to Vault, because " + proxy.Error()
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
 		text = "Vault did not answer in time: check whether it is overloaded, and whether this machine can reach it"
 	case strings.Contains(cause.Error(), "server gave HTTP response to HTTPS client"):

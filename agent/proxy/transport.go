@@ -16,6 +16,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -43,6 +44,7 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 			}
 			return http.ProxyFromEnvironment(r)
 		},
+		OnProxyConnectResponse: netproxy.CheckConnect,
 		// Close idle connections before the pod's Apache server does (by default after 5 seconds). A request on a connection that the
 		// server has closed would fail, because the proxy does not retry.
 		IdleConnTimeout:     4 * time.Second,
@@ -103,14 +105,14 @@ func describe(server string, err error) error {
 		operation   *net.OpError
 		certificate *tls.CertificateVerificationError
 	)
-	switch {
+	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return err // the program closed its connection
 	case errors.As(err, &certificate):
 		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its authority in server_ca_cert, or with --server-ca-cert",
 			server, certificate.Err)
-	case errors.As(err, &operation) && operation.Op == "proxyconnect":
-		return fmt.Errorf("cannot connect to the proxy in HTTPS_PROXY (%w): check that it is running, or add %s to NO_PROXY", err, server)
+	case proxy != nil:
+		return fmt.Errorf("%s cannot be reached, because %w", server, proxy)
 	case errors.As(err, &lookup):
 		return fmt.Errorf("the name of %s cannot be resolved (%w): check the integration's server_url, and check the name server of this machine", server, err)
 	case errors.As(err, &network) && network.Timeout():

@@ -1,12 +1,11 @@
 package receiver
 
 import (
-	"context"
 	"crypto/tls"
-	"fmt"
 	"net/http"
-	"net/url"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 const (
@@ -25,33 +24,13 @@ const (
 func NewClient() *http.Client {
 	return restrictClient(&http.Client{Transport: &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
-		OnProxyConnectResponse: checkConnect,
+		OnProxyConnectResponse: netproxy.CheckConnect,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
 		ForceAttemptHTTP2:      true,
 		MaxIdleConnsPerHost:    idleConnections,
 		IdleConnTimeout:        idleTimeout,
 		MaxResponseHeaderBytes: maxHeader,
 	}})
-}
-
-// proxyRefusedError reports that a network proxy refused a CONNECT request.
-type proxyRefusedError struct{ status int }
-
-func (e *proxyRefusedError) Error() string { return proxyAdvice(e.status) }
-
-func checkConnect(_ context.Context, _ *url.URL, _ *http.Request, answer *http.Response) error {
-	if answer.StatusCode == http.StatusOK {
-		return nil
-	}
-	return &proxyRefusedError{answer.StatusCode}
-}
-
-func proxyAdvice(status int) string {
-	advice := "allow it to connect to the receiver's host"
-	if status == http.StatusProxyAuthRequired {
-		advice = "add the user and password of the proxy to its address"
-	}
-	return fmt.Sprintf("the proxy in HTTPS_PROXY answered %d, and the receiver was not contacted: %s, or add that host to NO_PROXY", status, advice)
 }
 
 // restrictClient returns a copy of client with a timeout and without cookies or redirects. A redirect could leak secrets.

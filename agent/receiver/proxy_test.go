@@ -19,7 +19,7 @@ func TestProxyRefusalIsExplained(t *testing.T) {
 		status int
 		says   string
 	}{
-		{"https", http.StatusForbidden, "allow it to connect to the receiver's host"},
+		{"https", http.StatusForbidden, "allow it to connect to this host"},
 		{"https", http.StatusProxyAuthRequired, "user and password"},
 		{"https", http.StatusBadGateway, "answered 502"},
 		{"http", http.StatusProxyAuthRequired, "user and password"},

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 // Refused is the error for an HTTP response other than 2xx, or an SMTP reply that does not accept a step.
@@ -47,7 +49,7 @@ func responseError(status int, header http.Header, message, advice string, now t
 			text:      fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects", text),
 		}
 	case status == http.StatusProxyAuthRequired: // only proxies send this status
-		return &Refused{Permanent: true, text: proxyAdvice(status)}
+		return &Refused{Permanent: true, text: (&netproxy.RefusedError{Status: status}).Error()}
 	case isTransient(status):
 		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", text)}
 	}

@@ -11,6 +11,8 @@ import (
 	"net/http/httptrace"
 	"strings"
 	"sync/atomic"
+
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 var (
@@ -42,19 +44,16 @@ func transportError(err error) error {
 		lookup      *net.DNSError
 		operation   *net.OpError
 		certificate *tls.CertificateVerificationError
-		proxy       *proxyRefusedError
 	)
-	switch {
+	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return fmt.Errorf("the request was cancelled before a response arrived: %w", context.Canceled)
+	case proxy != nil:
+		return proxy
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
 		return fmt.Errorf("it did not answer in time; the agent tries again by itself: %w", context.DeadlineExceeded)
-	case errors.As(err, &proxy):
-		return proxy
 	case errors.As(err, &certificate):
 		return certificateError(certificate, "its address")
-	case errors.As(err, &operation) && operation.Op == "proxyconnect":
-		return errors.New("cannot connect to the proxy in HTTPS_PROXY: check that it is running, or add the receiver's host to NO_PROXY")
 	case errors.As(err, &lookup):
 		return errors.New("its host name cannot be resolved: check the address, and check the name server of this machine")
 	case errors.As(err, &operation) && operation.Op == "dial":

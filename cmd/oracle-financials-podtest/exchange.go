@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -85,9 +86,10 @@ func newTransport(roots string) (*http.Transport, error) {
 		return nil, fmt.Errorf("read the certificates: %w", err)
 	}
 	return &http.Transport{
-		Proxy:             http.ProxyFromEnvironment,
-		TLSClientConfig:   &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool},
-		DisableKeepAlives: true,
+		Proxy:                  http.ProxyFromEnvironment,
+		OnProxyConnectResponse: netproxy.CheckConnect,
+		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: pool},
+		DisableKeepAlives:      true,
 	}, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -125,9 +126,11 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 // noAnswer describes a request that failed. It does not quote the error, which may name hosts and addresses.
 func noAnswer(err error) string {
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	switch {
+	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return "it was interrupted"
+	case proxy != nil:
+		return proxy.Error()
 	case untrusted:
 		return "the server's certificate is not trusted: check the address, or name its authority with --ca-cert"
 	case errors.Is(err, errUnsent):
