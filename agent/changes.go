@@ -2,6 +2,7 @@ package agent
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -18,10 +19,10 @@ type change struct {
 	args    []any
 }
 
-// changes returns the log entries for the differences between two polls. A fault that persists is logged only once.
+// changes returns the log entries for the differences between two polls. A fault is logged once for each cause.
 func changes(before, after mountState) []change {
 	if after.fault != "" {
-		if before.fault == after.fault {
+		if before.fault == after.fault && sameCause(before.mount.Fault, after.mount.Fault) {
 			return nil
 		}
 		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.fault}}}
@@ -49,6 +50,13 @@ func changes(before, after mountState) []change {
 		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweep}})
 	}
 	return entries
+}
+
+var number = regexp.MustCompile(`\d[\w.:]*`)
+
+// sameCause reports whether the texts of two faults differ only in numbers, such as a port or a time, which may change with each poll.
+func sameCause(a, b string) bool {
+	return number.ReplaceAllString(a, "") == number.ReplaceAllString(b, "")
 }
 
 // formatCounts formats the non-zero counts as "state=n", worst state first. States that only a newer engine knows come last.

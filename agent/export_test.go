@@ -71,3 +71,5 @@ func Read(since string, page func(since, after string) (estate.Report, error)) (
 	}
 	return r.pages, nil
 }
+
+var CertStamp = certStamp

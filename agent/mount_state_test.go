@@ -21,6 +21,8 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 	page := []estate.Report{{Revision: "p-2", Version: "v1"}}
 	newer := []estate.Report{{Revision: "q-2", Full: true, Version: "v2"}}
 	denied := &engine.Fault{Kind: engine.Denied, Text: "Vault denies it."}
+	unreachable := func(text string) error { return &engine.Fault{Kind: engine.Unreachable, Text: text} }
+	reset := agent.NewMountState(read.Down("read tcp 10.0.0.1:41002: connection reset"), engine.Unreachable, "")
 	for name, row := range map[string]struct {
 		before agent.MountState
 		pages  []estate.Report
@@ -28,15 +30,17 @@ func TestPollLogsOnlyChanges(t *testing.T) {
 		sweep  error
 		lines  []string
 	}{
-		"the first report":               {agent.NewMountState(never, "", ""), page, nil, nil, []string{"info: first report read"}},
-		"the first report after trouble": {agent.NewMountState(never, engine.Sealed, ""), page, nil, nil, []string{"info: first report read"}},
-		"one more report":                {agent.NewMountState(read, "", ""), page, nil, nil, nil},
-		"the first trouble":              {agent.NewMountState(never, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"trouble after a report":         {agent.NewMountState(read, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"the same trouble":               {agent.NewMountState(read, engine.Sealed, ""), nil, errSealed, nil, nil},
-		"other trouble":                  {agent.NewMountState(read, engine.Unreachable, ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
-		"no more trouble":                {agent.NewMountState(read, engine.Sealed, ""), page, nil, nil, []string{"info: mount can be read again"}},
-		"a new version":                  {agent.NewMountState(read, "", ""), newer, nil, nil, []string{"info: engine version changed"}},
+		"the first report":                   {agent.NewMountState(never, "", ""), page, nil, nil, []string{"info: first report read"}},
+		"the first report after trouble":     {agent.NewMountState(never, engine.Sealed, ""), page, nil, nil, []string{"info: first report read"}},
+		"one more report":                    {agent.NewMountState(read, "", ""), page, nil, nil, nil},
+		"the first trouble":                  {agent.NewMountState(never, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"trouble after a report":             {agent.NewMountState(read, "", ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"the same trouble":                   {agent.NewMountState(read.Down(errSealed.Error()), engine.Sealed, ""), nil, errSealed, nil, nil},
+		"the same trouble from another port": {reset, nil, unreachable("read tcp 10.0.0.1:50377: connection reset"), nil, nil},
+		"another cause of the same kind":     {reset, nil, unreachable("x509: unknown authority"), nil, []string{"error: mount cannot be read"}},
+		"other trouble":                      {agent.NewMountState(read, engine.Unreachable, ""), nil, errSealed, nil, []string{"error: mount cannot be read"}},
+		"no more trouble":                    {agent.NewMountState(read, engine.Sealed, ""), page, nil, nil, []string{"info: mount can be read again"}},
+		"a new version":                      {agent.NewMountState(read, "", ""), newer, nil, nil, []string{"info: engine version changed"}},
 		"a new version after trouble": {
 			agent.NewMountState(read, engine.Sealed, ""), newer, nil, nil,
 			[]string{"info: mount can be read again", "info: engine version changed"},
@@ -81,7 +85,7 @@ func TestFailedPollShowsItsError(t *testing.T) {
 			if got := after.Mount(); got.Up || got.Fault != row.text {
 				t.Errorf("got %+v", got)
 			}
-			if _, lines := agent.ApplyPoll(agent.NewMountState(read, row.same, ""), nil, row.fault, nil, noon); len(lines) > 0 {
+			if _, lines := agent.ApplyPoll(agent.NewMountState(read.Down(row.text), row.same, ""), nil, row.fault, nil, noon); len(lines) > 0 {
 				t.Errorf("it is of another kind than %s: %q", row.same, lines)
 			}
 		})

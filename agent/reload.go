@@ -3,6 +3,7 @@ package agent
 import (
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -101,11 +102,21 @@ func keepsSession(before, after *generation) bool {
 	return before.config.Vault == after.config.Vault && before.certStamp == after.certStamp
 }
 
-// certStamp returns a string that changes whenever a certificate or key file changes.
+// certStamp returns a string that changes whenever a certificate or key file changes, also one that only the environment names.
 func certStamp(v config.Vault) string {
+	files := []string{v.CACert, v.Auth.ClientCert, v.Auth.ClientKey}
+	for _, prefix := range []string{"VAULT_", "BAO_"} {
+		files = append(files, os.Getenv(prefix+"CACERT"), os.Getenv(prefix+"CLIENT_CERT"), os.Getenv(prefix+"CLIENT_KEY"))
+		folder := os.Getenv(prefix + "CAPATH")
+		entries, _ := os.ReadDir(folder)
+		for _, entry := range entries {
+			files = append(files, filepath.Join(folder, entry.Name()))
+		}
+	}
 	var text strings.Builder
-	for _, file := range []string{v.CACert, v.Auth.ClientCert, v.Auth.ClientKey} {
-		if info, err := os.Stat(file); err == nil { // a missing file is reported later, when connecting to Vault
+	for _, file := range files {
+		// A missing file is reported later, when connecting to Vault.
+		if info, err := os.Stat(file); err == nil { //nolint:gosec // G703: the operator names the file
 			fmt.Fprintf(&text, "%d %s\n", info.Size(), info.ModTime())
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -270,6 +271,25 @@ func TestReloadKeepsSessionUnlessVaultSettingsChange(t *testing.T) {
 		reloads(5)
 		s.stop()
 	})
+}
+
+func TestReloadNoticesCertificateThatTheEnvironmentNames(t *testing.T) {
+	for _, variable := range []string{"VAULT_CACERT", "BAO_CACERT", "VAULT_CLIENT_CERT", "VAULT_CAPATH"} {
+		t.Run(variable, func(t *testing.T) {
+			file := writeFile(t, "old")
+			t.Setenv(variable, file)
+			if variable == "VAULT_CAPATH" {
+				t.Setenv(variable, filepath.Dir(file))
+			}
+			before := agent.CertStamp(config.Vault{})
+			if err := os.WriteFile(file, []byte("another"), 0o600); err != nil {
+				t.Fatal(err)
+			}
+			if agent.CertStamp(config.Vault{}) == before {
+				t.Error("a reload would keep the connection")
+			}
+		})
+	}
 }
 
 func TestRemovingUnreadableMountMakesAgentReady(t *testing.T) {
