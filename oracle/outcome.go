@@ -70,7 +70,7 @@ type Delivery string
 const (
 	// NotSent means that nothing was sent, for example because DNS, TCP or TLS failed.
 	NotSent Delivery = "not_sent"
-	// Unanswered means that the request may have reached Oracle, but no HTTP status came back.
+	// Unanswered means that the request may have reached Oracle, but no HTTP status came back from it.
 	Unanswered Delivery = "unanswered"
 	// Answered means that an HTTP status came back.
 	Answered Delivery = "answered"

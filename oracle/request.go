@@ -156,6 +156,10 @@ func unsent(detail string) Answer {
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
 	status, header := response.StatusCode, response.Header
+	if challenge := ForeignChallenge(header); status == http.StatusUnauthorized && challenge != "" {
+		// Oracle has refused nothing. But a gateway may have replaced Oracle's answer, so the login counts like an unanswered one.
+		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}
+	}
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	whole := err == nil && len(body) <= maxAnswer
 	outcome, message := classify(status, header, body, whole, r.parse)

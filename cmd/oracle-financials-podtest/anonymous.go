@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 const (
@@ -83,11 +85,11 @@ func askUnknownAnonymous(ctx context.Context, s *session) finding {
 
 // isUsualRefusal reports whether a 401 has the form that has been reported for real pods.
 func isUsualRefusal(answer *exchange) bool {
-	return answer.status == http.StatusUnauthorized && slices.Contains(schemesOf(answer), "Basic") && len(answer.body) == 0
+	return answer.status == http.StatusUnauthorized && slices.Contains(oracle.ChallengeSchemes(answer.header), "Basic") && len(answer.body) == 0
 }
 
 func refusalForm(answer *exchange) string {
-	return form(answer) + ", " + cmp.Or(listed(schemesOf(answer), knownScheme), "no challenge")
+	return form(answer) + ", " + cmp.Or(listed(oracle.ChallengeSchemes(answer.header), knownScheme), "no challenge")
 }
 
 // form describes a response by its status, media type and length, without quoting its body.

@@ -111,6 +111,8 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		s.settle(answer.status == http.StatusUnauthorized)
 	}
 	switch answer.status {
+	case http.StatusUnauthorized:
+		s.over = oracle.ForeignChallenge(answer.header)
 	case http.StatusTooManyRequests:
 		s.over = "the pod answered 429, too many requests"
 	case http.StatusServiceUnavailable:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/pem"
 	"errors"
 	"io"
 	"net/http"
@@ -129,5 +130,22 @@ func TestBecause(t *testing.T) {
 	t.Parallel()
 	if got := because(errors.New("other")); got != "other" {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestWebFilterEndsTheRunBeforeAnyLogin(t *testing.T) {
+	t.Parallel()
+	filter := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") != "" {
+			t.Error("a password was sent")
+		}
+		w.Header().Set("WWW-Authenticate", "NTLM")
+		w.WriteHeader(http.StatusUnauthorized)
+	}))
+	defer filter.Close()
+	roots := write(t, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: filter.Certificate().Raw})))
+	got := runWith(t, map[string]string{"SERVER_URL": filter.URL, "USERNAME": user, "PASSWORD": password, "CA_CERT": roots})
+	if got.code != exitEnded || !strings.Contains(got.complaints, "NTLM") || strings.Contains(got.complaints, "login was refused") {
+		t.Errorf("exit code %d:\n%s", got.code, got.complaints)
 	}
 }

@@ -47,21 +47,6 @@ func shownMedia(answer *exchange) string {
 	return "another media type"
 }
 
-var quoted = regexp.MustCompile(`"(\\.|[^"\\])*"`)
-
-// schemesOf returns the schemes of a response's challenges, without parameters such as the realm (RFC 9110, 11.6.1).
-func schemesOf(answer *exchange) []string {
-	var schemes []string
-	for _, line := range answer.header.Values("WWW-Authenticate") {
-		for part := range strings.SplitSeq(quoted.ReplaceAllString(line, ""), ",") {
-			if words := strings.Fields(part); len(words) > 0 && !strings.Contains(words[0], "=") {
-				schemes = append(schemes, words[0])
-			}
-		}
-	}
-	return schemes
-}
-
 // rateHeader matches the headers that announce a rate limit, in any common convention.
 var rateHeader = regexp.MustCompile(`(?i)^(retry-after|(x-)?rate-?limit.*|.*throttl.*|.*quota.*)$`)
 
@@ -90,7 +75,7 @@ func headersOf(answer *exchange) []string {
 	for _, header := range []struct{ name, value string }{
 		{"Content-Length", listed(answer.header.Values("Content-Length"), wholeNumber)},
 		{"Content-Type", shownMedia(answer)},
-		{"WWW-Authenticate", listed(schemesOf(answer), knownScheme)},
+		{"WWW-Authenticate", listed(oracle.ChallengeSchemes(answer.header), knownScheme)},
 		{"Location", whereTo(answer)},
 	} {
 		if answer.header.Get(header.name) != "" {
