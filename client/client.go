@@ -26,6 +26,8 @@ const (
 	// no usable credential.
 	fastPoll = 500 * time.Millisecond
 	slowPoll = 5 * time.Second
+	// slowestPoll limits the delay between the reports of a Client without requests, which grows while Vault fails.
+	slowestPoll = 5 * time.Minute
 	// watchedPassword and watchedToken are how long a credential is cached if Options.Watch is set. The engine marks a password as rotating
 	// two seconds before changing it, so a Client that rereads every second can pause in time.
 	watchedPassword = time.Second
@@ -44,6 +46,9 @@ const (
 // token and its replacement, the Client also tries a new token after an hour.
 var ErrRefused = errors.New("oracle has refused the credential that Vault serves, and it is not sent again because refused logins " +
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
+
+// ErrClosed means that a request was not sent, because Close was called.
+var ErrClosed = errors.New("the client is closed")
 
 // Vault reads from Vault. The *api.Logical type of github.com/hashicorp/vault/api implements it. Other implementations should also provide
 // that type's ReadWithDataWithContext method, which sends query parameters. Without that method, the Client cannot ask whether a password
@@ -103,6 +108,7 @@ type Client struct {
 	reading   bool
 	readBegan time.Time     // when the latest read began
 	readErr   error         // error of the last read
+	failsFrom time.Time     // when the first of the latest failed reads ended; zero after a successful one
 	readWait  time.Time     // when requests stop waiting for the running Vault read and use the stale credential
 	next      time.Time     // earliest time of the next read
 	withdrawn time.Time     // when Vault began to deny access, or zero
@@ -110,6 +116,7 @@ type Client struct {
 	refused   refusals
 	paths     pathHolds
 	lastGood  string // the path of the last successful request
+	closed    bool
 }
 
 // A heldCredential is the cached credential, with a record of whether Oracle accepted or refused it. When a token is replaced only because
@@ -227,6 +234,16 @@ func (c *Client) Forgive() {
 		c.held.forgive()
 	}
 	c.broadcast()
+}
+
+// Close stops the Client's reads of Vault and its tests of the credential. Waiting and later requests fail with ErrClosed. What has
+// already been sent runs to its end, so that Vault still hears of a refusal that is being reported. The result is always nil.
+func (c *Client) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	c.broadcast()
+	return nil
 }
 
 // Format implements fmt.Formatter, so that no verb prints the credential or the Vault token.

@@ -25,6 +25,9 @@ const lateAnswerWait = time.Minute
 // errGaveUp is the outcome of a login for whose answer only the Client still waits.
 var errGaveUp = errors.New("no answer in time")
 
+// errPanicked is the outcome of a login during which a function of the application panicked.
+var errPanicked = errors.New("the client's Base or LoginMayHaveFailed panicked")
+
 // send sends a request whose login has begun. It returns when the caller gives up, even if the exchange goes on.
 func (c *Client) send(request *http.Request, l *login) (response *http.Response, err error) {
 	caller, release := c.withTimeout(request.Context(), l.credential.Timeout)
@@ -113,11 +116,18 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 	}
 	l.credential.authorize(sent)
 	preventReplay(sent)
+	defer func() {
+		if !w.judged.Swap(true) { // a panic must not keep the login's place for ever
+			c.end(l, w.afterPanic())
+			release()
+		}
+	}()
 	response, err := c.options.Base.RoundTrip(sent)
 	skipProof := !l.test && len(l.earlier) == 0
 	x := evidence.Exchange{Request: sent, Sent: w.maybeSent(err), SkipProof: skipProof, BodyLogin: sender != nil && sender.BodyLogin}
 	result := outcome{err: err}
 	if err == nil {
+		w.sent.Store(true)
 		result = c.judge(x, response, sender, l)
 	} else {
 		result.verdict = evidence.Judge(x)
@@ -207,6 +217,14 @@ func (w *wire) maybeSent(err error) bool {
 	}
 	operation, ok := errors.AsType[*net.OpError](err)
 	return !ok || operation.Op != "dial"
+}
+
+// afterPanic returns the outcome of a login whose exchange has panicked. Oracle may count it if it had a connection.
+func (w *wire) afterPanic() outcome {
+	if w.sent.Load() {
+		return outcome{verdict: evidence.Unknown, err: errPanicked}
+	}
+	return outcome{verdict: evidence.Nothing, err: errPanicked}
 }
 
 // preventReplay keeps http.Transport from resending a request after a broken connection. The Transport resends requests that have an

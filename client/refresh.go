@@ -15,6 +15,9 @@ type waitFunc func(context.Context) error
 func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*heldCredential, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if c.closed {
+		return nil, nil, ErrClosed
+	}
 	if until := c.paths.until(path, now); !until.IsZero() {
 		return nil, nil, &PathHeldError{Path: path, Until: until}
 	}
@@ -53,7 +56,7 @@ func (c *Client) refresh(ctx context.Context, now time.Time) {
 
 // startRead starts a read of Vault unless one is running. The caller must hold c.mu.
 func (c *Client) startRead(ctx context.Context, now time.Time) {
-	if c.reading {
+	if c.reading || c.closed {
 		return
 	}
 	c.reading, c.readBegan = true, now
@@ -183,6 +186,10 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 		c.withdrawn = now
 	}
 	c.readErr = err
+	c.failsFrom = cmp.Or(c.failsFrom, now)
+	if err == nil {
+		c.failsFrom = time.Time{}
+	}
 	taken := err == nil && c.update(got, began, now)
 	if h := c.held; err == nil && h == r.held {
 		if r.informs() {

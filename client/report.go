@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"net/url"
 	"strconv"
@@ -65,16 +66,22 @@ func (h *heldCredential) unreported() bool {
 //nolint:contextcheck,nolintlint // the read belongs to no request; the first linter reads this line itself
 func (c *Client) sendReport(now time.Time) {
 	switch {
-	case c.held == nil, !c.withdrawn.IsZero():
+	case c.closed, c.held == nil, !c.withdrawn.IsZero():
 	case c.held.unreported() && c.readErr == nil:
 		c.startRead(context.Background(), now)
 	case c.held.unreported(), c.held.awaitsEngine(now):
-		time.AfterFunc(slowPoll, func() {
+		time.AfterFunc(c.reportDelay(now), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.refresh(context.Background(), time.Now())
 		})
 	}
+}
+
+// reportDelay returns when to read Vault again without a request: after about a second for each minute that Vault has been failing. So
+// the engine hears of failed logins soon after a restart, and a long outage causes few reads. The caller must hold c.mu.
+func (c *Client) reportDelay(now time.Time) time.Duration {
+	return min(max(now.Sub(cmp.Or(c.failsFrom, now))/64, slowPoll), slowestPoll)
 }
 
 // A report is a claim that one read of Vault carries. The zero value is no report.

@@ -105,7 +105,7 @@ func (h *heldCredential) awaitsEngine(now time.Time) bool {
 // testDue reports whether to test the current credential; see wantsTest for path. The caller must hold c.mu.
 func (c *Client) testDue(path string, now time.Time) bool {
 	h := c.held
-	return c.served(now) && !now.Before(h.pause.end) && h.wantsTest(path, now) && h.mayTest(c.lastGood, now)
+	return !c.closed && c.served(now) && !now.Before(h.pause.end) && h.wantsTest(path, now) && h.mayTest(c.lastGood, now)
 }
 
 // startTest starts a test if one is due and none is running. The caller must hold c.mu.
@@ -164,7 +164,12 @@ func (h *heldCredential) testURL() *url.URL {
 }
 
 // ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response is a success.
-func (c *Client) ping(address *url.URL) error {
+func (c *Client) ping(address *url.URL) (err error) {
+	defer func() {
+		if recover() != nil { // no caller can recover in this goroutine
+			err = errPanicked
+		}
+	}()
 	if base, ok := c.options.Base.(interface{ CloseIdleConnections() }); ok {
 		base.CloseIdleConnections() // a firewall may have dropped them all, and the login must not be lost on one
 	}
@@ -179,6 +184,7 @@ func (c *Client) ping(address *url.URL) error {
 
 // logIn sends the login of a test. Like every login, it ends in c.record.
 func (c *Client) logIn(l *login, address *url.URL) {
+	defer func() { _ = recover() }() // no caller can recover in this goroutine, and exchange has recorded errPanicked
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	request := newGet(ctx, address)

@@ -95,7 +95,7 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *hel
 	switch {
 	case ctx.Err() != nil:
 		return nil, nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
-	case held != c.held || !c.usable(now) || !c.paths.until(path, now).IsZero():
+	case c.closed || held != c.held || !c.usable(now) || !c.paths.until(path, now).IsZero():
 		return nil, nil, errSuperseded
 	case address.Host != "" && !held.serves(address):
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
