@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -35,7 +36,8 @@ func withStatedDate(r account.DateRequest, f fields, now time.Time) (account.Dat
 		}
 	}
 	if r.Stated.After(now.Add(clockSkew)) {
-		return r, usererror.BadRequest("password_set_time is in the future: send the time at which the password was set in Oracle")
+		return r, usererror.BadRequest("password_set_time is in the future, because it is %s in UTC: "+
+			"send the time at which the password was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00", clock.Stamp(now))
 	}
 	return r, nil
 }

@@ -23,7 +23,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users that the engine may read and change through this directory. " +
-				"* matches any characters. The directory's own user never matches. Required.",
+				"* matches any characters. The directory's own user never matches. Required, at most 100.",
 		},
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,

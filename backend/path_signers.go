@@ -28,7 +28,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users for whom the signer may request tokens. " +
-				"* matches any characters, but * alone is refused. Required.",
+				"* matches any characters, but * alone is refused. Required, at most 100.",
 		},
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,

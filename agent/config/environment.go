@@ -74,6 +74,18 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	return faults
 }
 
+// EnvironmentWarning returns a warning if the environment has the heartbeat's address, which the agent reads only from a file. Otherwise
+// it returns "".
+func (c Config) EnvironmentWarning(environ func(string) string) string {
+	for _, key := range []string{"heartbeat_url", "heartbeat"} {
+		if environ(Variable(key)) != "" && c.HeartbeatURLFile == "" {
+			return Variable(key) + " is ignored, so no heartbeat is sent: put the address into a file that only the agent can read, " +
+				"and name that file in " + Variable("heartbeat_url_file") + " or in heartbeat_url_file"
+		}
+	}
+	return ""
+}
+
 // normalize converts values to their canonical spelling. It is idempotent. It clones slices first, because copies of c share them.
 func (c *Config) normalize() {
 	c.Mounts = slices.Clone(c.Mounts)

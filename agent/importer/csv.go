@@ -17,6 +17,9 @@ var (
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\n])`)
 	plainLabel    = regexp.MustCompile(`^[\pL _-]{1,40}$`) // a label without digits is safe to print, because Oracle passwords contain a digit
 
+	// jsonStart matches the beginning of a JSON object, or of a list of objects.
+	jsonStart = regexp.MustCompile(`^\s*(\[\s*)?\{\s*("[^"\n]*"\s*:|\})`)
+
 	errTooMany = fmt.Errorf("the source has more than %d entries: import it in parts", MaxUsers)
 )
 
@@ -46,6 +49,9 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	}
 	if trim(text) == "" {
 		return Source{}, errors.New("the file is empty: save it again")
+	}
+	if jsonStart.MatchString(text) {
+		return Source{}, errors.New("the file is JSON, but import reads CSV: export it as CSV, with a row for each user")
 	}
 	s := o.findHeader(text)
 	if err := s.checkHeader(o); err != nil {

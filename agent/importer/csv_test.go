@@ -125,6 +125,23 @@ func TestUnusableFiles(t *testing.T) {
 	}
 }
 
+func TestJSONIsNotTakenForCSV(t *testing.T) {
+	for _, text := range []string{`[{"username": "A", "password": "1"}]`, "\ufeff{\r\n  \"username\": \"A\",\r\n  \"password\": \"1\"\r\n}"} {
+		if _, err := ReadCSV(strings.NewReader(text), options()); err == nil || !strings.Contains(err.Error(), "JSON") {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestCertificatesAreFoundWhereTheEngineFindsThem(t *testing.T) {
+	const block = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----"
+	for text, valid := range map[string]bool{"  " + strings.ReplaceAll(block, "\n", "\n  "): true, block + block: true, "ca.pem": false} {
+		if _, err := parseCACert(text); (err == nil) != valid {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
 func TestDates(t *testing.T) {
 	for _, c := range []struct{ order, texts, want string }{
 		{"", "2026-11-03|2026/11/3|20261103|3.11.2026|03.11.26|3 Nov 2026|03-NOV-26|November 3, 2026|46329", "2026-11-03T00:00:00Z"},

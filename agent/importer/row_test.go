@@ -92,6 +92,18 @@ func TestQuirksOfExports(t *testing.T) {
 	}
 }
 
+func TestCellWithoutPasswordIsNotSent(t *testing.T) {
+	for _, cell := range []string{
+		"********", "••••••••", "●●●●", "########", "xxxxxxxx", "<hidden>", "[REDACTED]",
+		"#NAME?", "#REF!", "#N/A", "#VALUE!", "#DIV/0!", "#ERROR!", "#WERT!", "#NV", "#¿NOMBRE?", "#ИМЯ?", "Err:509", "N/A",
+	} {
+		equal(t, logins(read(t, "user,password\nA,"+cell+"\nB,2", options()), "username", "password"), "row 2 failed", "B 2")
+	}
+	for _, password := range []string{"#Name1?ab", "#ABC12345!", "*Horse*1", "xxxxXXXX1", "Hidden-1", "#welcome"} {
+		equal(t, logins(read(t, "user,password\nA,"+password, options()), "username", "password"), "A "+password)
+	}
+}
+
 func TestPasswordOfAnotherSiteIsNotSent(t *testing.T) {
 	for _, c := range []struct {
 		label, value string

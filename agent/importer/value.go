@@ -1,7 +1,6 @@
 package importer
 
 import (
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"math"
@@ -52,14 +51,25 @@ func parseUsername(text string) (string, error) {
 
 func normalize(username string) string { return norm.NFC.String(trim(username)) }
 
-// checkPassword returns text unchanged, or an error if it has invisible characters or surrounding spaces. The engine rejects such passwords
-// too, but checking here lets a dry run report them.
+var (
+	// mask matches what programs show in place of a password. A spreadsheet shows number signs for a value that is too wide.
+	mask = regexp.MustCompile(`^([*#•●·∙⬤■▪∗＊]+|(?i:x{4,})|\.{3,}|(?i:[<\[(]?\**(hidden|redacted|masked)\**[>\])]?))$`)
+	// spreadsheetError matches the error values of Excel, Google Sheets and LibreOffice in several languages, such as #NAME?, #WERT!,
+	// #¿NOMBRE?, #DIV/0!, #N/A and Err:509. They have no lower-case letter, which Oracle demands of a password.
+	spreadsheetError = regexp.MustCompile(`^(#[\p{Lu}¿¡/._ ]+0?[!?]?|N/A|(Err|Fehler): ?\d{3})$`)
+)
+
+// checkPassword returns text unchanged, or an error if it is probably not the password, so that a login with it would fail.
 func checkPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):
 		return "", errors.New("contains a line break or another invisible character: remove it")
 	case keePassReference.MatchString(text):
 		return "", errors.New("is a reference to another KeePass entry: replace it with the password")
+	case mask.MatchString(text):
+		return "", errors.New("is a mask that hides the password: export the passwords in plain text")
+	case spreadsheetError.MatchString(text):
+		return "", errors.New("is a spreadsheet's error value: enter the password as text, after an apostrophe if it begins with =, + or -")
 	case strings.TrimSpace(text) != text:
 		return "", errors.New("begins or ends with a space, and a password is never trimmed: remove the space")
 	}
@@ -110,7 +120,7 @@ func parseNumber(text string, lowest, highest float64) (string, error) {
 }
 
 func parseCACert(text string) (string, error) {
-	if block, _ := pem.Decode([]byte(text)); block == nil {
+	if _, blocks := oracle.CountCACert(text); blocks == 0 {
 		return "", errors.New("must be PEM certificates: name their file with --set ca_cert=@FILE")
 	}
 	return text, nil

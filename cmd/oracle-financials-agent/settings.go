@@ -20,6 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 // settings holds what all commands share: the environment, the standard streams and the common flags.
@@ -35,6 +36,7 @@ type settings struct {
 	namespace string
 	yes       bool
 	dryRun    bool
+	warned    bool // warnOfEnvironment was called; the environment does not change with a reload
 }
 
 // localFlag annotates a flag that applies only to its own command. For example, "proxy --listen" must not override the configuration
@@ -101,7 +103,24 @@ func (s *settings) load() (config.Config, error) {
 			}
 		}
 	}
-	return loaded, loaded.Check()
+	if err := loaded.Check(); err != nil {
+		return loaded, err
+	}
+	if !s.warned {
+		s.warned = true
+		s.warnOfEnvironment(loaded)
+	}
+	return loaded, nil
+}
+
+// warnOfEnvironment logs the environment variables that do not have the effect that their author expects.
+func (s *settings) warnOfEnvironment(loaded config.Config) {
+	if warning := loaded.EnvironmentWarning(s.proc.environ); warning != "" {
+		s.logger(loaded).Warn(warning)
+	}
+	if err := netproxy.CheckEnvironment(); err != nil {
+		s.logger(loaded).Warn(err.Error())
+	}
 }
 
 func (s *settings) format() (output.Format, error) { return output.ParseFormat(s.output) }
