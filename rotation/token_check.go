@@ -80,7 +80,7 @@ func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 // ReadToken returns a token for a reader. If the identity domain has begun or stopped refusing the user since the last check, ReadToken
 // stores that and makes a check of the token due.
 func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	token, err := e.tokens.UserToken(ctx, name, entry, atLeast)
+	token, err := e.tokens.ReadToken(ctx, name, entry, atLeast)
 	cached, _ := e.cache.Cached(name)
 	if cached.Token == nil {
 		return token, err

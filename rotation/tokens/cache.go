@@ -60,7 +60,11 @@ type cachedToken struct {
 
 	delayedUntil time.Time // when the rate limit lets the running request proceed
 	delayErr     error     // returned to callers that cannot wait until delayedUntil
+	// overdueAt is when the domain will have had answerWait for the running request. It is zero unless the domain's answer is awaited.
+	overdueAt time.Time
 }
+
+func (k cachedToken) overdue() bool { return !k.overdueAt.IsZero() && !time.Now().Before(k.overdueAt) }
 
 func (k cachedToken) valid() bool { return k.token.Left(time.Now()) > 0 }
 

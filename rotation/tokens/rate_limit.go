@@ -112,6 +112,7 @@ type pacedClient struct {
 	pacer    *pacer
 	attempts int                              // maximum requests per token, not counting those answered with HTTP 429
 	onDelay  func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
+	onSend   func() (ended func())            // optional; called before each request
 }
 
 // token requests one token and retries after transient failures. Each attempt signs new JWT assertions.
@@ -120,7 +121,7 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 		if err := c.wait(ctx); err != nil {
 			return oracle.UserToken{}, err
 		}
-		token, refusal, answer := c.client.UserToken(ctx, request)
+		token, refusal, answer := c.send(ctx, request)
 		c.pacer.observe(answer, time.Now())
 		if answer.Outcome == oracle.OK {
 			return token, nil
@@ -136,6 +137,13 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 			return oracle.UserToken{}, NoTokenError{refusal, answer}
 		}
 	}
+}
+
+func (c pacedClient) send(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+	if c.onSend != nil {
+		defer c.onSend()()
+	}
+	return c.client.UserToken(ctx, request)
 }
 
 // wait blocks until a request may be sent.

@@ -21,8 +21,13 @@ type Issuer interface {
 	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
 }
 
-// refreshWait is how long a reader waits for a new token while the cached one is still valid.
-const refreshWait = 3 * time.Second
+const (
+	// refreshWait is how long a reader waits for a new token while the cached one is still valid.
+	refreshWait = 3 * time.Second
+	// answerWait is how long a reader waits for the domain to answer a request, including its retries. A running read delays Vault's
+	// handover to another node. Time before the request is sent does not count, or most readers would fail after a restart.
+	answerWait = 10 * time.Second
+)
 
 // NoTokenError reports that the identity domain issued no token.
 type NoTokenError struct {
@@ -49,6 +54,18 @@ func (e NoTokenError) Error() string {
 // Concurrent callers for the same user share one request, which continues even if they give up. If the request fails, UserToken
 // returns the cached token until that expires.
 func (m *Manager) UserToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
+	return m.userToken(ctx, name, entry, atLeast, nil)
+}
+
+// ReadToken is like UserToken, but gives up when the domain has had answerWait. It is for applications, which read again.
+func (m *Manager) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
+	return m.userToken(ctx, name, entry, atLeast, cachedToken.overdue)
+}
+
+// userToken implements UserToken and ReadToken. If givesUp is not nil, it ends the wait for a request by returning true.
+func (m *Manager) userToken(
+	ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration, givesUp func(cachedToken) bool,
+) (oracle.UserToken, error) {
 	for {
 		signer, err := m.permittedSigner(ctx, name, entry)
 		if err != nil {
@@ -62,7 +79,7 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
-		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast))
+		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast), givesUp)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
@@ -89,7 +106,9 @@ func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.
 
 // await waits for a token request to finish, and returns the cached token if it is valid. It gives up shortly before the deadline
 // of ctx, so that there is still time to send the error to the client.
-func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-chan singleflight.Result) (oracle.UserToken, error) {
+func (t *userTokens) await(
+	ctx context.Context, cached *cachedToken, flight <-chan singleflight.Result, givesUp func(cachedToken) bool,
+) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
 	if known := t.peek(cached); known.token.Left(time.Now()) > refreshWait {
@@ -101,13 +120,9 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-ch
 	if deadline, bounded := ctx.Deadline(); bounded {
 		limit = min(limit, max(time.Until(deadline)-replyTime, time.Millisecond))
 	}
-	var err error
-	select {
-	case result := <-flight:
-		err = result.Err
-	case <-time.After(limit):
-	case <-ctx.Done():
-	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	err := resultOf(ctx, flight, func() bool { return givesUp != nil && givesUp(t.peek(cached)) })
 	switch known := t.peek(cached); {
 	case known.valid():
 		return known.token, nil
@@ -118,6 +133,22 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-ch
 		err = NoTokenError{Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}}
 	}
 	return oracle.UserToken{}, err
+}
+
+// resultOf returns the error of a request, or nil if ctx ends first or givesUp returns true. It calls givesUp twice a second.
+func resultOf(ctx context.Context, flight <-chan singleflight.Result, givesUp func() bool) error {
+	for {
+		select {
+		case result := <-flight:
+			return result.Err
+		case <-ctx.Done():
+			return nil
+		case <-time.After(time.Second / 2):
+			if givesUp() {
+				return nil
+			}
+		}
+	}
 }
 
 // joinRequest starts a token request for the user, unless a request is already running. The returned channel receives only the request's
@@ -156,6 +187,15 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	trial.client.onDelay = func(until time.Time, err error) {
 		m.tokens.set(cached, func(k *cachedToken) { k.delayedUntil, k.delayErr = until, err })
+	}
+	left := answerWait
+	trial.client.onSend = func() func() {
+		overdueAt := time.Now().Add(left)
+		m.tokens.set(cached, func(k *cachedToken) { k.overdueAt = overdueAt })
+		return func() {
+			left = time.Until(overdueAt)
+			m.tokens.set(cached, func(k *cachedToken) { k.overdueAt = time.Time{} })
+		}
 	}
 	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
 	m.tokens.set(cached, func(k *cachedToken) {

@@ -58,12 +58,13 @@ func readAsAdvised(m *mounttest.Mount, path string, deadline time.Duration) int 
 	}
 }
 
+// With 600 readers, the last requests wait 19 seconds for their turn. That is no wait for the domain, so no read fails.
 func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		readers, reads int
 		deadline       time.Duration
-	}{{100, 1, 5 * time.Second}, {100, 2, time.Second}, {1000, 2, time.Minute}} {
+	}{{100, 1, 5 * time.Second}, {100, 2, time.Second}, {600, 1, time.Minute}, {1000, 2, time.Minute}} {
 		synctest.Test(t, func(t *testing.T) {
 			domain := &limitedDomain{}
 			m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, domain)

@@ -40,6 +40,50 @@ func TestTransientFailuresAreRetriedWithinTheRead(t *testing.T) {
 	})
 }
 
+// A running read delays Vault's handover to another node.
+func TestReadGivesUpOnSilentDomain(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		throttled string        // the Retry-After of the first request, or ""
+		delay     time.Duration // of each later answer
+		waits     time.Duration
+		served    bool
+	}{
+		"slow":                    {"", 9 * time.Second, 9 * time.Second, true},
+		"too slow":                {"", 20 * time.Second, 10 * time.Second, false},
+		"slow after the pace":     {"15", 9 * time.Second, 24 * time.Second, true},
+		"too slow after the pace": {"15", 15 * time.Second, 25 * time.Second, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				addSigner(m, nil)
+				m.Advance(16 * time.Minute)
+				throttled := tt.throttled != ""
+				if throttled {
+					failTokens(m, 429, 1, tt.throttled)
+				}
+				m.Spy.BeforeCall(func(call mounttest.Call) {
+					if call == mounttest.CallToken && !throttled {
+						time.Sleep(tt.delay)
+					}
+					throttled = false
+				})
+				began := time.Now()
+				_, said := readToken(m.T.Context(), m)
+				if waited := time.Since(began); (said == "") != tt.served || (waited-tt.waits).Abs() > time.Second {
+					t.Errorf("after %v: %q", waited, said)
+				}
+				m.Advance(11 * time.Second)
+				began = time.Now()
+				if _, said := readToken(m.T.Context(), m); said != "" || time.Since(began) > 0 {
+					t.Errorf("the request did not go on: %q after %v", said, time.Since(began))
+				}
+			})
+		})
+	}
+}
+
 func TestThrottlingIsAnOutageOnlyIfItLasts(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
