@@ -163,10 +163,10 @@ func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credentia
 
 // Promoted returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
 func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
-	served := c.Progress.Served
-	c = c.Renewed(password, verified, now)
+	served, since := c.Progress.Served, c.Progress.CurrentSince(now)
+	c = c.Renewed(password, verified, since)
 	if !served {
-		c.LastRotation = now
+		c.LastRotation = since
 		c.swap()
 	}
 	return c
@@ -202,6 +202,13 @@ func (c Credential) Awaited() bool {
 	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
 }
 
+// Propagating returns the credential of a single account for the wait after Oracle confirmed a password change.
+func (c Credential) Propagating(now time.Time) Credential {
+	c.Progress.Phase = PhaseUnverified
+	c.Progress.Wait = Retry{NotBefore: now.Add(PropagationDelay)}
+	return c
+}
+
 // HasFutureTimestamps reports whether the credential holds times written by a clock that was ahead.
 func (c Credential) HasFutureTimestamps(now time.Time) bool {
 	return c.Progress.hasFutureTimestamps(now) || c.Current.hasFutureTimestamps(now) || c.Standby != nil && c.Standby.hasFutureTimestamps(now)
@@ -229,11 +236,12 @@ func (c *Credential) swap() {
 func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	c = c.Cloned()
 	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
-		c.Current = c.Current.replaced(c.Progress.Password, time.Time{}, now, c.NextLoginRevision())
+		since := c.Progress.CurrentSince(now)
+		c.Current = c.Current.replaced(c.Progress.Password, time.Time{}, since, c.NextLoginRevision())
 		if c.Progress.Lost {
 			c.Current = c.Current.stillSent(c.Progress.Deadline)
 		}
-		c.Progress.Password, c.Progress.Served, c.LastRotation = secret.Value{}, true, now
+		c.Progress.Password, c.Progress.Served, c.LastRotation = secret.Value{}, true, since
 	}
 	c.Progress.Phase = PhaseUnverified
 	if refused {

@@ -151,6 +151,9 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case PhaseSent:
 		at = clock.Later(at, r.progress().SettlesAt())
 	case PhaseUnverified:
+		if r.progress().RetryMayLock(s.rotating().Ledger) {
+			return time.Time{}
+		}
 		if r.Refusals > 0 {
 			at = clock.Later(at, r.RefusedAt.Add(s.Policy.UnlockDelay))
 		}
@@ -164,8 +167,8 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 		return at
 	case decision.Denial == DenyInFlight || decision.Denial == DenyUnlocked:
 		return clock.Later(at, decision.Until)
-	case r.Phase == PhaseSent:
-		return at // resume anyway, to run the steps that need no login and mark the rotation unresolved
+	case r.Phase == PhaseSent, r.propagating():
+		return at // resume anyway, to run the steps that need no login and record that none is allowed
 	case s.Integration.Directory != "":
 		return clock.Later(at, s.NextSlot(now)) // the directory may show that logins are safe again
 	}

@@ -21,7 +21,7 @@ const (
 	PolicyRefused     Failure = "policy_refused"       // Oracle's password rules refused the generated password
 	NotDone           Failure = "not_done"             // nothing was sent, or Oracle reported that it changed nothing
 	NotOwnPassword    Failure = "password_not_own"     // Oracle refuses the stored password, so a scheduled rotation does not replace it
-	PodSilent         Failure = "pod_unanswered"       // the pod did not answer the login that precedes a scheduled rotation
+	PodSilent         Failure = "pod_unanswered"       // the pod did not answer the login or the ping that precedes a rotation
 	AnswerLost        Failure = "answer_lost"          // the request got no answer, and the engine has to find out which password is valid
 	NotApplied        Failure = "not_applied"          // the request got no answer, and the stored password is still valid
 	NotProved         Failure = "not_proved"           // Oracle reported that it set the new password, but that password does not work

@@ -74,7 +74,7 @@ func errorText(why Failure, i Integration) string {
 		return "Oracle refuses the stored password, so another Vault or a person may have set a newer one: " +
 			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
 	case PodSilent:
-		return "the pod did not answer the login that must precede the rotation: check whether it is up"
+		return "the pod did not answer, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
 	case DirectoryRefused:
 		if i.DirectoryState == DirectoryRejected {
 			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", directory)

@@ -38,7 +38,7 @@ func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
 func (t messageInput) unverified() diagnosis {
 	r, rotating := t.Integration.Rotation, t.rotating()
 	serves, ignored := "still read the one before, which worked", ""
-	if r.Served {
+	if r.Served || r.propagating() {
 		serves = "already read the new one"
 	} else if !r.Pair {
 		serves = "still read the one before, which Oracle may refuse by now, so stop all programs whose logins fail until the engine has logged in"
@@ -58,6 +58,9 @@ func (t messageInput) unsettled() diagnosis {
 }
 
 func (t messageInput) unconfirmed() diagnosis {
+	if t.Integration.Rotation.propagating() {
+		return t.unverified()
+	}
 	return because(fmt.Sprintf("A rotation of %s began on %s, and it is not known yet whether Oracle has set the new password.",
 		t.rotating().Integration.Username, clock.Stamp(t.Integration.Rotation.Begun))).
 		note("Applications still read the one before, which Oracle may refuse by now.",

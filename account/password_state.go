@@ -25,7 +25,7 @@ const RotationNotice = 2 * time.Second
 func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	if r := s.Integration.Rotation; s.Barred() {
 		switch {
-		case r.Phase == PhaseSent:
+		case r.Phase == PhaseSent, r.propagating():
 			return PasswordRotating
 		case !r.Served:
 			return PasswordReplaced

@@ -69,6 +69,27 @@ func (p Progress) open() bool {
 	return false
 }
 
+// PropagationDelay is how long a pod may refuse a password after Oracle has confirmed the change.
+const PropagationDelay = 5 * time.Second
+
+// Propagating reports whether the engine gives the pod PropagationDelay before it verifies a confirmed password. Meanwhile creds/ serves
+// that password, except to readers with watch, which wait. See Credential.Propagating.
+func (p Progress) Propagating() bool {
+	return p.Phase == PhaseUnverified && !p.Wait.NotBefore.IsZero() && p.Wait.Failures == 0 && p.Refusals == 0
+}
+
+// CurrentSince returns from when applications read the new password, if it is stored as the current one at now.
+func (p Progress) CurrentSince(now time.Time) time.Time {
+	if p.Propagating() {
+		return clock.Earlier(p.Wait.NotBefore.Add(-PropagationDelay), now)
+	}
+	return now
+}
+
+// RetryMayLock reports whether Oracle has refused the new password, and applications have left so few attempts that another refusal
+// would lock the account. The guard allows a rotation that last login, but only for a password that may work.
+func (p Progress) RetryMayLock(l Ledger) bool { return p.Refusals > 0 && l.releaseMayLock() }
+
 // Stale reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
 func (p Progress) Stale(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
 

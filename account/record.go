@@ -67,8 +67,11 @@ type RotationStatus struct {
 
 // progress returns the fields of the running rotation that determine when it resumes.
 func (r RotationStatus) progress() Progress {
-	return Progress{Phase: r.Phase, Deadline: r.Deadline, Began: r.Begun, Refusals: r.Refusals, RefusedAt: r.RefusedAt}
+	return Progress{Phase: r.Phase, Deadline: r.Deadline, Began: r.Begun, Refusals: r.Refusals, RefusedAt: r.RefusedAt, Wait: r.Wait}
 }
+
+// propagating reports whether the engine gives the pod time to accept a new password; see Progress.Propagating.
+func (r RotationStatus) propagating() bool { return r.progress().Propagating() }
 
 // Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
 func (r RotationStatus) Open() bool { return r.progress().open() }
@@ -80,6 +83,8 @@ const confirmTime = 8 * time.Second
 // unconfirmedFrom returns when the status starts to warn that applications may read a replaced password, or zero if it does not.
 func (r RotationStatus) unconfirmedFrom() time.Time {
 	switch {
+	case r.propagating():
+		return r.Wait.NotBefore.Add(confirmTime)
 	case r.Phase != PhaseSent || r.Pair:
 		return time.Time{}
 	case r.Sends > 1:

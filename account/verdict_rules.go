@@ -98,6 +98,8 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Pair:
 		_, unreachable := couldNotAsk(s, record, now)
 		return v, r.Phase == PhaseUnverified && !unreachable
+	case r.propagating(): // if that lasts, the reason is rotation_unconfirmed
+		return Verdict{}, false
 	case r.Phase == PhaseSent && r.Wait.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}

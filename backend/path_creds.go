@@ -166,6 +166,9 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	if err == nil && entry.NoPassword {
 		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
+	if watch.State == "" {
+		entry = entry.WithConfirmedPassword()
+	}
 	return entry, watch, err
 }
 

@@ -33,7 +33,8 @@ func pathRotate(b *backend) *framework.Path {
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `
 The engine stores the new password before it sends it to Oracle. creds/ never waits, and
-returns the new password as soon as a login has verified it.
+returns the new password as soon as a login has verified it. For a single account that was
+rotated before, it does so as soon as Oracle has confirmed the change.
 
 The answer is the status, and never contains the password. It has rotated=true if the rotation
 has finished. Otherwise a warning says why not. An unfinished rotation continues in the
@@ -42,7 +43,8 @@ not change, the answer is an error with the reason.
 
 A rotation needs a directory on the integration (or self_managed), and a stored password that
 has worked before. With a directory, it also restores access if the password in Oracle was
-changed and lost.
+changed and lost. The first rotation of a single account also needs an answer from the pod,
+unless the integration is disabled.
 
     vault write -f oracle-financials/rotate/gl-prod
     vault write oracle-financials/rotate/gl-prod cas=3

@@ -49,9 +49,10 @@ func (c *Client) Close() {
 	c.tokens.forget()
 }
 
-// Ping sends a request without a credential. Any HTTP response shows that the pod is reachable.
+// Ping asks for a resource of every pod without a credential. Any HTTP response shows that the address is reachable. Oracle's own
+// has the outcome Refused.
 func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
-	return c.do(ctx, endpoint, probe(credential{}, documentedVersion))
+	return c.do(ctx, endpoint, probe(credential{}, documentedProbes(GeneralLedger)[0]))
 }
 
 // probe returns a request for resource, a path and query under /fscmRestApi/resources/.

@@ -112,7 +112,7 @@ func TestPing(t *testing.T) {
 				t.Error(diff)
 			}
 			for _, r := range requests {
-				if r.User != "" || r.HadPassword || r.Path != "/fscmRestApi/resources/11.13.18.05/" {
+				if r.User != "" || r.HadPassword || r.Path != "/fscmRestApi/resources/11.13.18.05/ledgersLOV" {
 					t.Errorf("request = %+v", r)
 				}
 			}

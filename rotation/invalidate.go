@@ -183,7 +183,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 		return target.Untestable(), account.NoFailure, nil
 	case blocked != "":
 		return target.Unverified(blocked), account.LoginHeldBack, nil
-	case !jobs.Sleep(ctx, propagationDelay):
+	case !jobs.Sleep(ctx, account.PropagationDelay):
 		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
 	}
 	verification, err := e.rotator.prove(ctx, cred, password)

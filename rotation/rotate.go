@@ -109,8 +109,8 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
 		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
-	if cred.Method == account.MethodDirectory && cred.Progress.By != account.ByPerson {
-		outcome, result, err := r.checkOwnPassword(ctx, cred, seen.Status)
+	if cred.Method == account.MethodDirectory {
+		outcome, result, err := r.checkBeforeSend(ctx, cred, seen.Status)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -127,6 +127,23 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
 	}
 	return r.sendOnce(ctx, cred, seen.Status)
+}
+
+// checkBeforeSend returns a failure if a directory must not replace the password now. An operator may replace any password. But until a
+// login verifies a single account's first rotation, applications keep reading the replaced one, so Oracle must answer a ping.
+func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+	if cred.Progress.By != account.ByPerson {
+		return r.checkOwnPassword(ctx, cred, status)
+	}
+	if !cred.Awaited() || cred.Integration.Disabled {
+		return Outcome{}, nil, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, jobs.LoginTimeout/2)
+	defer cancel()
+	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused { // a web filter's page is no answer
+		return Outcome{Error: account.PodSilent, Detail: account.AnswerText(answer), Throttled: answer.Throttled()}, nil, nil
+	}
+	return Outcome{}, nil, nil
 }
 
 // checkOwnPassword returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
@@ -255,28 +272,37 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	if cred.Progress.By == account.ByPerson {
 		by = account.ByPerson
 	}
-	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson}
+	// After failed logins, a login that comes too early could lock the account, or leave no budget for a second one.
+	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
+	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson && noFailures}
 	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
 		p.by, p.twice = account.BySettling, false // use the engine's login budget; the operator may need their only login for a repair
 	}
-	if cred.Awaited() && !p.twice && !jobs.Sleep(ctx, propagationDelay) {
+	if cred.Standby != nil || p.twice {
+		return r.verifySet(ctx, cred, p)
+	}
+	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
+	if !cred.Awaited() { // store Oracle's confirmation first, so that applications read the new password meanwhile
+		var err error
+		if cred, err = r.save(ctx, cred, cred.Propagating(clock.Now()), store.Step{}); err != nil {
+			return Outcome{}, err
+		}
+	}
+	if !jobs.Sleep(ctx, account.PropagationDelay) {
 		return r.stillUnverified(ctx, cred, Outcome{})
 	}
 	return r.verifySet(ctx, cred, p)
 }
 
-// propagationDelay is how long a pod may refuse a password after Oracle has confirmed the change.
-const propagationDelay = 5 * time.Second
-
 // verifyNow tests a password that was just set. If p.twice is set and the guard allows it, a refusal is retried after
-// propagationDelay.
+// account.PropagationDelay.
 func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, p)
 	if err != nil || !p.twice || !result.Refused() {
 		return result, err
 	}
 	p.by = account.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
-	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, propagationDelay) {
+	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
 		return result, nil
 	}
 	again, err := r.verify(ctx, cred, p)

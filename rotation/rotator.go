@@ -107,6 +107,14 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 			return Outcome{}, err
 		}
 	}
+	if cred.Progress.Propagating() { // a rotation was interrupted while applications read its password, so make that the stored one
+		if _, err := r.stillUnverified(ctx, cred, Outcome{}); err != nil {
+			return Outcome{}, err
+		}
+		if cred, err = r.store.LoadCredential(ctx, owner); err != nil {
+			return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
+		}
+	}
 	return work(cred)
 }
 
@@ -134,7 +142,7 @@ type verification struct {
 	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
 	fresh     bool            // the password is newly supplied by an operator; it is not tried if Oracle refused it recently
 	released  bool            // an operator is releasing a hold; see Attempt.Released
-	twice     bool            // if Oracle refuses the login, retry once after propagationDelay
+	twice     bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
 // verify sends one login if the lockout guard allows it. The caller must hold the account's lock.

@@ -32,6 +32,9 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		}
 		return r.settleBy(ctx, cred, o.By)
 	case account.PhaseUnverified:
+		if o.By != account.ByPerson && cred.Progress.RetryMayLock(cred.Ledger) {
+			return Outcome{Error: account.NotProved, Denial: account.DenyWaits}, nil
+		}
 		if at := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay); cred.Progress.Refusals > 0 && o.By != account.ByPerson && now.Before(at) {
 			return Outcome{Error: account.NotProved, Denial: account.DenyRotating, Until: at}, nil
 		}

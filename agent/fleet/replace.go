@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
@@ -32,8 +33,7 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 		}
 		result := r.replacePasswords(ctx, s, settings, dryRun)
 		if !result.Outcome.Succeeded() {
-			result = result.withWarnings("a leaked password may still work: if this cannot wait, deactivate " +
-				strings.Join(settings.usernames(), " and ") + " in Fusion")
+			result = result.withWarnings(leakWarning(s, settings.usernames()))
 		}
 		if s.Token != nil {
 			result = result.withWarnings("tokens cannot be revoked, and work until they expire (token_ttl, at most an hour); " +
@@ -41,6 +41,17 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 		}
 		return proxy.and(result)
 	}
+}
+
+// leakWarning returns what to do about passwords that could not be replaced. A single account's first rotation needs an answer from the
+// pod, unless the integration is disabled.
+func leakWarning(s estate.Status, usernames []string) string {
+	warning := "a leaked password may still work: if this cannot wait, deactivate " + strings.Join(usernames, " and ") + " in Fusion"
+	if s.Standby != nil || s.Reason == account.ReasonDisabled {
+		return warning
+	}
+	return warning + "; if only the pod does not answer, you can instead disable the integration with `" +
+		shell.Mount(s.Mount).Patch("integrations/"+s.Name, "disabled=true") + "`, and run this command again"
 }
 
 func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryRun bool) Result {

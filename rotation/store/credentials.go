@@ -119,7 +119,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	next.Rotation = next.Rotation.with(cred)
 	if next.Username != e.Username || next.Password != e.Password {
 		next.CredentialVersion++
-		next.BecameCurrent = now
+		next.BecameCurrent = e.Rotation.progress().CurrentSince(now)
 	}
 	next.Revision++
 	return next

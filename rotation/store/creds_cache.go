@@ -104,7 +104,21 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 func (e IntegrationEntry) onlyServed() IntegrationEntry {
 	served := e.withoutPassword()
 	served.Password, served.ProxyPassword = e.Password, e.ProxyPassword
+	if e.Rotation.progress().Propagating() {
+		served.Rotation.Progress = e.Rotation.Progress
+	}
 	return served
+}
+
+// WithConfirmedPassword returns the entry for a reader that cannot be told to wait. While the engine gives the pod time to accept a new
+// password, the result has that password, with the version and the time that it will be stored with.
+func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
+	if progress := e.Rotation.progress(); progress.Propagating() {
+		e.Password = progress.Password.Reveal()
+		e.CredentialVersion++
+		e.BecameCurrent = progress.CurrentSince(time.Now())
+	}
+	return e
 }
 
 // write runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.

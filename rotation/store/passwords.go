@@ -156,7 +156,7 @@ func progressOf(progress account.Progress) *progressEntry {
 func (e rotationEntry) Moved() rotationEntry {
 	e.Revision++
 	e.Retry, e.CandidateWait = account.Retry{}, account.Retry{}
-	if e.Progress != nil {
+	if e.Progress != nil && !e.Progress.Propagating() { // that wait is no backoff
 		e.Progress = new(*e.Progress)
 		e.Progress.Wait = account.Retry{}
 	}

@@ -35,11 +35,15 @@ func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {
 			return
 		}
 		status := tr.Read("status/gl")
-		if status["rotation_phase"] != "unresolved" || status["state"] == "ok" && tr.way != mounttest.AsPair {
+		phase, repair := "unverified", "release" // a single account stores Oracle's confirmation before it logs in
+		if tr.way == mounttest.AsPair {
+			phase, repair = "unresolved", "use_pending"
+		}
+		if status["rotation_phase"] != phase || status["state"] == "ok" && tr.way != mounttest.AsPair {
 			t.Errorf("rotation_phase %v, %v (%v)", status["rotation_phase"], status["state"], status["message"])
 		}
 		tr.advance(time.Hour)
-		if did := tr.follow(); did != "use_pending" {
+		if did := tr.follow(); did != repair {
 			t.Errorf("a person does %q", did)
 		}
 		tr.wantHealthy("stated")

@@ -142,6 +142,7 @@ func TestUnverifiedRotationIsRecordedOnce(t *testing.T) {
 		seq := f.Read("status/gl")["event_seq"]
 		outage := mounttest.Unavailable
 		outage.Path = "/fscmRestApi"
+		outage.Skip = 1 // the ping before the rotation
 		mounttest.Must(f.T, f.pod.Inject(outage))
 		f.rotate()
 		f.run(10 * time.Minute)

@@ -172,7 +172,7 @@ func TestVerificationAllowsForPropagation(t *testing.T) {
 		"scheduled":             {fusion, []step{(*fixture).rotateOnSchedule}, "++", rotated},
 		"self-managed":          {self, []step{requested}, "++-+", rotated},
 		"every rotation":        {directoryUser, []step{proven, requested}, "++-+", rotated},
-		"second rotation":       {domain, []step{proven, requested}, "-", "unverified | new1? previous=old"},
+		"second rotation":       {domain, []step{proven, requested}, "+", rotated},
 		"operator budget of 1":  {domain, []step{oneOperatorLogin, requested}, "+", rotated},
 		"longer than the retry": {domain, []step{delayed, requested}, "--", "unverified new1 | old"},
 	} {

@@ -100,7 +100,11 @@ func (w *world) checkCredentialChange(p *process, before, next storedIntegration
 	if !moved {
 		return
 	}
-	if since := time.Since(next.BecameCurrent).Abs(); since > time.Minute {
+	due := time.Now()
+	if turn := before.Rotation.Turn; turn != nil && turn.Phase == "unverified" && next.BecameCurrent.Before(turn.Deadline) {
+		due = turn.Deadline // applications have read the password since Oracle confirmed it
+	}
+	if since := due.Sub(next.BecameCurrent).Abs(); since > time.Minute {
 		w.checker.failf("promise 11: last_vault_rotation of what is stored now is %v away", since)
 	}
 	by, person := w.causeOfChange(p, before, next)

@@ -58,6 +58,13 @@ func (w *world) checkCreds() {
 	if !got.ok {
 		return
 	}
+	if turn := stored.Rotation.Turn; turn != nil && turn.Phase == "unverified" && got.data["password"] == turn.Password {
+		stored.Password = turn.Password // Oracle has confirmed it, and the engine waits before it verifies it
+		stored.Version++
+		if stored.Standby != nil || stored.Rotation.VerifiedBy == "" {
+			w.checker.failf("creds serve the unverified password of a pair, or of a first rotation")
+		}
+	}
 	if got.data["password"] != stored.Password || got.data["username"] != stored.Username || got.data["credential_version"] != stored.Version {
 		w.checker.failf("creds serve another credential than the one that is stored")
 	}

@@ -41,9 +41,10 @@ func (t *storedProgress) isSame(before *storedProgress) bool {
 }
 
 type storedRotation struct {
-	Turn  *storedProgress `json:"turn"`
-	Error string          `json:"error"`
-	Retry struct {
+	Turn       *storedProgress `json:"turn"`
+	Error      string          `json:"error"`
+	VerifiedBy string          `json:"proven_by"`
+	Retry      struct {
 		Failures int  `json:"failures"`
 		Stopped  bool `json:"stopped"`
 	} `json:"retry"`

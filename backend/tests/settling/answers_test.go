@@ -25,7 +25,7 @@ func TestAcceptedChangeIsVerified(t *testing.T) {
 		},
 		{
 			name: "domain, after a verified rotation", mode: domain, given: given(rotateOnce),
-			trace: "set new1 accepted, login new1 accepted",
+			trace: "set new1 accepted, 5s, login new1 accepted",
 			state: "idle: new1 was old",
 		},
 		{
@@ -55,7 +55,7 @@ func TestAcceptedChangeIsVerified(t *testing.T) {
 		},
 		{
 			name: "operator repairs a refused account", mode: fusion, requested: true, given: given(refuseEngine(2)),
-			trace: "set new1 accepted, login new1 accepted",
+			trace: "ping, set new1 accepted, 5s, login new1 accepted",
 			state: "idle: new1 was old",
 		},
 	})
@@ -243,7 +243,7 @@ func TestCandidateIsSentAgain(t *testing.T) {
 		},
 		{
 			name: "already set", mode: domain, requested: true, given: given(one, applied),
-			trace: "set kept policy, set new1 accepted, login new1 accepted",
+			trace: "ping, set kept policy, ping, set new1 accepted, login new1 accepted",
 			state: "idle: new1 was old or kept",
 		},
 		{

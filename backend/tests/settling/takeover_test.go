@@ -283,8 +283,7 @@ func TestLookupFromBeforeLoginIsNoEvidence(t *testing.T) {
 func TestLookupAfterSlowChangeStartsWithWrite(t *testing.T) {
 	t.Parallel()
 	for delay, wantWrite := range map[time.Duration]bool{3 * time.Second: false, 10 * time.Second: true} {
-		run(t, domain, func(t *testing.T, f *fixture) {
-			rotateOnce(f) // the first rotation waits before it verifies the password
+		run(t, domainPair, func(t *testing.T, f *fixture) { // a single account waits before it verifies the password
 			failChanges(oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: delay})(f)
 			var points []string
 			f.onPoint(func(point string) { points = append(points, point) })
@@ -292,7 +291,7 @@ func TestLookupAfterSlowChangeStartsWithWrite(t *testing.T) {
 			synctest.Wait()
 			_, afterChange, _ := strings.Cut(strings.Join(points, ", "), "after set")
 			between, _, lookedUp := strings.Cut(afterChange, "before lookup")
-			if !lookedUp || strings.Contains(between, "ledger written") != wantWrite || f.state() != "idle: new1 was old" {
+			if !lookedUp || strings.Contains(between, "ledger written") != wantWrite || f.state() != "idle: new1 was old; standby other" {
 				t.Errorf("a change that took %v was followed by%s; stored is %s", delay, afterChange, f.state())
 			}
 		})

@@ -74,7 +74,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		{
 			name: "second request ignored, after a verified rotation", mode: fusion,
 			given: given(rotateOnce, failChanges(requestLost), ignoreChanges),
-			trace: once + "set new1 accepted, ping, login new1 refused, 1h0m0s, login new1 refused",
+			trace: once + "set new1 accepted, 5s, ping, login new1 refused, 1h0m0s, login new1 refused",
 			state: "idle (not_proved): new1? was old or new1",
 		},
 		{
@@ -122,12 +122,12 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 		},
 		{
 			name: "during a hold", mode: fusion, requested: true, given: given(refuseEngine(1), lostTwice),
-			trace: "set new1 unknown, 5s, ping, set new1 unknown, 5s, ping, ping, login new1 refused",
+			trace: "ping, set new1 unknown, 5s, ping, set new1 unknown, 5s, ping, ping, login new1 refused",
 			state: "unresolved new1 (outcome_unknown): old",
 		},
 		{
 			name: "budget spent", mode: fusion, requested: true, given: given(refuseEngine(2), lostTwice),
-			trace: "set new1 unknown, 5s, ping, set new1 unknown, 5s, ping",
+			trace: "ping, set new1 unknown, 5s, ping, set new1 unknown, 5s, ping",
 			state: "unresolved new1 (outcome_unknown): old",
 		},
 		{
@@ -210,13 +210,13 @@ func TestUnansweredChangeInDomain(t *testing.T) {
 		},
 		{
 			name: "budget spent", mode: domain, requested: true, given: given(refuseEngine(2), failChanges(replyLost)),
-			trace: "set new1 unknown",
+			trace: "ping, set new1 unknown",
 			state: "unresolved new1 (outcome_unknown): old",
 		},
 		{
 			name: "soon after an unlock", mode: domain, requested: true,
 			given: given(unlockedHalfAnHourAgo, failChanges(replyLost)),
-			trace: "set new1 unknown, 30m0s, ping, login new1 accepted",
+			trace: "ping, set new1 unknown, 30m0s, ping, login new1 accepted",
 			state: "idle: new1 was old or new1",
 		},
 		{
