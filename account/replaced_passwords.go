@@ -11,6 +11,8 @@ type Replacement struct {
 	Time        time.Time   `json:"time"`
 	// Rotated is set if a rotation has since set another password.
 	Rotated bool `json:"rotated,omitempty"`
+	// Refused is set if a write has tried the password again, and Oracle refused it. Unlike a Rejection, it outlasts an accepted login.
+	Refused bool `json:"refused,omitempty"`
 }
 
 func (r Replacement) byRotation() bool { return r.Rotated }
@@ -21,10 +23,10 @@ const maxReplaced = 16
 
 // VerifiedBy records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
 func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
+	l.Replaced = withoutReplaced(l.Replaced, fingerprint)
 	if fingerprint == "" || fingerprint == l.AcceptedPassword {
 		return l
 	}
-	l.Replaced = withoutReplaced(l.Replaced, fingerprint)
 	if l.AcceptedPassword != "" {
 		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.AcceptedPassword, Time: now})
 	}
@@ -54,6 +56,23 @@ func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool
 // WorkedEarlier reports whether Oracle accepted this password, and has accepted another one since.
 func (l Ledger) WorkedEarlier(fingerprint Fingerprint) bool {
 	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint })
+}
+
+// WithEarlierRefused records that a write has tried an earlier password again, and that Oracle refused it.
+func (l Ledger) WithEarlierRefused(fingerprint Fingerprint, now time.Time) Ledger {
+	l.Replaced = slices.Clone(l.Replaced)
+	at := slices.IndexFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint })
+	if at < 0 { // it was stored, but no login has shown that another password replaced it
+		at = len(l.Replaced)
+		l.Replaced = append(l.Replaced, Replacement{Fingerprint: fingerprint, Time: now})
+	}
+	l.Replaced[at].Refused = true
+	return l
+}
+
+// RefusedAsEarlier reports whether WithEarlierRefused has recorded this password, and it has neither worked nor been stored since.
+func (l Ledger) RefusedAsEarlier(fingerprint Fingerprint) bool {
+	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint && r.Refused })
 }
 
 // commitTime is the longest time between the login of a write and its commit. The write may verify a standby account and a token meanwhile.

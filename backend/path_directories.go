@@ -76,6 +76,7 @@ func directoryFields() map[string]*framework.FieldSchema {
 		}
 	}
 	all["replace_user"] = replaceUserField()
+	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "For a delete: delete the directory even if a rotation of its own password is not finished (default false).",
 	}

@@ -123,10 +123,7 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Type: framework.TypeBool, Description: "Take password or standby_password only if Oracle refuses the stored one, " +
 			"and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
 	}
-	all["retry_refused"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). " +
-			"The login counts against operator_login_budget. Not stored.",
-	}
+	all["retry_refused"] = retryRefusedField()
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "For a delete: delete the integration even if a rotation is not finished (default false).",
@@ -138,6 +135,13 @@ func integrationFields() map[string]*framework.FieldSchema {
 		}
 	}
 	return all
+}
+
+func retryRefusedField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). " +
+			"The login counts against operator_login_budget. Not stored.",
+	}
 }
 
 func pathIntegrations(b *backend) *framework.Path {

@@ -112,27 +112,10 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 		}
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 	}
+	if look.Login == oracle.LoginRefused && directory.Written && directory.Fingerprint != "" {
+		w.noteRefusal(ctx, directory.Account(), m.Entry.Passwords(), directory.Fingerprint)
+	}
 	return &look, directoryRefusal(m.Entry, look)
-}
-
-// checkSecretNotReplaced returns an error if the write would restore an old password that a rotation has replaced. It sends no login.
-func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
-	if m.Entry.Secret == old.Secret {
-		return nil
-	}
-	before := old.Passwords()
-	before.PasswordSetTime = old.Rotation.LastRotation
-	decision, err := w.replaced(ctx, req, before, old.URL, m.Entry.Passwords(), m.Entry.URL)
-	if err != nil || decision.Denial == account.Allowed {
-		return err
-	}
-	if old.ID == "" {
-		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
-	}
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
-		"if somebody set the old one again in Oracle, run `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
-		account.Denied(decision), req.Name)
 }
 
 // directoryRefusal returns an error if the look-up's result prevents the write.

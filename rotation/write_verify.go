@@ -201,6 +201,9 @@ func (w *Writer) verifyAccount(
 		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
 		return &verification, nil
 	}
+	if verification.Refused() && subject == (account.Subject{}) {
+		w.noteRefusal(ctx, integration.Account(), passwords, fingerprint)
+	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err
 	}

@@ -181,6 +181,19 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 	return entry.Age, nil
 }
 
+// WasStored reports whether the password has left an integration of a user of this name, within the audit record's retention.
+func (s *Store) WasStored(ctx context.Context, p PasswordsEntry) (bool, error) {
+	fingerprint, err := s.fingerprints.of(ctx, p.anyPod(), p.Password)
+	if err != nil {
+		return false, err
+	}
+	found, err := s.disk.get(ctx, formerPasswordPrefix+string(fingerprint), &formerPasswordEntry{})
+	if StorageFailed(err) {
+		return false, err
+	}
+	return found, nil
+}
+
 // ownersOnAnyPod returns the integrations, other than the named one, that have this user name on some pod.
 func ownersOnAnyPod(c *Cache, user account.ID, except string) (names []string) {
 	c.mu.RLock()

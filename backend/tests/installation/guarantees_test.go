@@ -138,7 +138,7 @@ func (w *world) runNormally(d time.Duration) {
 		expiries := w.expiries()
 		// Look for the warning about a standby's expiry before time passes, because the next rotation removes it.
 		maps.DeleteFunc(expiries, func(user string, _ time.Time) bool { return w.standbyMayExpire(user) })
-		w.advance(min(time.Until(end), 4*day+7*time.Minute))
+		w.advanceWithPlaybook(min(time.Until(end), 4*day+7*time.Minute))
 		if w.unattended {
 			w.wantRotatedInTime(expiries)
 		}

@@ -163,6 +163,7 @@ func (w *world) addIntegration(name string) {
 		f["self_managed"], f["accept_broad_privilege"] = true, true
 	}
 	w.configure(write, "integrations/"+name, f)
+	w.firstWrites[name] = f
 	if w.access != "token" {
 		w.addApplication(name, "creds")
 	}

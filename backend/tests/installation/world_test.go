@@ -80,6 +80,10 @@ type world struct {
 	unattended              bool              // the schedule got no warning, so no operator is needed
 	retired                 string            // an integration whose users stay disabled
 
+	firstWrites      map[string]fields // by integration
+	playbookRuns     int
+	playbookRefusals map[string]int // the failed logins that runPlaybook has caused, by integration
+
 	mail, pager   inbox         // the receivers for everything and for critical messages
 	written       chan struct{} // signals that the engine has tried to write
 	ignoresSigner bool          // operators do not act on messages about the signer
@@ -98,6 +102,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
 		podURL: podURL, period: day, byHand: map[string]int{}, tried: map[string]int{}, otherLocks: map[string]int{},
 		known: map[string]string{}, unguardedFailure: map[string]bool{}, advised: map[string]bool{}, written: make(chan struct{}, 1),
+		firstWrites: map[string]fields{}, playbookRefusals: map[string]int{},
 	}
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{

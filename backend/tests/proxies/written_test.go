@@ -116,8 +116,8 @@ func TestRefusedTestIsNotChargedToTheRepair(t *testing.T) {
 		w.run(step{action: pause, wait: time.Second}, step{action: changeOutside}, failingReports(time.Minute))
 		mounttest.Must(w.t, w.pod.SetPassword(user, firstPassword))
 		w.signIn(user, firstPassword)
-		for _, password := range []string{mistyped, firstPassword} {
-			_, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": password, "verify_connection": false})
+		for i, password := range []string{mistyped, firstPassword} {
+			_, _ = w.operate(logical.PatchOperation, "integrations/gl", fields{"password": password, "verify_connection": false, "cas": i + 1})
 		}
 		w.run(sends(1, request{kind: restGet, manner: patient}, time.Minute), step{action: resume, wait: time.Hour})
 		w.wantSuccess()

@@ -1,0 +1,173 @@
+package rotation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// A playbook that runs again sends the password that it was written with. This file keeps such a write from bringing that password back
+// after a rotation or a person has replaced it.
+
+// A passwordChange is a write of another password for one account of an integration, or for a directory.
+type passwordChange struct {
+	old, next       store.PasswordsEntry
+	oldURL, nextURL string
+	storedRefused   bool // Oracle refuses the password in old
+}
+
+// checkNotReplaced returns an error if the write would restore a replaced password of an integration. It sends no login.
+func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
+	if req.HasCAS {
+		return nil
+	}
+	stored, _ := w.cache.Snapshot(req.Name)
+	if m.NewPassword {
+		decision, err := w.replaced(ctx, req, passwordChange{
+			old: old.PasswordsEntry, oldURL: old.ServerURL, next: m.Entry.PasswordsEntry, nextURL: m.Entry.ServerURL,
+			storedRefused: stored.Refusal().Refused,
+		})
+		if err != nil || decision.Denial != account.Allowed {
+			return cmp.Or(err, errReplaced(req, decision, "password", req.Name, old))
+		}
+	}
+	if m.NewStandby {
+		change := passwordChange{oldURL: old.ServerURL, next: *m.Entry.Standby, nextURL: m.Entry.ServerURL}
+		if old.Standby != nil {
+			change.old = *old.Standby
+			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
+		}
+		decision, err := w.replaced(ctx, req, change)
+		if err != nil || decision.Denial != account.Allowed {
+			return cmp.Or(err, errReplaced(req, decision, "standby_password", req.Name+" account=standby", old))
+		}
+	}
+	return nil
+}
+
+// checkSecretNotReplaced is like checkNotReplaced, for a directory.
+func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
+	if m.Entry.Secret == old.Secret {
+		return nil
+	}
+	change := passwordChange{
+		old: old.Passwords(), oldURL: old.URL, next: m.Entry.Passwords(), nextURL: m.Entry.URL,
+		storedRefused: w.cache.DirectorySnapshot(req.Name, store.CachedDirectory{Entry: old}).Refusal().Refused,
+	}
+	change.old.PasswordSetTime = old.Rotation.LastRotation
+	decision, err := w.replaced(ctx, req, change)
+	if err != nil || decision.Denial == account.Allowed {
+		return err
+	}
+	if old.ID == "" {
+		return usererror.New(usererror.PasswordReplaced,
+			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", replacedText(req, decision))
+	}
+	if old.Kind == oracle.IdentityDomain {
+		return usererror.New(usererror.PasswordReplaced,
+			"nothing was stored and no login was sent, because this is an earlier secret of the client: omit client_secret, or send the current one")
+	}
+	override := ""
+	if decision.Since.IsZero() { // adopt would wait for an hour after a refusal
+		override = "write it with verify_connection=true and retry_refused=true, or "
+	}
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
+		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
+		replacedText(req, decision), override, req.Name)
+}
+
+// replaced returns DenyReplaced if the write must not store or try its password. The decision has a time if a rotation replaced the
+// password. It checks old.Previous as well as the ledger, because older versions of the plugin did not record replaced passwords there.
+func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (account.Decision, error) {
+	user := account.IDOf(c.next.Username, c.nextURL)
+	fingerprint, err := w.fingerprint(ctx, req, user, c.next.Password)
+	if err != nil || fingerprint == "" { // a dry run gets none in a mount that has never had a password
+		return account.Decision{}, err
+	}
+	ledger, err := w.store.LoadLedger(ctx, user)
+	if err != nil {
+		return account.Decision{}, err
+	}
+	at, replaced := ledger.ReplacedOn(fingerprint)
+	previous := c.next.Password == c.old.Previous
+	rotated := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
+	// The address does not count here, because a playbook may still have the one from before a move.
+	sameUser := c.old.Password != "" && account.IDOf(c.old.Username, c.nextURL) == user
+	denied := account.Decision{Denial: account.DenyReplaced}
+	switch {
+	case replaced:
+		denied.Since = at
+	case previous && rotated:
+		denied.Since = c.old.PasswordSetTime
+	case req.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
+	case !sameUser, c.storedRefused: // no access can be lost
+		return account.Decision{}, nil
+	case req.Verify: // somebody may have changed back to it in Oracle, so it gets one try
+		if req.Retry || !ledger.RefusedAsEarlier(fingerprint) {
+			return account.Decision{}, nil
+		}
+	case !previous:
+		if earlier, err := w.isEarlier(ctx, ledger, c.next, fingerprint); !earlier {
+			return account.Decision{}, err
+		}
+	}
+	return denied, nil
+}
+
+// isEarlier reports whether a password that is being written has worked or was stored before.
+func (w *Writer) isEarlier(ctx context.Context, ledger account.Ledger, written store.PasswordsEntry, fingerprint account.Fingerprint) (bool, error) {
+	if ledger.WorkedEarlier(fingerprint) {
+		return true, nil
+	}
+	return w.store.WasStored(ctx, written)
+}
+
+// noteRefusal is called after Oracle has refused a written password. If that is an earlier one, it has had its try.
+func (w *Writer) noteRefusal(ctx context.Context, user account.ID, written store.PasswordsEntry, fingerprint account.Fingerprint) {
+	ctx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	earlier, err := w.isEarlier(ctx, w.cache.LedgerOf(user), written, fingerprint)
+	if earlier {
+		err = w.verifier.update(ctx, user, func(l account.Ledger) account.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
+	}
+	if err != nil {
+		w.vault.Logger().Error("the refusal of an earlier password could not be stored, so the next write tries it again", "error", err)
+	}
+}
+
+// replacedText returns why a write of a replaced password is denied.
+func replacedText(req Write, d account.Decision) string {
+	switch {
+	case !d.Since.IsZero():
+		return account.Denied(d)
+	case req.Verify:
+		return "this is an earlier password of the account, and Oracle refused it when it was written again"
+	}
+	return "this is an earlier password of the account, and Oracle has not refused the stored one"
+}
+
+// errReplaced returns the error for writing a replaced password of an integration. The message says how to store the password anyway.
+func errReplaced(req Write, d account.Decision, field, name string, old store.IntegrationEntry) error {
+	if req.IfRefused {
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
+			"correct it; if somebody set it again in Oracle, run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`", name)
+	}
+	if old.ID == "" {
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; "+
+			"if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
+	}
+	override := fmt.Sprint("cas=", old.CredentialVersion)
+	if d.Since.IsZero() && req.Verify { // Oracle has refused it, so neither cas nor adopt may try it for an hour
+		override = "retry_refused=true"
+	}
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
+		"if somebody set the old one again in Oracle, add %s, or run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`",
+		replacedText(req, d), field, override, name)
+}
