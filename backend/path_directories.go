@@ -28,8 +28,13 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "identity_domain: hosts of the pods whose users are in this domain. " +
-				"Required for this type. Passwords are set only for the first address that accepted a login, for the targets of moves, " +
+				"Required for this type, at most 100. Passwords are set only for own_pods, " +
 				"and for hosts that are listed exactly, with their port unless that is 443. A fusion directory serves only its own host.",
+		},
+		"own_pods": {
+			Type: framework.TypeCommaStringSlice,
+			Description: "Read only, identity_domain: the first address that accepted a login, those in use at an upgrade, " +
+				"and the targets of moves from the directory's pods. Another host or port in url empties the list.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
 		"policy": textField("Name of the policy for the directory's own password. " +
@@ -60,7 +65,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 // directoryReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
 var directoryReadOnly = []string{
 	"secret_set", "state", "message", "action", "warnings", "last_success_time", "held_since", "rotation_phase",
-	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time",
+	"last_rotation_time", "last_rotation_error", "rotated", "password_expiry_time", "next_rotation_time", "own_pods",
 }
 
 // directoryFields returns the schema of a directory write.
@@ -159,6 +164,7 @@ func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory,
 	addAdvice(data, status.Advice)
 	if e.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = e.AllowedServerHosts
+		data["own_pods"] = b.cache.OwnPods(name)
 	}
 	if len(e.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = e.AllowedIntegrations

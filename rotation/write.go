@@ -128,7 +128,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 			return err
 		}
 		if m.Moves && m.Entry.ServerURL != seen.ServerURL { // a move that only changes the CA says nothing about the pod
-			if err := tx.AddPod(ctx, m.Entry.Directory, m.Entry.ServerURL); err != nil {
+			if err := tx.AddPod(ctx, m.Entry.Directory, seen.ServerURL, m.Entry.ServerURL); err != nil {
 				return err
 			}
 		}

@@ -20,6 +20,7 @@ type DirectoryChange struct {
 	Entry        store.DirectoryEntry
 	Changed      bool // a field that affects the login has changed
 	Verification bool // a check is needed: Changed is true, or the operator resent the secret to lift a hold
+	OtherDomain  bool // the write gave an identity domain another host or port, and so made it forget its pods
 	Warnings     []string
 }
 
@@ -158,8 +159,13 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			return err
 		}
 		m.Entry.Pods = stored.Pods // the engine may have added one meanwhile
-		if seen.ID == "" && m.Entry.Kind == oracle.IdentityDomain {
+		switch {
+		case m.Entry.Kind != oracle.IdentityDomain:
+		case seen.ID == "":
 			m.Entry.Pods = []string{}
+		case oracle.Host(m.Entry.URL) != oracle.Host(seen.URL): // the pods of another domain may have users of the same names
+			m.Entry.Pods = []string{store.NoFirstPod}
+			m.OtherDomain = true
 		}
 		now := time.Now().UTC()
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1

@@ -46,7 +46,7 @@ type DirectoryEntry struct {
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call PasswordSet instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 	// Pods lists the addresses of an identity domain's own pods. It is nil if an earlier release wrote the entry, and empty until a
-	// pod has accepted a login.
+	// pod has accepted a login. It may begin with NoFirstPod.
 	Pods []string `json:"pods,omitzero"`
 }
 

@@ -7,6 +7,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// NoFirstPod takes the first place in the pods of a directory whose own address has changed. It matches no address, so no pod becomes
+// the directory's own by accepting a login.
+const NoFirstPod = ""
+
+// OwnPods returns the addresses that a directory has stored, or will store, as its own pods.
+func (c *Cache) OwnPods(name string) []string {
+	pods, found := c.firstPods(name)
+	if directory, _ := c.Directory(name); !found {
+		pods = directory.Entry.Pods
+	}
+	return slices.DeleteFunc(append([]string{}, pods...), func(address string) bool { return address == NoFirstPod })
+}
+
+// OnOtherPods returns the integrations for which a directory sets no password because of their address, and those addresses.
+func (c *Cache) OnOtherPods(name string) (integrations, addresses []string) {
+	for _, integration := range c.usersOfDirectory(name) {
+		if s, _ := c.Snapshot(integration); s.Integration.NotOwnPod != nil {
+			integrations = append(integrations, integration)
+			addresses = append(addresses, oracle.Host(s.Integration.ServerURL))
+		}
+	}
+	slices.Sort(addresses)
+	return integrations, slices.Compact(addresses)
+}
+
 // PinPods stores the first pods of a directory, unless it has some. They follow from its integrations, so call PinPods before an
 // integration is written or deleted, and after one may have logged in.
 func (s *Store) PinPods(ctx context.Context, name string) error {
@@ -52,12 +77,13 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 	return pods, upgraded
 }
 
-// AddPod adds the target of a move to the pods of an identity domain. It does nothing for another directory, or for none. The caller
-// must hold the directory's lock.
-func (tx *Tx) AddPod(ctx context.Context, name, serverURL string) error {
+// AddPod adds the target of a move to the pods of an identity domain, if the move began at one of them. It does nothing for another
+// directory, or for none. The caller must hold the directory's lock.
+func (tx *Tx) AddPod(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
-	pods, address := directory.Entry.Pods, oracle.Host(serverURL)
-	if directory.Entry.Kind != oracle.IdentityDomain || slices.Contains(pods, address) {
+	pods, address := directory.Entry.Pods, oracle.Host(toURL)
+	fromOwnPod := len(pods) > 0 && directory.Entry.ToAccount(name).PermitsAddress(fromURL) == nil
+	if !fromOwnPod || slices.Contains(pods, address) {
 		return nil
 	}
 	return tx.putPods(ctx, name, slices.Concat(pods, []string{address}))

@@ -43,6 +43,7 @@ func TestDirectoryReadOmitsSecret(t *testing.T) {
 			want["url"] = m.Sim.DomainURL()
 			want["client_id"] = mounttest.ClientID
 			want["allowed_server_hosts"] = []string{"localhost"}
+			want["own_pods"] = []string{}
 			delete(want, "username")
 		}
 		if !cmp.Equal(got, want) {

@@ -116,3 +116,51 @@ func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"ca_cert": strings.TrimSpace(both)})
 	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
 }
+
+func TestMoveFromAnotherPodMakesNoOwnPod(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
+	second, fields := secondServer(t)
+	m.Write(fields)
+	to := strings.Replace(second.URL(), "localhost", "127.0.0.1", 1)
+	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": second.URL(), "new_server_url": to})
+	m.Ok(logical.UpdateOperation, "move/pod", nil)
+	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil)
+	wantOwnPods(m, strings.TrimPrefix(m.Sim.URL(), "https://"))
+}
+
+func wantOwnPods(m *mounttest.Mount, want ...string) {
+	m.T.Helper()
+	if got := m.Read("directories/domain")["own_pods"]; fmt.Sprint(got) != fmt.Sprint(want) {
+		m.T.Errorf("own_pods is %v, want %v", got, want)
+	}
+}
+
+func TestDirectoryOfAnotherDomainForgetsItsPods(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	pod := strings.TrimPrefix(m.Sim.URL(), "https://")
+	if written := m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"timeout": "9s"})); len(written.Warnings) > 0 {
+		t.Errorf("the same address got the warnings %q", written.Warnings)
+	}
+	wantOwnPods(m, pod)
+
+	other := m.DomainFields(map[string]any{"url": strings.Replace(m.Sim.DomainURL(), "localhost", "127.0.0.1", 1)})
+	warnings := fmt.Sprint(m.Ok(logical.UpdateOperation, "directories/domain", other).Warnings)
+	// Neither a login, a repeated write nor a restart makes the pod its own again.
+	m.Check()
+	m.Write(map[string]any{"modules": "AP"})
+	m.Ok(logical.UpdateOperation, "directories/domain", other)
+	m.Restart()
+	wantOwnPods(m)
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, pod)
+
+	commands := mounttest.CommandsIn(warnings)
+	if len(commands) != 1 || !strings.Contains(warnings, " gl") {
+		t.Fatalf("the write names no integration or no command: %s", warnings)
+	}
+	m.Ok(logical.PatchOperation, "directories/domain", commands[0].Fields)
+	m.Rotate()
+}
