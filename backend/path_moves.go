@@ -98,6 +98,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
+	warnings = append(warnings, authorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
 		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
@@ -249,5 +250,8 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		results, after = append(results, row), position
 	}
 	data["results"] = results
-	return &logical.Response{Data: data}, nil
+	if data["next"] != nil {
+		return &logical.Response{Data: data}, nil
+	}
+	return &logical.Response{Data: data, Warnings: authorityWarnings(b.cache, move)}, nil
 }

@@ -17,11 +17,15 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	from, to := old.Endpoint(), next.Endpoint()
 	for before, after := range matchedLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
-		if moved && after.SecretField != "" && !sent(after.SecretField) {
-			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: "+
-				"if nobody knows it, set a new one in Oracle, or give a pod its new address or authority by a move (`vault path-help MOUNT/moves/NAME`)",
-				after.SecretField, to.Field, after.UserField)
+		if !moved || after.SecretField == "" || sent(after.SecretField) {
+			continue
 		}
+		advice := "set a new one in Oracle, or give a pod its new address or authority by a move (`vault path-help MOUNT/moves/NAME`)"
+		if after.SecretField == "client_secret" {
+			advice = "copy it from the application in the identity domain"
+		}
+		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: if nobody knows it, %s",
+			after.SecretField, to.Field, after.UserField, advice)
 	}
 	return nil
 }

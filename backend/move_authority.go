@@ -1,0 +1,53 @@
+package backend
+
+import (
+	"fmt"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// authorityWarnings returns a warning for each directory and signer of an identity domain that does not trust a move's new certificate
+// authority. A move changes neither, but a network that inspects TLS presents the same authority for a pod and for its domain.
+func authorityWarnings(cache *store.Cache, move store.Move) (warnings []string) {
+	if move.CACert == nil {
+		return nil
+	}
+	domains, authorities := domainsOf(cache, move), oracle.CAFingerprints(*move.CACert)
+	for _, ref := range cache.Find(func(entry store.Entry) bool {
+		trusted := oracle.CAFingerprints(entry.Endpoint().CACert)
+		lacksOne := slices.ContainsFunc(authorities, func(authority string) bool { return !slices.Contains(trusted, authority) })
+		return atDomain(entry) && domains[entry.Endpoint().URL] && lacksOne
+	}) {
+		fields := []string{"ca_cert=@FILE"}
+		if ref.Kind == store.KindDirectory {
+			fields = append(fields, "client_secret=@SECRET_FILE")
+		}
+		warnings = append(warnings, fmt.Sprintf("the %s %s keeps its old certificate authority, because a move changes no identity domain: "+
+			"if the domain has the new one too, ask an administrator to run `%s`", ref.Noun(), ref.Name, shell.AnyMount.Patch(ref.Path(), fields...)))
+	}
+	return warnings
+}
+
+// atDomain reports whether an entry's address is that of an identity domain.
+func atDomain(entry store.Entry) bool {
+	_, isSigner := entry.(store.SignerEntry)
+	directory, _ := entry.(store.DirectoryEntry)
+	return isSigner || directory.Kind == oracle.IdentityDomain
+}
+
+// domainsOf returns the addresses of the directories and signers that the integrations of a move's pod use. It adds the move's own
+// address, because that may be a domain's.
+func domainsOf(cache *store.Cache, move store.Move) map[string]bool {
+	domains := map[string]bool{move.From: true}
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.ServerURL == move.From || e.ServerURL == move.To }) {
+		entry, _ := cache.EntryOf(name)
+		directory, _ := cache.Directory(entry.Directory)
+		signer, _ := cache.Signer(entry.Signer)
+		domains[directory.Entry.URL] = true
+		domains[signer.Signer.URL] = true
+	}
+	return domains
+}
