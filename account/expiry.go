@@ -62,6 +62,9 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 		return ""
 	case s.Integration.Rotation.Method == MethodNone:
 		return "the policy has a rotation schedule, but " + RefusedToRotate(s.Integration, NoWay)
+	case s.pauseOutlastsPassword(now):
+		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: shorten the pause, or rotate before it with `%s`",
+			clock.Stamp(s.NextRotation(now)), clock.Stamp(s.Expiry()), s.rotateCommand())
 	case p.RotateBeforeExpiry > 0 || s.Expiry().IsZero():
 		return ""
 	}
@@ -81,6 +84,16 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice
 	}
 	return ""
+}
+
+// pauseOutlastsPassword reports whether a pause postpones the next rotation to a time after the password's expiry.
+func (s Snapshot) pauseOutlastsPassword(now time.Time) bool {
+	if !now.Before(s.Integration.PausedUntil) || s.Expiry().IsZero() {
+		return false
+	}
+	next := s.NextRotation(now)
+	s.Integration.PausedUntil = time.Time{}
+	return !next.Before(s.Expiry()) && next.After(s.NextRotation(now))
 }
 
 // longestGap returns the longest time between the next dozen scheduled rotations.

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"hash/fnv"
+	"math/bits"
 	"slices"
 	"sort"
 	"strconv"
@@ -47,6 +48,29 @@ func ParseCron(text string) (cron.Schedule, error) {
 		return nil, errCronNever
 	}
 	return schedule, nil
+}
+
+// RotationCronWarnings returns a warning for each part of a rotation schedule that probably means more rotations than its author wants.
+func RotationCronWarnings(text string) (warnings []string) {
+	schedule, _ := ParseCron(text)
+	spec, ok := schedule.(*cron.SpecSchedule)
+	if !ok {
+		return nil
+	}
+	const star = 1 << 63 // the parser sets this bit for a field that is *
+	switch {
+	case bits.OnesCount64(spec.Minute&^star) > 1:
+		warnings = append(warnings, "rotation_schedule rotates more than once in an hour, because its first field is the minute: "+
+			"for once at 02:00, write 0 2 * * *")
+	case bits.OnesCount64(spec.Hour&^star) > 1:
+		warnings = append(warnings, "rotation_schedule rotates more than once in a day, because its second field is the hour: "+
+			"for once at 02:00 on Saturdays, write 0 2 * * SAT")
+	}
+	if spec.Dom&star == 0 && spec.Dow&star == 0 {
+		warnings = append(warnings, "rotation_schedule rotates on each of its days of the month, and also on each of its weekdays, "+
+			"because cron cannot mean the first Sunday of a month: write * for one of the two")
+	}
+	return warnings
 }
 
 // ScheduleKey identifies the check schedule. It is stored with the time of the next check, to detect a change of schedule.
@@ -212,6 +236,19 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 		return time.Time{}
 	}
 	return next
+}
+
+// RotationDue reports whether a rotation at the time next is due. It is if next has passed, or if the time in the cron expression has
+// passed and only the offset that staggers the integrations remains.
+func (p Policy) RotationDue(next, now time.Time) bool {
+	switch {
+	case next.IsZero(), next.Sub(now) > maxCronSpread:
+		return false
+	case !next.After(now):
+		return true
+	}
+	schedule, err := ParseCron(p.RotationSchedule)
+	return err == nil && !slotAfter(schedule, next.Add(-maxCronSpread)).After(now) && slotAfter(schedule, now).After(next)
 }
 
 func (p Policy) byPeriod(b RotationBasis) time.Time {

@@ -405,3 +405,15 @@ func TestCandidateIsDueAfterRefusal(t *testing.T) {
 		}
 	}
 }
+
+func TestRotationCronWarnings(t *testing.T) {
+	t.Parallel()
+	for schedule, want := range map[string]int{
+		"": 0, "0 2 10 * *": 0, "0 2 * * SAT": 0, "0 2 1,15 */3 *": 0, "0 2 ? * 0": 0, "0 2 * * 7": 0, "5-5 2 * * *": 0,
+		"* 2 * * *": 1, "0 * * * SAT": 1, "0 2,14 1 * *": 1, "0 2 1-7 * 0": 1, "0 2 1-7 * SUN": 1, "0 2 1-7 * */7": 1, "0 */6 1 * 1": 2,
+	} {
+		if got := account.RotationCronWarnings(schedule); len(got) != want {
+			t.Errorf("%q: %q, want %d", schedule, got, want)
+		}
+	}
+}

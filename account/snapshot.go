@@ -41,6 +41,9 @@ const UsageWindow = 35 * Day
 
 func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
+// TokensInUse reports whether an application has read a token within UsageWindow.
+func (s Snapshot) TokensInUse(now time.Time) bool { return inUse(s.Usage.Token, now) }
+
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
 // results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
 func (s Snapshot) Current() Record {

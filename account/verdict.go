@@ -207,7 +207,7 @@ func (a assessment) primary() Verdict {
 }
 
 // tokensUsed reports whether tokens are the only credential, or an application has read one in the last 35 days.
-func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || inUse(a.Usage.Token, a.now) }
+func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.TokensInUse(a.now) }
 
 // tokensReplacePassword reports whether applications do not notice the password's problem. A locked or inactive account, an unreachable
 // pod and an unfinished rotation are more than a problem of the password.

@@ -27,7 +27,7 @@ func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 		{map[string]any{"password_max_age": 9999, "expiry_warning": 0}, []string{"9999 seconds"}},
 		{map[string]any{"rotate_before_expiry": 90}, []string{"rotate_before_expiry", "90 seconds"}},
 		{map[string]any{"rotation_schedule": "* 2 * * *"}, []string{"more than once in an hour"}},
-		{map[string]any{"rotation_schedule": "30 */6 * * 1-5"}, nil},
+		{map[string]any{"rotation_schedule": "30 6 * * 1-5"}, nil},
 		{map[string]any{"check_period": 90}, nil},
 		{map[string]any{"unlock_delay": 1}, []string{"unlock_delay", "1 second,"}},
 		{map[string]any{"hold_period": 72}, []string{"hold_period", "72 seconds"}},

@@ -28,6 +28,10 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
 	}
+	if old.Retired() && !m.Entry.NoPassword {
+		m.Warnings = append(m.Warnings, "the password of this integration was retired, and this write stores one again: "+
+			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/"+name+"`")
+	}
 	if m.Entry.NoPassword {
 		m.Entry.PasswordSetTime = time.Time{}
 		m.Entry.PasswordSetSource = ""

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -221,6 +222,12 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	_, reasonSent := f["pause_reason"]
 	if f.has("disabled") && !untilSent && !reasonSent {
 		return nil // keep even an expired pause: a write that disables is exempt from some validation only if it changes nothing else
+	}
+	until := get(f, "paused_until", time.Time{})
+	meansPause := get(f, "pause_reason", "") != "" || !m.Entry.PausedUntil.After(now) // otherwise a past time is a way to end one
+	if !until.IsZero() && !until.After(now) && meansPause {
+		m.Warnings = append(m.Warnings, "nothing is paused, because paused_until has passed: it is "+clock.Stamp(until)+
+			", and a date alone means 00:00 UTC, so send the time at which the pause ends")
 	}
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")

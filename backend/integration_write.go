@@ -43,6 +43,10 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		}
 		m.Unconfirmed = checkSameUsers(old, m.Entry, found, req.fields)
 		m.Warnings = append(m.Warnings, addressWarnings(old, m.Entry)...)
+		if s, _ := b.cache.Snapshot(req.name); old.Signer != "" && m.Entry.Signer == "" && s.TokensInUse(now) {
+			m.Warnings = append(m.Warnings, "applications have read tokens in the last 35 days, and get none without a signer: "+
+				"to give them tokens again, run `vault patch MOUNT/integrations/"+req.name+" signer="+old.Signer+"`")
+		}
 		return m, nil
 	})
 	if err != nil {
@@ -87,7 +91,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		answer.Data = map[string]any{"dry_run": true}
 	}
 	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": m.NextRotation})
-	if !m.NextRotation.IsZero() && !m.NextRotation.After(time.Now()) {
+	if snapshot.Policy.RotationDue(m.NextRotation, time.Now()) {
 		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
 	}
 	if m.StartsInPlace {

@@ -1,15 +1,16 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -262,9 +263,8 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			return p, usererror.BadRequest("%v", err)
 		}
 		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
-		if minute, _, _ := strings.Cut(strings.TrimSpace(p.RotationSchedule), " "); req.fields.has("rotation_schedule") && strings.ContainsAny(minute, "*,-/") {
-			warnings = append(warnings, "rotation_schedule rotates more than once in an hour, because its first field is the minute: "+
-				"for once at 02:00, write 0 2 * * *")
+		if req.fields.has("rotation_schedule") {
+			warnings = append(warnings, account.RotationCronWarnings(p.RotationSchedule)...)
 		}
 		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
 			name := "NAME"
@@ -277,6 +277,7 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			warnings = append(warnings, inPlaceWarning(single...))
 		}
 		warnings = append(warnings, lifetimeWarnings(b.cache, req.name, p)...)
+		warnings = append(warnings, scheduleWarnings(b.cache, req.name, p)...)
 		return p, err
 	})
 	return warnings, err
@@ -288,28 +289,43 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 	next.Modified = now
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
 		s, _ := cache.Snapshot(name)
-		s.Policy = next
-		if s.Standby != nil {
-			s.Standby.Policy = next
-		}
-		if warning := s.LifetimeWarning(now); warning != "" {
+		if warning := withPolicy(s, next).LifetimeWarning(now); warning != "" {
 			return []string{warning}
 		}
 	}
 	return nil
 }
 
-// rotationsMadeDue returns the integrations that have never been rotated, and would be rotated at once if next replaced the named policy.
+// scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
+func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+	now, first := time.Now(), ""
+	var names []string
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
+		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone
+	}) {
+		s, _ := cache.Snapshot(name)
+		s = s.At(string(shell.AnyMount))
+		if warning := withPolicy(s, next).ScheduleWarning(now); warning != "" && warning != s.ScheduleWarning(now) {
+			first = cmp.Or(first, "for "+name+", "+warning)
+			names = append(names, name)
+		}
+	}
+	switch len(names) {
+	case 0:
+		return nil
+	case 1:
+		return []string{first}
+	}
+	return []string{first + "; the status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
+}
+
+// rotationsMadeDue returns the integrations that would be rotated at once if next replaced the named policy, and otherwise not.
 func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
 	now := time.Now()
-	names := cache.NamesWith(func(e store.IntegrationEntry) bool {
-		return e.Policy == policy && !e.NoAutoRotate && e.Rotation.LastRotation.IsZero()
-	})
+	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
 	return slices.DeleteFunc(names, func(name string) bool {
 		s, _ := cache.Snapshot(name)
-		s.Policy = next
-		at := s.NextRotation(now)
-		return at.IsZero() || at.After(now)
+		return !next.RotationDue(withPolicy(s, next).NextRotation(now), now) || s.Policy.RotationDue(s.NextRotation(now), now)
 	})
 }
 
@@ -318,10 +334,17 @@ func startsInPlace(cache *store.Cache, policy string, next account.Policy) []str
 	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
 	return slices.DeleteFunc(names, func(name string) bool {
 		before, _ := cache.Snapshot(name)
-		after := before
-		after.Policy = next
-		return before.RotatesInPlace() || !after.RotatesInPlace()
+		return before.RotatesInPlace() || !withPolicy(before, next).RotatesInPlace()
 	})
+}
+
+// withPolicy returns a copy of s in which both accounts have the given policy.
+func withPolicy(s account.Snapshot, p account.Policy) account.Snapshot {
+	s.Policy = p
+	if s.Standby != nil {
+		s.Standby = new(withPolicy(*s.Standby, p))
+	}
+	return s
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -39,13 +39,13 @@ func (e IntegrationEntry) accountOf(user account.FormerUser) account.ID {
 	return account.IDOf(user.Username, cmp.Or(user.ReplacedOn, e.ServerURL))
 }
 
-// retired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
-func (e IntegrationEntry) retired() bool { return e.NoPassword && e.LoginRevision > 0 }
+// Retired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
+func (e IntegrationEntry) Retired() bool { return e.NoPassword && e.LoginRevision > 0 }
 
 // WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
 	users := old.FormerUsers()
-	retiredMayWork := old.retired() && !old.Invalidated && !old.Forgotten
+	retiredMayWork := old.Retired() && !old.Invalidated && !old.Forgotten
 	if old.ID != "" && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
@@ -91,7 +91,7 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	if entry.NoPassword {
 		targets = append(targets, account.ResetTarget{
 			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
-			Current:    true, NeverHeld: !entry.retired(), Released: entry.Forgotten, InUse: c.usedByOther(entry.Account(), name),
+			Current:    true, NeverHeld: !entry.Retired(), Released: entry.Forgotten, InUse: c.usedByOther(entry.Account(), name),
 		})
 	}
 	for _, user := range entry.FormerUsers() {

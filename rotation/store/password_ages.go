@@ -42,8 +42,8 @@ func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 	held := cmp.Or(e.BecameCurrent, e.Modified)
 	switch {
 	case e.Invalidated || e.Forgotten || e.Invalidation.Result == account.ResultVerified:
-		return account.AuditAge{Gone: e.retired()}
-	case p.Age != account.AuditAge{} || e.NoPassword && !e.retired():
+		return account.AuditAge{Gone: e.Retired()}
+	case p.Age != account.AuditAge{} || e.NoPassword && !e.Retired():
 		return p.Age
 	case e.NoPassword:
 		return account.AuditAge{HeldSince: held, Source: SetAssumed}
@@ -113,7 +113,7 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 			if i := slices.IndexFunc(old.passwords(), func(o *PasswordsEntry) bool { return o.anyPod() == p.anyPod() }); i >= 0 {
 				p.Age = ages[i] // a retired password keeps ageing in Oracle
 			} else {
-				p.Age.Gone = next.retired() // the retired password was another user's
+				p.Age.Gone = next.Retired() // the retired password was another user's
 			}
 			continue
 		}
