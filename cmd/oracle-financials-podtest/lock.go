@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -24,6 +25,10 @@ func lockChecks() []check {
 		{
 			name: "lock-shown", question: "What does the domain show of a lock by failed logins?", needs: needsLock, password: true,
 			assumes: assumedLock, ask: askLock,
+		},
+		{
+			name: "lock-search", question: "Does a search of the domain by locked.on find the locked user?", needs: needsLock, password: true,
+			assumes: "yes, and only locked users", ask: askLockSearch,
 		},
 		{
 			name: "unlock-shown", question: "What does the domain still show after an unlock?", needs: needsLock, password: true,
@@ -162,6 +167,36 @@ func askLock(ctx context.Context, s *session) finding {
 		}
 	}
 	return judge(false, fmt.Sprintf("no lock after %d failed logins: %s", maxLockLogins, s.lock.since(before)), nil)
+}
+
+// askLockSearch asks for all locked users, in the largest page that a domain gives. A domain that ignores the filter returns the user
+// too, so the others must be locked as well.
+func askLockSearch(ctx context.Context, s *session) finding {
+	if !s.lock.isLocked() {
+		return inconclusive("not asked: the domain had shown no lock", nil)
+	}
+	query := url.Values{"filter": {userState + ":locked.on eq true"}, "attributes": {"id," + userState + ":locked"}, "count": {"1000"}}
+	answer, err := s.fromDomain(ctx, "Users?"+strings.ReplaceAll(query.Encode(), "+", "%20"))
+	if err != nil {
+		return notAsked(err)
+	}
+	var list struct {
+		Total     *int `json:"totalResults"`
+		Resources []lockState
+	}
+	switch err := json.Unmarshal(answer.body, &list); {
+	case answer.status == http.StatusBadRequest:
+		return judge(false, "no: the domain rejects the filter: "+form(answer), answer)
+	case err != nil || answer.status != http.StatusOK || list.Total == nil:
+		return inconclusive("no list of users: "+form(answer), answer)
+	case slices.ContainsFunc(list.Resources, func(user lockState) bool { return !user.isLocked() }):
+		return judge(false, "the search also returns users that are not locked", answer)
+	case slices.ContainsFunc(list.Resources, func(user lockState) bool { return user.ID == s.lock.ID }):
+		return judge(true, "yes, and only locked users", answer)
+	case *list.Total > len(list.Resources):
+		return inconclusive("the user is not on the first page of locked users", answer)
+	}
+	return judge(false, "no, or not at once", answer)
 }
 
 // askUnlock unlocks the user after any failed login of askLock, because a lock may have begun that it did not see.

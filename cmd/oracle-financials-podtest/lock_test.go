@@ -2,6 +2,9 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
@@ -52,6 +55,49 @@ func TestLockAndUnlock(t *testing.T) {
 				t.Errorf("the advice is not %q:\n%s", test.shown, got.shown)
 			}
 			wantNoSecrets(t, got, user, "localhost")
+		})
+	}
+}
+
+func TestSearchForLockedUser(t *testing.T) {
+	t.Parallel()
+	const unlockedUser = `{"totalResults": 1, "Resources": [{"id": "1", "` + userState + `": {"locked": {"on": false}}}]}`
+	for name, test := range map[string]struct {
+		status  int // of the search, or 0 for the simulator's answer
+		body    string
+		verdict verdict
+	}{
+		"found":             {0, "", agrees},
+		"filter rejected":   {400, "{}", differs},
+		"filter ignored":    {200, unlockedUser, differs},
+		"not found":         {200, `{"totalResults": 0}`, differs},
+		"on a later page":   {200, `{"totalResults": 1001}`, untested},
+		"a page of another": {200, "{}", untested},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := start(t, oraclesim.Switches{})
+			p.env["SPEND_ONE_REFUSED_LOGIN"], p.env["LOCK_AND_UNLOCK"] = "", user
+			s := p.session(t)
+			askSurvey(t.Context(), s)
+			askToken(t.Context(), s)
+			askLock(t.Context(), s)
+			searcher := *s
+			if test.status != 0 {
+				domain := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+					w.WriteHeader(test.status)
+					fmt.Fprint(w, test.body)
+				}))
+				defer domain.Close()
+				searcher.domain = domain.URL
+				searcher.transport = domain.Client().Transport.(*http.Transport)
+			}
+			if f := askLockSearch(t.Context(), &searcher); f.verdict != test.verdict {
+				t.Errorf("got %s (%s), want %s", f.verdict, f.said, test.verdict)
+			}
+			if f := askUnlock(t.Context(), s); f.verdict != agrees {
+				t.Errorf("the unlock afterwards: %s", f.said)
+			}
 		})
 	}
 }

@@ -98,12 +98,17 @@ func (s source) secret(name string) (string, error) {
 	return checkedSecret(where, text)
 }
 
+// maxSecret limits a secret's length in bytes. It is more than servers take in a header.
+const maxSecret = 32 << 10
+
 // checkedSecret returns text, or an error if it is probably not the secret as Oracle has it. A login with it would count towards a
 // lock, and the engine would not store it either.
 func checkedSecret(where, text string) (string, error) {
 	switch {
 	case text == "":
 		return "", fmt.Errorf("%s is empty", where)
+	case len(text) > maxSecret:
+		return "", fmt.Errorf("%s is longer than any password or token: keep only the secret", where)
 	case strings.ContainsAny(text, "\r\n"):
 		return "", fmt.Errorf("%s has several lines: keep only the secret", where)
 	case strings.ContainsRune(text, utf8.RuneError):
@@ -129,16 +134,36 @@ func (s source) file(name string) (string, error) {
 	case path == "":
 		return "", nil
 	case path != standardInput:
-		raw, err = os.ReadFile(path) //nolint:gosec // G304: the user names it
+		raw, err = readFile(path)
 	case s.prompt != nil:
 		raw, err = s.prompt("Value for " + s.label(name))
 	default:
-		raw, err = io.ReadAll(s.in)
+		raw, err = readLimited(s.in)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read the file that %s names: %w", s.label(name), withoutPath(err))
 	}
 	return string(config.Text(raw)), nil
+}
+
+// maxFile limits a file's size in bytes. A bundle of all public certificate authorities has about a quarter of it.
+const maxFile = 1 << 20
+
+func readFile(path string) ([]byte, error) {
+	file, err := os.Open(path) //nolint:gosec // G304: the user names it
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	return readLimited(file)
+}
+
+func readLimited(r io.Reader) ([]byte, error) {
+	raw, err := io.ReadAll(io.LimitReader(r, maxFile+1))
+	if len(raw) > maxFile {
+		return nil, errors.New("it is larger than 1 MiB, so it is probably another file: correct the path")
+	}
+	return raw, err
 }
 
 // withoutPath removes the path from an error, because it may be a password that was given in place of its file.

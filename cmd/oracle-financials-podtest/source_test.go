@@ -39,6 +39,28 @@ func TestEmptyCertificateFileIsRefused(t *testing.T) {
 	}
 }
 
+// endless is a file without an end.
+type endless struct{}
+
+func (endless) Read(buffer []byte) (int, error) {
+	return copy(buffer, strings.Repeat("A", len(buffer))), nil
+}
+
+func TestOversizedPasswordIsRefused(t *testing.T) {
+	t.Parallel()
+	p := start(t, oraclesim.Switches{})
+	for name, proc := range map[string]process{
+		"endless input": {arguments: p.flags("--password-file", "-"), in: endless{}},
+		"endless file":  {arguments: p.flags("--password-file", "/dev/zero")},
+		"long line":     {arguments: p.flags("--password-file", write(t, strings.Repeat("A", maxSecret+1)))},
+	} {
+		proc.getenv = getenvOf(nil)
+		if got := runAs(t, proc); got.code != exitUsage || len(p.sim.Pod().Requests()) > 0 {
+			t.Errorf("%s: exit code %d after %d requests: %q", name, got.code, len(p.sim.Pod().Requests()), got.complaints)
+		}
+	}
+}
+
 func TestPasswordFromTerminalOrStandardInput(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})

@@ -7,19 +7,20 @@ import (
 	"math/big"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// specialChecks returns the checks that change the user's password. The first sets all passwords, and each judges its own character.
+// specialChecks returns the checks that change the user's password. The first sets all passwords, and each other judges one character.
 func specialChecks() []check {
-	var checks []check
+	checks := []check{newPasswordCheck()}
 	for _, c := range []struct{ name, special string }{{"underscore", "_"}, {"hyphen", "-"}, {"full-stop", "."}} {
 		checks = append(checks, check{
 			name: "special-" + c.name, question: "Does the " + strings.ReplaceAll(c.name, "-", " ") + " count as a special character?",
 			needs: needsPasswords, password: true, assumes: "it is allowed, and counts",
-			ask: func(ctx context.Context, s *session) finding { return askSpecial(ctx, s, c.special) },
+			ask: func(ctx context.Context, s *session) finding { return s.tried(ctx).judge(c.special) },
 		})
 	}
 	return checks
@@ -36,14 +37,18 @@ type trials struct {
 	directory string // who judged them, in words
 	done      []trial
 	err       error // why there are no more, or nil
+
+	last    secret.Value // the last password that the directory accepted
+	lastSet time.Time
 }
 
-func askSpecial(ctx context.Context, s *session, special string) finding {
+// tried returns the trials, and makes them on the first call.
+func (s *session) tried(ctx context.Context) *trials {
 	if s.trials == nil {
 		s.trials = &trials{}
 		s.trials.err = s.tryPasswords(ctx)
 	}
-	return s.trials.judge(special)
+	return s.trials
 }
 
 // judge says what the trials prove about a character. A refusal is evidence only if a later password was accepted, because otherwise
@@ -124,6 +129,10 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 		return false, notAskedError{s.trials.directory + " set no password: " + string(setting.Answer.Outcome)}
 	}
 	accepted = setting.Result == oracle.SetAccepted
+	if accepted {
+		s.trials.last = password
+		s.trials.lastSet = time.Now()
+	}
 	s.trials.done = append(s.trials.done, trial{special, accepted})
 	return accepted, nil
 }

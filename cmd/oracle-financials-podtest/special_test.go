@@ -64,7 +64,7 @@ func TestSpecialCharacters(t *testing.T) {
 				p.env["TOKEN"], p.env["ENDED_TOKEN_FILE"] = "", ""
 				p.sim.Pod().AdvanceClock(test.age)
 				got := p.run(t)
-				for i, c := range specialChecks() {
+				for i, c := range specialChecks()[1:] {
 					verdict := map[string]string{counts: "agrees", allowed: "untested", refused: "**DIFFERS**", unknown: "untested"}[test.said[i]]
 					if said := got.said(c.name); !strings.HasPrefix(said, test.said[i]) || !strings.Contains(said, directory) ||
 						got.verdicts()[c.name] != verdict {
@@ -108,7 +108,7 @@ func TestUnsavedPasswordIsNotSet(t *testing.T) {
 	must(t, err)
 	must(t, s.saved.file.Close())
 	askSurvey(t.Context(), s)
-	if f := askSpecial(t.Context(), s, "_"); f.verdict != untested || !p.sim.Pod().HasPassword(user, password) {
+	if f := askNewPassword(t.Context(), s); f.verdict != untested || !p.sim.Pod().HasPassword(user, password) {
 		t.Errorf("a password was set: %+v", f)
 	}
 }

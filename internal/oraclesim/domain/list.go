@@ -2,6 +2,7 @@ package domain
 
 import (
 	"net/http"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/scim"
@@ -14,16 +15,26 @@ const listResponseSchema = "urn:ietf:params:scim:api:messages:2.0:ListResponse"
 // domainPage is the page size if a request has no count parameter.
 const domainPage = 50
 
+// lockedFilter selects the locked users. Oracle's SDK marks the attribute as searchable.
+const lockedFilter = userStateSchema + ":locked.on eq true"
+
 // users serves GET Users and GET Users/{id}.
 func (c *call) users() {
-	wanted, part, ok := c.query("userName")
+	filter := c.r.URL.Query().Get("filter")
+	onlyLocked := strings.EqualFold(filter, lockedFilter)
+	if onlyLocked {
+		filter = ""
+	}
+	wanted, part, ok := c.queryWith(filter, "userName")
 	if !ok {
 		return
 	}
 	attributes := scim.AttributeNames(c.r.URL.Query().Get("attributes"))
 	var found []map[string]any
 	c.domain.users.Visit(wanted, users.DomainID, func(a *users.Account, now time.Time) {
-		found = append(found, c.domainUser(a.InDomain(c.switches), "https://"+c.r.Host, now, attributes))
+		if a = a.InDomain(c.switches); !onlyLocked || a.Locked() {
+			found = append(found, c.domainUser(a, "https://"+c.r.Host, now, attributes))
+		}
 	})
 	c.show(found, part)
 }
@@ -31,13 +42,17 @@ func (c *call) users() {
 // query returns the request's filter and page. The filter may use the ID or the attribute with the given name. On failure query
 // writes an error response and returns false.
 func (c *call) query(name string) (scim.Filter, scim.Window, bool) {
-	query := c.r.URL.Query()
-	wanted, err := scim.ParseFilter(query.Get("filter"), name)
+	return c.queryWith(c.r.URL.Query().Get("filter"), name)
+}
+
+// queryWith is like query, with the given filter in place of the request's.
+func (c *call) queryWith(filter, name string) (scim.Filter, scim.Window, bool) {
+	wanted, err := scim.ParseFilter(filter, name)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid filter: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false
 	}
-	part, err := scim.ParseWindow(query, domainPage)
+	part, err := scim.ParseWindow(c.r.URL.Query(), domainPage)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid request: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false
