@@ -29,6 +29,11 @@ func TestRareStories(t *testing.T) {
 		1750,  // tests prove nothing after unclear answers, and then a pair swaps
 		51873, // logins with the previous password are still in flight
 	})
+	playSeeds(t, drawWithRotations, []uint64{
+		388,  // a first rotation repairs four failed logins, and the pod accepts its password late
+		846,  // the tests of two replicas are refused before a login has verified a rotation
+		1537, // the engine would try a rotation's refused password again after four failed logins
+	})
 }
 
 func playSeeds(t *testing.T, draw func(*rand.Rand) story, seeds []uint64) {
@@ -171,6 +176,9 @@ func (w *world) finish() {
 	w.note("the faults end")
 	w.do(step{action: calm})
 	w.do(step{action: startVault})
+	if w.rotationPeriod != "" {
+		_, _ = w.operate(logical.PatchOperation, "policies/default", fields{"rotation_period": "20h"})
+	}
 	w.judgeRecovery()
 	time.Sleep(2 * day)
 	w.judgeRecovery()

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestSearchForLockout plays seeded stories of programs, a pod, Vault and operators, and checks four properties:
+// TestSearchForLockout plays seeded stories of programs, a pod, Vault, schedules and operators, and checks four properties:
 //
 //  1. An account is locked only with a wrong password, in one of the ways that the manual lists; see locks_test.go.
 //  2. While the credential is valid, a well-behaved request does not fail because of another request. Nothing is reported as refused
@@ -33,5 +33,5 @@ func TestSearchForLockout(t *testing.T) {
 	for seed := first; seed < first+count; seed++ {
 		seeds = append(seeds, seed)
 	}
-	playSeeds(t, drawAny, seeds)
+	playSeeds(t, drawWithRotations, seeds)
 }

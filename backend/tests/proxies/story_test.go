@@ -21,6 +21,9 @@ type setup struct {
 	checkPeriod string
 	pair        bool // the integration has a standby account
 	tokens      bool // it has a signer, so the replicas send tokens
+	// rotationPeriod is the policy's field of that name until the faults end, or "" for no schedule.
+	rotationPeriod string
+	rotatedBefore  bool // an operator has made a trial rotation
 
 	// The remaining fields select behaviour that is unknown for a real pod.
 	soapFaults      bool // a refused SOAP login gets the fault FailedAuthentication instead of a 401
@@ -28,6 +31,8 @@ type setup struct {
 	closedPathCount bool // the 401 of the closed path counts as a failed login
 	refusalHasBody  bool // a 401 has a body
 	readsFirst      bool // the pod reads a body before it looks at the login
+	// passwordDelay is how long the pod keeps the old password after a directory has set a new one.
+	passwordDelay time.Duration
 }
 
 // A step is an action, and the time until the next step.
@@ -143,6 +148,22 @@ func some[T any](r *rand.Rand, n int, options ...T) []T {
 
 func seconds(r *rand.Rand, options ...float64) time.Duration {
 	return time.Duration(pick(r, options...) * (0.75 + r.Float64()/2) * float64(time.Second)).Round(time.Millisecond)
+}
+
+// drawWithRotations returns a story like drawAny, in which a schedule may rotate the password, and the pod may accept a new one late.
+func drawWithRotations(r *rand.Rand) story {
+	s := drawAny(r)
+	if s.directory != "none" {
+		s.rotationPeriod = pick(r, "", "", "1m", "4m")
+		s.rotatedBefore = r.IntN(2) == 0
+		s.passwordDelay = pick(r, 0, 0, 2*time.Second, 5*time.Second)
+	}
+	// Package client holds a user's tokens for an hour if the pair swaps before it could test one. That stops requests only if the pair
+	// swaps back within that hour, which no real schedule does.
+	if s.pair && s.tokens {
+		s.rotationPeriod = ""
+	}
+	return s
 }
 
 // drawAny returns a story that may have a pair, tokens or a mistyped password.

@@ -84,7 +84,7 @@ func newWorld(t *testing.T, s setup) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{setup: s, t: t, began: time.Now(), running: make([]*replica, s.replicas)}
 	var err error
-	w.pod, err = pod.New(time.Now, oraclesim.Switches{})
+	w.pod, err = pod.New(time.Now, oraclesim.Switches{PasswordDelay: s.passwordDelay})
 	mounttest.Must(t, err)
 	mounttest.Must(t, errors.Join(
 		w.pod.AddUser(oraclesim.User{Name: user, Password: firstPassword}),
@@ -104,6 +104,7 @@ func newWorld(t *testing.T, s setup) *world {
 	})
 	w.startVault()
 	w.install()
+	w.locked(func() { w.began, w.visits, w.refusals = time.Now(), nil, nil }) // the logins of the trial rotation excuse nothing
 	for i := range s.replicas {
 		w.startReplica(i)
 	}
@@ -148,6 +149,13 @@ func (w *world) install() {
 		integration["signer"] = "s"
 	}
 	write("integrations/gl", integration)
+	if w.rotatedBefore {
+		write("rotate/gl", nil)
+		time.Sleep(2 * time.Hour) // if the pod refused a standby's new password, the engine tries again after unlock_delay
+	}
+	if w.rotationPeriod != "" {
+		write("policies/default", fields{"rotation_period": w.rotationPeriod})
+	}
 }
 
 func (w *world) read(path string) fields {
