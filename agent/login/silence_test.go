@@ -74,8 +74,8 @@ func TestSilentConnectionIsReplaced(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		read := func() error {
-			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		read := func(timeout time.Duration) error {
+			ctx, cancel := context.WithTimeout(t.Context(), timeout)
 			defer cancel()
 			client, err := session.Client()
 			if err == nil {
@@ -83,12 +83,14 @@ func TestSilentConnectionIsReplaced(t *testing.T) {
 			}
 			return err
 		}
-		if err := read(); err != nil {
+		if err := read(time.Second); err != nil {
 			t.Fatal(err)
 		}
 		wall.dropped.Store(wall.opened.Load())
+		// The Vault client closes idle connections after an error, but an agent always has another request in flight.
+		go func() { _ = read(time.Minute) }()
 		began := time.Now()
-		for read() != nil && time.Since(began) < time.Minute {
+		for read(2*time.Second) != nil && time.Since(began) < time.Minute {
 			time.Sleep(time.Second)
 		}
 		if waited := time.Since(began); waited == 0 || waited > 20*time.Second {
