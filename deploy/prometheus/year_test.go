@@ -32,7 +32,8 @@ func addHealthyIntegrations(m *mounttest.Mount) {
 	type fields = map[string]any
 	m.Ok(logical.UpdateOperation, "config", fields{"password_end_date": ""}) // reading passwords near that date has an alert
 	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
-	m.AddSigner(fields{"directory": "idm", "certificate_ttl": "180d"})
+	m.AddSigner(fields{"certificate_ttl": "180d"}) // with a directory, the engine and AddSigner would both import the certificate
+	m.Ok(logical.PatchOperation, "signers/fin", fields{"directory": "idm"})
 	m.Ok(logical.PatchOperation, "policies/default", fields{"rotate_before_expiry": "7d"})
 	m.Write(fields{"directory": "idm", "signer": "fin", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 	for name, schedule := range map[string]fields{
