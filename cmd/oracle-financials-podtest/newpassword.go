@@ -39,10 +39,18 @@ func askNewPassword(ctx context.Context, s *session) finding {
 		}
 		login, after, err = s.logInWithNew(ctx)
 	}
-	said := fmt.Sprintf("%s%s %s after %s set it", refusedFirst, login, after, t.directory)
-	switch {
-	case err != nil:
+	if err != nil {
 		return notAsked(err)
+	}
+	return judgeNewPassword(login, after, fmt.Sprintf("%s%s %s after %s set it", refusedFirst, login, after, t.directory))
+}
+
+// judgeNewPassword returns the finding for a login that was sent the given time after the change. It compares whole seconds, because
+// the second login is sent just after account.PropagationDelay.
+func judgeNewPassword(login oracle.LoginResult, after time.Duration, said string) finding {
+	switch {
+	case login == oracle.LoginAccepted && after.Truncate(time.Second) > account.PropagationDelay:
+		return inconclusive(said+": slow answers delayed the login, so run the test again", nil)
 	case login == oracle.LoginAccepted:
 		return judge(true, said, nil)
 	case login == oracle.LoginRefused:

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func TestLoginWithNewPassword(t *testing.T) {
@@ -37,5 +38,14 @@ func TestLoginWithNewPassword(t *testing.T) {
 				t.Errorf("%d refused logins and exit code %d, want %d and a complete run", p.refusedLogins(), got.code, test.refused)
 			}
 		})
+	}
+}
+
+func TestDelayedLoginDoesNotConfirmPropagationDelay(t *testing.T) {
+	t.Parallel()
+	for after, want := range map[time.Duration]finding{5100 * time.Millisecond: judge(true, "", nil), 6 * time.Second: inconclusive("", nil)} {
+		if got := judgeNewPassword(oracle.LoginAccepted, after, ""); got.verdict != want.verdict {
+			t.Errorf("accepted after %v: got %v, want %v", after, got.verdict, want.verdict)
+		}
 	}
 }
