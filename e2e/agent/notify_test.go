@@ -15,12 +15,17 @@ import (
 
 // incident is a problem that starts and is then repaired.
 type incident struct {
-	names []string // the affected integrations
-	title string   // part of the title of the firing message
-	end   string   // the same for the resolved message; a pod's title omits integrations that fail later
-	state string
-	do    func() error
-	undo  func() error
+	findings []finding // in the order of their checks
+	end      string    // part of the title of the resolved message
+	state    string
+	do       func() error
+	undo     func() error
+}
+
+// finding is a check that finds an incident, and the firing message that follows it.
+type finding struct {
+	name  string // the checked integration
+	title string // part of the message's title
 }
 
 // incidentMount returns a mount and its incidents. Each incident has its own integrations, because the agent holds back a second
@@ -45,14 +50,14 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 	m.Write("integrations/cm", e2etest.Fields{"timeout": 5, "retry_attempts": 0}).Want(http.StatusOK)
 	return m, []incident{
 		{
-			[]string{"gl"},
-			"gl: locked", "gl: ", "locked",
+			[]finding{{"gl", "gl: locked"}},
+			"gl: ", "locked",
 			func() error { return pod.Pod().Lock(e2etest.User) },
 			func() error { return pod.Pod().Unlock(e2etest.User) },
 		},
 		{
-			[]string{"ap"},
-			"ap: expired", "ap: ", "expired",
+			[]finding{{"ap", "ap: expired"}},
+			"ap: ", "expired",
 			func() error { return pod.Pod().Expire("API_AP") },
 			func() error {
 				m.Write("integrations/ap", e2etest.Fields{"password": e2etest.ChangeInOracle(t, pod, "API_AP")}).Want(http.StatusOK)
@@ -60,14 +65,14 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 			},
 		},
 		{
-			[]string{"ar", "fa"},
-			"unreachable", "unreachable", "unreachable",
+			[]finding{{"ar", "ar: unreachable"}, {"fa", ": 2 unreachable"}}, // an outage that has doubled is announced again
+			"unreachable", "unreachable",
 			func() error { return other.Pod().SetDown(true) },
 			func() error { return other.Pod().SetDown(false) },
 		},
 		{
-			[]string{"cm"},
-			"cm: unverified", "cm: ", "unverified",
+			[]finding{{"cm", "cm: unverified"}},
+			"cm: ", "unverified",
 			func() error {
 				fault := oraclesim.Fault{Kind: oraclesim.FaultLostReply, User: "API_CM", Path: "/fscmRestApi"}
 				e2etest.MustDo(t, rotating.Pod().Inject(fault))
@@ -106,22 +111,23 @@ func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 	a.awaitMetric("source_up", "", "1")
 	for _, s := range incidents {
 		e2etest.MustDo(t, s.do())
-		for _, name := range s.names {
-			m.CheckWhenAllowed(name).Has(e2etest.Fields{"state": s.state})
-		}
-		l.await(s.title, false)
-		for _, name := range s.names {
-			a.wantShown("/", name, s.state)
-			a.wantShown("/integrations/"+m.Path+"/"+name, s.state)
+		// Each check waits for its message. Otherwise the agent's polls would decide whether two findings share one.
+		for _, f := range s.findings {
+			m.CheckWhenAllowed(f.name).Has(e2etest.Fields{"state": s.state})
+			l.await(f.title, false)
+			a.wantShown("/", f.name, s.state)
+			a.wantShown("/integrations/"+m.Path+"/"+f.name, s.state)
 		}
 		e2etest.MustDo(t, s.undo())
-		for _, name := range s.names {
-			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+name, func() bool { return m.CheckWhenAllowed(name).Data["state"] == "ok" })
+		for _, f := range s.findings {
+			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+f.name, func() bool { return m.CheckWhenAllowed(f.name).Data["state"] == "ok" })
 		}
 		l.await(s.end, true)
 	}
 	for _, s := range incidents {
-		l.wantOnce(s.title, false)
+		for _, f := range s.findings {
+			l.wantOnce(f.title, false)
+		}
 		l.wantOnce(s.end, true)
 	}
 	l.wantValid()
