@@ -99,7 +99,7 @@ func TestCellWithoutPasswordIsNotSent(t *testing.T) {
 	} {
 		equal(t, logins(read(t, "user,password\nA,"+cell+"\nB,2", options()), "username", "password"), "row 2 failed", "B 2")
 	}
-	for _, password := range []string{"#Name1?ab", "#ABC12345!", "*Horse*1", "xxxxXXXX1", "Hidden-1", "#welcome"} {
+	for _, password := range []string{"#Name1?ab", "#ABC12345!", "*Horse*1", "xxxxXXXX1", "Hidden-1", "#welcome", "#SOMMER0!"} {
 		equal(t, logins(read(t, "user,password\nA,"+password, options()), "username", "password"), "A "+password)
 	}
 }

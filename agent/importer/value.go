@@ -55,8 +55,8 @@ var (
 	// mask matches what programs show in place of a password. A spreadsheet shows number signs for a value that is too wide.
 	mask = regexp.MustCompile(`^([*#•●·∙⬤■▪∗＊]+|(?i:x{4,})|\.{3,}|(?i:[<\[(]?\**(hidden|redacted|masked)\**[>\])]?))$`)
 	// spreadsheetError matches the error values of Excel, Google Sheets and LibreOffice in several languages, such as #NAME?, #WERT!,
-	// #¿NOMBRE?, #DIV/0!, #N/A and Err:509. They have no lower-case letter, which Oracle demands of a password.
-	spreadsheetError = regexp.MustCompile(`^(#[\p{Lu}¿¡/._ ]+0?[!?]?|N/A|(Err|Fehler): ?\d{3})$`)
+	// #¿NOMBRE?, #DIV/0!, #N/A and Err:509. A password needs a digit, so the pattern allows one only where these have it.
+	spreadsheetError = regexp.MustCompile(`^(#[\p{Lu}¿¡/._ ]+(/0)?[!?]?|N/A|(Err|Fehler): ?\d{3})$`)
 )
 
 // checkPassword returns text unchanged, or an error if it is probably not the password, so that a login with it would fail.
