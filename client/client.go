@@ -171,7 +171,9 @@ func New(options Options) (*Client, error) {
 			return nil, errors.New("make a client: http.DefaultTransport was replaced, so Base is needed")
 		}
 		own := withoutHTTP2(base)
-		own.OnProxyConnectResponse = netproxy.CheckConnect
+		if own.OnProxyConnectResponse == nil {
+			own.OnProxyConnectResponse = netproxy.CheckConnect
+		}
 		options.Base = own
 	}
 	if options.RotationWait == 0 {

@@ -1,12 +1,14 @@
 package client_test
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -15,6 +17,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/client"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
+	"vault-plugin-secrets-oracle-financials/internal/netproxy"
 )
 
 // overHTTP returns a client that reaches the handler through an http.Transport, and the number of logins that the handler has seen.
@@ -242,6 +245,29 @@ func TestDefaultTransportSpeaksHTTP1(t *testing.T) {
 	v.serve(1, map[string]any{"server_url": pod.URL})
 	if status, err := get(t, newClient(t, v, nil, nil), pod.URL); status != 201 {
 		t.Errorf("got %d (%v), want 201 for HTTP/1", status, err)
+	}
+}
+
+// It replaces http.DefaultTransport, and so cannot run in parallel.
+func TestRefusedTunnelIsExplainedUnlessApplicationHasHook(t *testing.T) {
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusProxyAuthRequired) }))
+	defer proxy.Close()
+	base := &http.Transport{Proxy: func(*http.Request) (*url.URL, error) { return url.Parse(proxy.URL) }}
+	defer func(old http.RoundTripper) { http.DefaultTransport = old }(http.DefaultTransport)
+	http.DefaultTransport = base
+	const pod = "https://pod.example.com"
+	v := newPasswordVault(1)
+	v.serve(1, map[string]any{"server_url": pod})
+
+	var refused *netproxy.RefusedError
+	if _, err := get(t, newClient(t, v, nil, nil), pod); !errors.As(err, &refused) {
+		t.Errorf("without a hook: got %v, want a RefusedError", err)
+	}
+
+	errHook := errors.New("the application's error")
+	base.OnProxyConnectResponse = func(context.Context, *url.URL, *http.Request, *http.Response) error { return errHook }
+	if _, err := get(t, newClient(t, v, nil, nil), pod); !errors.Is(err, errHook) {
+		t.Errorf("with a hook: got %v, want %v", err, errHook)
 	}
 }
 
