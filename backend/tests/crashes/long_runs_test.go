@@ -4,6 +4,7 @@ package crashes_test
 
 import (
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -225,9 +226,14 @@ func TestTrap05ResumedProcessChangesNothing(t *testing.T) {
 func checkSuspendedAt(t *testing.T, tr *trial, at call) {
 	t.Helper()
 	name := tr.target().Username
-	resume := tr.suspendAt(at)
+	suspended, resume := tr.suspendAt(at)
 	first := tr.Mount
 	tr.late.Go(func() { _, _ = first.Do("update", "rotate/gl", nil) })
+	select {
+	case <-suspended:
+	case <-time.After(time.Minute):
+		t.Errorf("%s, the first process made no such call", tr.way)
+	}
 	time.Sleep(time.Second)
 	firstClient := tr.client
 	tr.restart()
@@ -252,15 +258,19 @@ func checkSuspendedAt(t *testing.T, tr *trial, at call) {
 	}
 }
 
-// suspendAt blocks the current process at its next call of the given kind, and returns a function that resumes it.
-func (tr *trial) suspendAt(at call) (resume func()) {
+// suspendAt blocks the current process at its next call of the given kind. It returns a channel that is closed then, and a function
+// that resumes the process.
+func (tr *trial) suspendAt(at call) (suspended <-chan struct{}, resume func()) {
 	wake, stopped := make(chan struct{}), tr.client
+	reached := make(chan struct{})
+	signal := sync.OnceFunc(func() { close(reached) })
 	tr.setHooks(func(of *hookedClient, what call, _ string) {
 		if of == stopped && what == at {
+			signal()
 			<-wake
 		}
 	}, nil)
-	return func() {
+	return reached, func() {
 		close(wake)
 		synctest.Wait()
 	}
