@@ -108,11 +108,10 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		}
 	}
 	if cred.Progress.Propagating() { // a rotation was interrupted while applications read its password, so make that the stored one
-		if _, err := r.stillUnverified(ctx, cred, Outcome{}); err != nil {
+		next := cred.Unverified(false, clock.Now())
+		next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
+		if cred, err = r.save(ctx, cred, next, r.step(cred, nil, false)); err != nil {
 			return Outcome{}, err
-		}
-		if cred, err = r.store.LoadCredential(ctx, owner); err != nil {
-			return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 		}
 	}
 	return work(cred)

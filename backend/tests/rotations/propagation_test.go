@@ -56,7 +56,7 @@ func TestReadersDuringTheWaitForThePod(t *testing.T) {
 func TestInterruptedWaitKeepsThePasswordThatWasRead(t *testing.T) {
 	t.Parallel()
 	for name, next := range map[string]step{
-		"the engine resumes": func(f *fixture) { f.run(2 * time.Minute) },
+		"the engine resumes without a backoff": func(f *fixture) { f.run(20 * time.Second) },
 		"an operator says that the stored password is valid": func(f *fixture) {
 			f.Ok(write, "reconcile/gl", fields{"action": "use_current"})
 		},
