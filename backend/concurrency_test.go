@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Tests of changes that happen while a login is in progress.
@@ -20,13 +20,10 @@ import (
 func TestConcurrentWritesDoNotOverwriteEachOther(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
-		pod.Set(func(p *mounttest.FakePod) {
-			p.During = func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7}) }
-		})
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Write()
+		m.ChangePassword("Second-Horse-9")
+		m.Client.BeforeNext(mounttest.CallLogin, func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7}) })
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["timeout"] != int64(7) {
 			t.Errorf("creds answered %v", creds)
@@ -70,20 +67,18 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
-		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Logins = oracle.LoginRefused, nil })
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Write()
+		m.ChangePassword("Second-Horse-9")
+		m.Sim.Pod().ResetLogs()
 		time.Sleep(48 * time.Hour) // the engine has spent its budget
-		if pod.Count() != 2 {
-			t.Fatalf("the engine spent %d logins", pod.Count())
+		if m.Logins() != 2 {
+			t.Fatalf("the engine spent %d logins", m.Logins())
 		}
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		time.Sleep(time.Hour)
-		if status := m.Read("status/gl"); status["state"] != "ok" || pod.Count() != 3 {
-			t.Errorf("after %d logins status answered %v", pod.Count(), status)
+		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() != 3 {
+			t.Errorf("after %d logins status answered %v", m.Logins(), status)
 		}
 	})
 }
@@ -91,14 +86,13 @@ func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 func TestInitializeTwiceRunsOneSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		m.Write()
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(48 * time.Hour)
-		if pod.Count() != 1 {
-			t.Errorf("a second sweep outlived Clean and logged in %d times", pod.Count()-1)
+		if m.Logins() != 1 {
+			t.Errorf("a second sweep outlived Clean and logged in %d times", m.Logins()-1)
 		}
 	})
 }

@@ -103,7 +103,7 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewMount(t)
+			m := mounttest.NewTLSMount(t)
 			tt.arrange(m)
 			m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", m.Fields(tt.send), tt.names...)
 			m.Refused(404, logical.ReadOperation, "status/gl", nil)
@@ -173,7 +173,7 @@ func TestChangingDestinationRequiresPassword(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	for field, value := range map[string]any{
-		"server_url": strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1), "username": "other", "ca_cert": nil,
+		"server_url": mounttest.Alias(m.Sim.URL()), "username": "other", "ca_cert": nil,
 	} {
 		m.RefusedAs(usererror.SecretRequired, logical.PatchOperation, "integrations/gl", map[string]any{field: value}, "password")
 	}

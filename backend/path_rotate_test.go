@@ -22,7 +22,7 @@ func TestOnlyAVerifiedRotationIsReportedAsRotated(t *testing.T) {
 		assertRotated(true, "rotate/gl", nil)
 		assertRotated(true, "directories/idm/rotate", nil)
 		assertRotated(nil, "check/gl", nil)
-		m.Spy.Hang(mounttest.CallLogin)
+		m.Client.Hang(mounttest.CallLogin)
 		assertRotated(nil, "rotate/gl", nil)
 	})
 }

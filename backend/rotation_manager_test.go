@@ -12,16 +12,13 @@ import (
 	"testing/synctest"
 	"time"
 
-	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 	manager "github.com/hashicorp/vault/sdk/rotation"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // fakeVault is a system view with a rotation manager that records its calls.
@@ -84,13 +81,9 @@ func (v *fakeVault) takeCalls() []string {
 // newMountIn starts a mount with the given system view.
 func newMountIn(t *testing.T, v logical.SystemView) *mounttest.Mount {
 	t.Helper()
-	m := &mounttest.Mount{T: t, Storage: &logical.InmemStorage{}}
-	m.Config = logical.TestBackendConfig()
-	m.Config.StorageView, m.Config.Logger, m.Config.System = m.Storage, log.NewNullLogger(), v
-	b, err := backend.New(backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
-	mounttest.Must(t, err)
-	t.Cleanup(func() { b.Cleanup(context.Background()) })
-	m.Backend = b
+	m := mounttest.NewMount(t)
+	m.System = v
+	m.Restart()
 	return m
 }
 
@@ -136,7 +129,7 @@ func TestManagerReceivesStoredSchedule(t *testing.T) {
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
 	m.Refused(404, logical.PatchOperation, "policies/p", map[string]any{"rotation_period": "30d"})
 	m.Ok(logical.UpdateOperation, "policies/p", nil)
-	m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p"}))
+	m.Write(map[string]any{"policy": "p"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/p", nil)
 	if got := v.takeCalls(); len(got) != 0 {
 		t.Errorf("for what was not stored it was asked %q", got)
@@ -164,11 +157,8 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			var logged logBuffer
 			v := enterprise(failsWith(tt.err))
 			m := newMountIn(t, v)
-			m.Config.Logger = log.New(&log.LoggerOptions{Output: &logged})
-			options := backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode}
-			b, err := backend.New(options)(t.Context(), m.Config)
-			mounttest.Must(t, err)
-			m.Backend = b
+			m.Log = &logged
+			m.Restart()
 			answer := m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], tt.want) || !strings.Contains(answer.Warnings[0], "own schedule rotates") {
 				t.Errorf("it warned with %q", answer.Warnings)
@@ -181,8 +171,7 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 			if len(answer.Warnings) != 0 || len(v.takeCalls()) != 1 {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
-			answer = m.Ok(logical.UpdateOperation, "integrations/gl",
-				mounttest.FakePodFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
+			answer = m.Write(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)})
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "self_managed") || len(v.takeCalls()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
@@ -256,7 +245,7 @@ func TestHangingManagerDelaysOnlyScheduleWrites(t *testing.T) {
 				}()
 				synctest.Wait()
 				m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
-				m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p"}))
+				m.Write(map[string]any{"policy": "p"})
 				if took := time.Since(began); took != 0 {
 					t.Errorf("another write waited for %v", took)
 				}

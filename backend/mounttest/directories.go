@@ -1,12 +1,9 @@
 package mounttest
 
 import (
-	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"net/http"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,27 +27,27 @@ const (
 // NewDomainMount starts an engine, and a pod that has an identity domain and an administrator. The mount has no entries yet.
 func NewDomainMount(t *testing.T, switches oraclesim.Switches) *Mount {
 	t.Helper()
-	sim, err := oraclesim.Start(oraclesim.Config{
-		Switches: switches, Domain: true,
-		Users: []oraclesim.User{
-			{Name: User, Password: Password},
-			{Name: AdminUser, Password: AdminSecret, IdentityAdmin: true},
-			{Name: "CFO", Password: "Victim-Horse-1"},
-		},
-		Clients: []oraclesim.Client{{ID: ClientID, Secret: ClientKey}},
-	})
-	Must(t, err)
-	t.Cleanup(sim.Close)
-	m := &Mount{T: t, Sim: sim, Storage: &logical.InmemStorage{}}
-	m.Restart()
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
-	return m
+	return start(&Mount{T: t, Sim: NewPod(t, switches, domainUsers()...), Storage: &logical.InmemStorage{}})
+}
+
+// NewTLSMount is like NewDomainMount, but with a pod from NewTLSPod.
+func NewTLSMount(t *testing.T) *Mount {
+	t.Helper()
+	return start(&Mount{T: t, Sim: NewTLSPod(t, domainUsers()...), Storage: &logical.InmemStorage{}})
+}
+
+func domainUsers() []oraclesim.User {
+	return []oraclesim.User{
+		{Name: User, Password: Password},
+		{Name: AdminUser, Password: AdminSecret, IdentityAdmin: true},
+		{Name: "CFO", Password: "Victim-Horse-1"},
+	}
 }
 
 // FusionFields returns the fields of a directory of type fusion, overridden by more.
 func (m *Mount) FusionFields(more map[string]any) map[string]any {
 	return Merge(map[string]any{
-		"type": "fusion", "url": m.podURL(), "username": AdminUser, "password": AdminSecret,
+		"type": "fusion", "url": m.Sim.URL(), "username": AdminUser, "password": AdminSecret,
 		"allowed_usernames": "API_*", "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
@@ -58,8 +55,8 @@ func (m *Mount) FusionFields(more map[string]any) map[string]any {
 // DomainFields returns the fields of a directory of type identity_domain, overridden by more.
 func (m *Mount) DomainFields(more map[string]any) map[string]any {
 	return Merge(map[string]any{
-		"type": "identity_domain", "url": m.domainURL(), "client_id": ClientID, "client_secret": ClientKey,
-		"allowed_usernames": "API_*", "allowed_server_hosts": m.host(), "ca_cert": string(m.Sim.CACertPEM()),
+		"type": "identity_domain", "url": m.Sim.DomainURL(), "client_id": ClientID, "client_secret": ClientKey,
+		"allowed_usernames": "API_*", "allowed_server_hosts": "localhost", "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
 
@@ -84,52 +81,13 @@ func (m *Mount) StoredWithoutLedgers() map[string]string {
 	return all
 }
 
-// CountRequests counts the matching requests that reached the pod or the identity domain.
-func (m *Mount) CountRequests(matches func(oraclesim.Request) bool) int {
-	n := 0
-	for _, request := range m.Sim.Pod().Requests() {
-		if matches(request) {
-			n++
-		}
-	}
-	return n
-}
-
-// PodRequest sends a request to the pod as another client would, and returns its HTTP status.
-func (m *Mount) PodRequest(method, path, name, secret, body string) int {
-	m.T.Helper()
-	req, err := http.NewRequestWithContext(m.T.Context(), method, m.podURL()+path, strings.NewReader(body))
-	Must(m.T, err)
-	req.SetBasicAuth(name, secret)
-	req.Header.Set("Content-Type", "application/json")
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(m.Sim.CACertPEM())
-	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}}
-	defer transport.CloseIdleConnections()
-	answer, err := (&http.Client{Transport: transport}).Do(req)
-	Must(m.T, err)
-	Must(m.T, answer.Body.Close())
-	return answer.StatusCode
-}
-
-// SetPasswordAsAdmin sets a user's password over SCIM, as the pod's administrator.
-func (m *Mount) SetPasswordAsAdmin(name, secret string) {
-	m.T.Helper()
-	state, err := m.Sim.Pod().State(name)
-	Must(m.T, err)
-	body := `{"schemas":["urn:scim:schemas:core:2.0:User"],"password":"` + secret + `"}`
-	if status := m.PodRequest(http.MethodPatch, "/hcmRestApi/scim/Users/"+state.ID, AdminUser, AdminSecret, body); status != http.StatusOK {
-		m.T.Fatalf("setting a password over SCIM answers %d", status)
-	}
-}
-
 var storedTime = regexp.MustCompile(`"2\d\d\d-\d\d-\d\dT[0-9:.]+Z"`)
 
 // SkipTime lets d pass for the pod and the engine. In fake time it is Advance. Otherwise it moves every stored time back by d, and
 // restarts the engine.
 func (m *Mount) SkipTime(d time.Duration) {
 	m.T.Helper()
-	if m.SharedPod != nil {
+	if m.FakeTime {
 		m.Advance(d)
 		return
 	}
@@ -161,21 +119,16 @@ func (m *Mount) Check() map[string]any {
 	return m.Ok(logical.UpdateOperation, "check/gl", nil).Data
 }
 
-// FailLogins makes n logins with a wrong password, as another client would.
-func (m *Mount) FailLogins(name string, n int) {
-	m.T.Helper()
-	for range n {
-		if status := m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", name, "Foreign-Horse-1", ""); status != 401 {
-			m.T.Fatalf("somebody else's login answers %d", status)
-		}
-	}
-}
-
-// NewDirectoryMount returns a mount with the directories "domain" and "fusion". If directory names one of them, the mount also has the
-// integration gl, which uses it.
+// NewDirectoryMount returns a mount after AddDirectories.
 func NewDirectoryMount(t *testing.T, switches oraclesim.Switches, directory string) *Mount {
 	t.Helper()
-	m := NewDomainMount(t, switches)
+	return NewDomainMount(t, switches).AddDirectories(directory)
+}
+
+// AddDirectories adds the directories "domain" and "fusion", and returns m. If directory names one of them, it also adds the integration
+// gl, which uses it.
+func (m *Mount) AddDirectories(directory string) *Mount {
+	m.T.Helper()
 	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
 	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	if directory != "" {

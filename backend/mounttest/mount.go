@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"strings"
 	"sync"
 	"testing"
@@ -19,7 +18,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // The credentials of the integration user.
@@ -28,44 +26,26 @@ const (
 	Password = "Correct-Horse-9"
 )
 
-// Mount is a mount of the engine, with its simulated pod.
+// Mount is one process of the engine, with its storage and its simulated pod.
 type Mount struct {
 	T       *testing.T
 	Sim     *oraclesim.Server
-	Backend logical.Backend
 	Storage logical.Storage
+	// FakeTime reports whether the mount is in a synctest bubble. Only then does Restart stop the previous engine and start the sweep.
+	FakeTime bool
+
+	// Each of these may be nil. Restart passes them to the new engine.
+	Log    io.Writer
+	Bus    *Bus
+	System logical.SystemView
+	Jitter func() float64
+	Hook   CallHook
+
+	// Restart sets these.
+	Backend logical.Backend
 	Config  *logical.BackendConfig
-
-	// SharedPod and Spy are set only for a mount in fake time.
-	SharedPod *SharedPod
-	Spy       *OracleSpy
-	stop      func()
-
-	// Log and Bus, if not nil, receive the engine's log and events from the next Restart on.
-	Log io.Writer
-	Bus *Bus
-}
-
-// podURL returns the URL of the pod. In fake time its host is an IP address.
-func (m *Mount) podURL() string {
-	if m.SharedPod != nil {
-		return m.SharedPod.PodURL()
-	}
-	return m.Sim.URL()
-}
-
-// host returns the host of podURL.
-func (m *Mount) host() string {
-	address, err := url.Parse(m.podURL())
-	Must(m.T, err)
-	return address.Hostname()
-}
-
-func (m *Mount) domainURL() string {
-	if m.SharedPod != nil {
-		return m.SharedPod.DomainURL()
-	}
-	return m.Sim.DomainURL()
+	Client  *Client
+	stop    func()
 }
 
 // NewMount starts an engine, and a pod with the given users. The default is User, who may use every module.
@@ -74,55 +54,63 @@ func NewMount(t *testing.T, users ...oraclesim.User) *Mount {
 	if len(users) == 0 {
 		users = []oraclesim.User{{Name: User, Password: Password}}
 	}
-	sim, err := oraclesim.Start(oraclesim.Config{Users: users})
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(sim.Close)
-	m := &Mount{T: t, Sim: sim, Storage: &logical.InmemStorage{}}
+	return start(&Mount{T: t, Sim: NewPod(t, oraclesim.Switches{}, users...), Storage: &logical.InmemStorage{}})
+}
+
+// start starts the engine of a new mount, and allows the pod's host under both of its names.
+func start(m *Mount) *Mount {
+	m.T.Helper()
 	m.Restart()
 	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost,127.0.0.1"})
 	return m
 }
 
-// Restart starts a new engine on the same storage, as after a crash. Its sweep runs only if the mount is in fake time.
-func (m *Mount) Restart() {
+// OtherProcess starts another engine for the same pod. Neither engine is told about the other's writes.
+func (m *Mount) OtherProcess(storage logical.Storage) *Mount {
 	m.T.Helper()
-	m.Config = logical.TestBackendConfig()
-	m.Config.StorageView = m.Storage
-	m.Config.Logger = log.NewNullLogger()
-	if m.Log != nil {
-		m.Config.Logger = log.New(&log.LoggerOptions{Output: m.Log, Level: log.Trace})
-	}
-	if m.Bus != nil {
-		m.Config.EventsSender = m.Bus
-	}
-	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}, OnError: RecordCode}
-	if m.SharedPod != nil {
-		m.Stop()
-		m.Spy = &OracleSpy{Client: oracle.NewClient(), pod: m.SharedPod}
-		m.Spy.process, _ = m.Storage.(*ProcessStorage)
-		options.Oracle = m.Spy
-	}
-	b, err := backend.New(options)(m.T.Context(), m.Config)
-	if err != nil {
-		m.T.Fatal(err)
-	}
-	m.Backend = b
-	if m.SharedPod == nil {
-		m.T.Cleanup(func() { b.Cleanup(context.Background()) })
-		return
-	}
-	spy := m.Spy
-	m.stop = sync.OnceFunc(func() {
-		b.Cleanup(context.Background())
-		spy.Close()
-	})
-	m.T.Cleanup(m.stop)
-	Must(m.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: m.Storage}))
+	other := &Mount{T: m.T, Sim: m.Sim, Storage: storage, FakeTime: m.FakeTime}
+	other.Restart()
+	return other
 }
 
-// Stop stops the engine of a mount in fake time.
+// Restart starts a new engine on the same storage, as after a crash.
+func (m *Mount) Restart() {
+	m.T.Helper()
+	if m.FakeTime {
+		m.Stop()
+	}
+	client := NewClient(m.Sim, m.Hook)
+	client.process, _ = m.Storage.(*ProcessStorage)
+	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}, Oracle: client, Jitter: m.Jitter, OnError: RecordCode}
+	m.Config = m.backendConfig()
+	b, err := backend.New(options)(m.T.Context(), m.Config)
+	Must(m.T, err)
+	m.Backend = b
+	m.Client = client
+	m.stop = sync.OnceFunc(func() { b.Cleanup(context.Background()) })
+	m.T.Cleanup(m.stop)
+	if m.FakeTime {
+		Must(m.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: m.Storage}))
+	}
+}
+
+func (m *Mount) backendConfig() *logical.BackendConfig {
+	config := logical.TestBackendConfig()
+	config.StorageView = m.Storage
+	config.Logger = log.NewNullLogger()
+	if m.Log != nil {
+		config.Logger = log.New(&log.LoggerOptions{Output: m.Log, Level: log.Trace})
+	}
+	if m.Bus != nil {
+		config.EventsSender = m.Bus
+	}
+	if m.System != nil {
+		config.System = m.System
+	}
+	return config
+}
+
+// Stop stops the engine, as Vault does. It does nothing if the engine is not running.
 func (m *Mount) Stop() {
 	if m.stop != nil {
 		m.stop()
@@ -231,7 +219,7 @@ func statusOf(answer *logical.Response, err error) (status int, text string) {
 // Fields returns the fields of an integration on the simulated pod, overridden by more.
 func (m *Mount) Fields(more ...map[string]any) map[string]any {
 	fields := map[string]any{
-		"server_url": m.podURL(), "username": User, "password": Password, "ca_cert": string(m.Sim.CACertPEM()),
+		"server_url": m.Sim.URL(), "username": User, "password": Password, "ca_cert": string(m.Sim.CACertPEM()),
 		"retry_attempts": 0,
 	}
 	for _, extra := range more {
@@ -299,6 +287,21 @@ func SomeUsers(n int) []oraclesim.User {
 		users[i] = oraclesim.User{Name: fmt.Sprintf("API_%d", i), Password: Password}
 	}
 	return users
+}
+
+// ReadSince returns the report of what has changed since a revision.
+func (m *Mount) ReadSince(revision any) map[string]any {
+	m.T.Helper()
+	return m.Ok(logical.ReadOperation, "report", map[string]any{"since": revision}).Data
+}
+
+// LoginAccepted reports whether a status means that the last login was accepted.
+func LoginAccepted(status map[string]any) bool {
+	switch status["state"] {
+	case "ok", "expiring", "limited":
+		return true
+	}
+	return false
 }
 
 // ReportNames returns the names of a report's integrations, separated by spaces.

@@ -2,6 +2,7 @@ package mounttest
 
 import (
 	"fmt"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -10,6 +11,9 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
+
+// Soaking reports whether this is a long run, as in make soak. An ordinary run skips most repetitions.
+func Soaking() bool { return os.Getenv("RAPID_CHECKS") != "" }
 
 // Fault is a failure that a test injects at one point of a run.
 type Fault string
@@ -29,7 +33,7 @@ func WriteFaults() []Fault {
 	return []Fault{WriteFails, WriteAppliedButFails, CrashBeforeWrite, CrashAfterWrite}
 }
 
-// ProcessStorage is the mount's storage as one process sees it. Once the process is dead, all its operations fail, and an OracleSpy
+// ProcessStorage is the mount's storage as one process sees it. Once the process is dead, all its operations fail, and its Client
 // sends none of its requests. What it has stored remains in Inner. It uses the hook of its Storage, so do not call SetHook.
 type ProcessStorage struct {
 	*Storage

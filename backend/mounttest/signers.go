@@ -34,8 +34,8 @@ func (m *Mount) AddSigner(more map[string]any) {
 // SignerFields returns the fields of a signer for the simulated identity domain, overridden by more.
 func (m *Mount) SignerFields(more map[string]any) map[string]any {
 	return Merge(map[string]any{
-		"url": m.domainURL(), "client_id": Application, "scope": m.Sim.Pod().Domain.FusionScope(), "allowed_usernames": "API_*",
-		"allowed_server_hosts": m.host(), "ca_cert": string(m.Sim.CACertPEM()),
+		"url": m.Sim.DomainURL(), "client_id": Application, "scope": m.Sim.Pod().Domain.FusionScope(), "allowed_usernames": "API_*",
+		"allowed_server_hosts": "localhost", "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
 

@@ -121,7 +121,7 @@ func (c *conn) SetReadDeadline(at time.Time) error { return c.set(at, &c.read) }
 func (c *conn) SetWriteDeadline(at time.Time) error { return c.set(at, &c.write) }
 
 // LocalAddr implements net.Conn.
-func (*conn) LocalAddr() net.Addr { return listener{}.Addr() }
+func (*conn) LocalAddr() net.Addr { return address() }
 
 // RemoteAddr implements net.Conn.
-func (*conn) RemoteAddr() net.Addr { return listener{}.Addr() }
+func (*conn) RemoteAddr() net.Addr { return address() }

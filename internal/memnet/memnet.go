@@ -10,43 +10,50 @@ import (
 
 // A Server is an HTTP server without a socket.
 type Server struct {
+	*Listener
 	server *http.Server
-	conns  chan net.Conn
-	closed chan struct{}
 }
 
 // Serve starts a server for handler.
 func Serve(handler http.Handler) *Server {
-	s := &Server{server: &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}, conns: make(chan net.Conn), closed: make(chan struct{})}
-	go s.server.Serve(listener{s}) //nolint:errcheck // it ends with Close
+	s := &Server{Listener: Listen(), server: &http.Server{Handler: handler, ReadHeaderTimeout: time.Minute}}
+	go s.server.Serve(s.Listener) //nolint:errcheck // it ends with Close
 	return s
-}
-
-// Dial opens a connection. As a transport's DialTLSContext, it makes https work without TLS.
-func (s *Server) Dial(context.Context, string, string) (net.Conn, error) {
-	return s.connect(net.Pipe())
-}
-
-// DialBuffered is like Dial, but the connection has buffers as in TCP: a small write succeeds before the other end reads it.
-func (s *Server) DialBuffered(context.Context, string, string) (net.Conn, error) {
-	return s.connect(Pipe())
-}
-
-func (s *Server) connect(near, far net.Conn) (net.Conn, error) {
-	select {
-	case s.conns <- far:
-		return near, nil
-	case <-s.closed:
-		return nil, net.ErrClosed
-	}
 }
 
 // Close stops the server and closes its connections.
 func (s *Server) Close() { _ = s.server.Close() }
 
-type listener struct{ *Server }
+// A Listener is a net.Listener without a socket.
+type Listener struct {
+	conns  chan net.Conn
+	closed chan struct{}
+}
 
-func (l listener) Accept() (net.Conn, error) {
+// Listen returns a new Listener.
+func Listen() *Listener { return &Listener{conns: make(chan net.Conn), closed: make(chan struct{})} }
+
+// Dial opens a connection. As a transport's DialTLSContext, it makes https work without TLS.
+func (l *Listener) Dial(context.Context, string, string) (net.Conn, error) {
+	return l.connect(net.Pipe())
+}
+
+// DialBuffered is like Dial, but the connection has buffers as in TCP: a small write succeeds before the other end reads it.
+func (l *Listener) DialBuffered(context.Context, string, string) (net.Conn, error) {
+	return l.connect(Pipe())
+}
+
+func (l *Listener) connect(near, far net.Conn) (net.Conn, error) {
+	select {
+	case l.conns <- far:
+		return near, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+// Accept implements net.Listener.
+func (l *Listener) Accept() (net.Conn, error) {
 	select {
 	case conn := <-l.conns:
 		return conn, nil
@@ -55,9 +62,13 @@ func (l listener) Accept() (net.Conn, error) {
 	}
 }
 
-func (l listener) Close() error {
+// Close implements net.Listener. It must be called only once.
+func (l *Listener) Close() error {
 	close(l.closed)
 	return nil
 }
 
-func (listener) Addr() net.Addr { return &net.UnixAddr{Name: "memory"} }
+// Addr implements net.Listener.
+func (*Listener) Addr() net.Addr { return address() }
+
+func address() net.Addr { return &net.UnixAddr{Name: "memory"} }

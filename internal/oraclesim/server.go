@@ -1,6 +1,7 @@
 package oraclesim
 
 import (
+	"context"
 	"fmt"
 	"net"
 	"net/http"
@@ -21,6 +22,9 @@ type Config struct {
 	// Control is the control port's address. It must be a loopback address, because the port sets passwords without authentication.
 	// The default is a free port on 127.0.0.1.
 	Control string
+	// InMemory serves the pod and an identity domain without sockets, so that they work in the fake time of testing/synctest. There
+	// is no TLS and no control port, and clients must connect with Server.Dialer.
+	InMemory bool
 	// Now is the time source of the pod's clock. AdvanceClock adds an offset to its result. The default is time.Now.
 	Now func() time.Time
 	// Switches selects how the simulator behaves where the behaviour of a real pod is unknown.
@@ -40,7 +44,7 @@ type Config struct {
 // Server is a pod with its control port.
 type Server struct {
 	pod     *pod.Pod
-	control *listen.Service
+	control *listen.Service // nil in memory
 }
 
 // Start creates a pod and serves it until Close is called.
@@ -73,6 +77,10 @@ func Start(c Config) (*Server, error) {
 }
 
 func (s *Server) open(c Config) error {
+	if c.InMemory {
+		s.pod.OpenInMemory()
+		return nil
+	}
 	if err := s.pod.Open(c.Listen); err != nil {
 		return err
 	}
@@ -86,6 +94,14 @@ func (s *Server) open(c Config) error {
 
 // Pod returns the simulated pod.
 func (s *Server) Pod() *pod.Pod { return s.pod }
+
+// Dialer returns what a client must use as its transport's DialTLSContext. It is nil unless the server is in memory.
+func (s *Server) Dialer() func(ctx context.Context, network, address string) (net.Conn, error) {
+	if s.control != nil {
+		return nil
+	}
+	return s.pod.Dial
+}
 
 // HostPort returns "localhost:PORT".
 func (s *Server) HostPort() string { return s.pod.HostPort() }

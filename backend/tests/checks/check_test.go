@@ -86,7 +86,7 @@ func TestTimeoutIsNotRefusal(t *testing.T) {
 	t.Parallel()
 	run(t, none, func(t *testing.T, f *fixture) {
 		f.Ok(logical.UpdateOperation, "policies/default", fields{"failure_threshold": 1})
-		f.Spy.Hang(mounttest.CallLogin)
+		f.Client.Hang(mounttest.CallLogin)
 		began := time.Now()
 		f.CheckAndAssert("after the timeout", fields{"state": "unreachable", "reason": "timeout", "refused_logins": 0})
 		if took := time.Since(began); took != 36*time.Second {
@@ -101,7 +101,7 @@ func TestCheckAfterAnotherProcessReplacedUser(t *testing.T) {
 	t.Parallel()
 	each(t, map[string]bool{"ordinary": false, "forced": true}, func(t *testing.T, force bool) {
 		run(t, none, func(t *testing.T, f *fixture) {
-			f.secondProcess().Ok(logical.PatchOperation, "integrations/gl", fields{
+			f.OtherProcess(f.storage.Inner).Ok(logical.PatchOperation, "integrations/gl", fields{
 				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true, "verify_connection": false,
 			})
 			if force {
@@ -143,9 +143,9 @@ func TestCheckGivesUpIfUserKeepsChanging(t *testing.T) {
 func TestLateRefusalIsCharged(t *testing.T) {
 	t.Parallel()
 	run(t, none, func(_ *testing.T, f *fixture) {
-		other := f.secondProcess()
+		other := f.OtherProcess(f.storage.Inner)
 		f.changePassword()
-		f.Spy.AfterCall(func(mounttest.Call) { time.Sleep(10 * time.Minute) })
+		f.Client.After(func(*mounttest.Call) { time.Sleep(10 * time.Minute) })
 		var suspended sync.WaitGroup
 		suspended.Go(func() { _, _ = f.Do(logical.UpdateOperation, "check/gl", nil) })
 
@@ -199,7 +199,7 @@ func TestUnverifiedWriteCreatesNoLedger(t *testing.T) {
 func TestCheckBehindSlowLoginHasNoResult(t *testing.T) {
 	t.Parallel()
 	run(t, none, func(t *testing.T, f *fixture) {
-		f.Spy.AfterCall(func(mounttest.Call) { time.Sleep(10 * time.Minute) })
+		f.Client.After(func(*mounttest.Call) { time.Sleep(10 * time.Minute) })
 		var slow sync.WaitGroup
 		defer slow.Wait()
 		slow.Go(func() { _, _ = f.Do(logical.UpdateOperation, "check/gl", nil) })

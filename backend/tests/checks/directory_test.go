@@ -85,7 +85,7 @@ func TestSlowDirectoryDelaysCheckOnlyBriefly(t *testing.T) {
 			state := "ok"
 			f.before(mounttest.CallLookUp, func() { time.Sleep(20 * time.Second) })
 			if directory == domain {
-				f.Spy.Hang(mounttest.CallOther)
+				f.Client.Hang(mounttest.CallLookUpByToken)
 				state = "unreachable"
 			}
 			began := time.Now()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -35,13 +36,13 @@ type fixture struct {
 // run calls test with a new fixture. Unless directory is none, gl has a directory of that kind, named idm.
 func run(t *testing.T, directory string, test func(*testing.T, *fixture)) {
 	t.Helper()
-	shared := mounttest.NewSharedPod(t, "")
 	storage := mounttest.NewStorage(nil, nil)
-	shared.Run(t, shared.Start, oraclesim.Switches{LockDuration: 200 * time.Hour}, storage, func(m *mounttest.Mount) {
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{LockDuration: 200 * time.Hour}, storage)
 		log := &strings.Builder{}
 		m.Log = log
 		m.Restart()
-		m.Ok(logical.UpdateOperation, "config", fields{"allowed_hosts": "127.0.0.1", "disable_automated_sweep": true})
+		m.Ok(logical.UpdateOperation, "config", fields{"disable_automated_sweep": true})
 		more := fields{}
 		if directory != none {
 			m.Ok(logical.UpdateOperation, "directories/idm", m.DirectoryKinds()[directory])
@@ -50,8 +51,8 @@ func run(t *testing.T, directory string, test func(*testing.T, *fixture)) {
 		m.Advance(time.Minute)
 		m.Write(more)
 		m.Advance(time.Minute)
-		shared.Pod.ResetLogs()
-		test(m.T, &fixture{Mount: m, pod: shared.Pod, storage: storage, log: log})
+		m.Sim.Pod().ResetLogs()
+		test(m.T, &fixture{Mount: m, pod: m.Sim.Pod(), storage: storage, log: log})
 	})
 }
 
@@ -75,13 +76,6 @@ func (f *fixture) enableSweep() {
 	f.Ok(logical.UpdateOperation, "config", fields{"disable_automated_sweep": false})
 }
 
-// secondProcess starts another engine on the same storage. Neither engine is told about the other's writes.
-func (f *fixture) secondProcess() *mounttest.Mount {
-	m := &mounttest.Mount{T: f.T, Sim: f.Sim, SharedPod: f.SharedPod, Storage: f.storage.Inner}
-	m.Restart()
-	return m
-}
-
 func (f *fixture) forceCheck() fields {
 	f.T.Helper()
 	return f.Ok(logical.UpdateOperation, "check/gl", fields{"force": true}).Data
@@ -102,12 +96,8 @@ func (f *fixture) assertErrorsLogged(want int) {
 }
 
 // before calls do before each call of one kind to Oracle. It replaces the previous function.
-func (f *fixture) before(kind mounttest.Call, do func()) {
-	f.Spy.BeforeCall(func(call mounttest.Call) {
-		if call == kind {
-			do()
-		}
-	})
+func (f *fixture) before(kind mounttest.CallKind, do func()) {
+	f.Client.Before(func(*mounttest.Call) { do() }, kind)
 }
 
 // Changes at Oracle, for use in tables.
@@ -118,13 +108,6 @@ func (f *fixture) disable()        { f.must(f.pod.Disable(mounttest.User)) }
 
 func inject(fault oraclesim.Fault) func(*fixture) {
 	return func(f *fixture) { f.must(f.pod.Inject(fault)) }
-}
-
-// failLogins makes another client fail n logins as gl's user.
-func (f *fixture) failLogins(n int) {
-	for range n {
-		f.SharedPod.SignIn(mounttest.User, "Foreign-Horse-1")
-	}
 }
 
 // passwordsSent returns the number of requests that have reached Oracle with a password or client secret of user.

@@ -25,7 +25,7 @@ func TestLookupsAroundLogin(t *testing.T) {
 		foreign        any  // failed logins of other clients; nil if unknown
 		counted        bool // the directory's count rose with the engine's refused login
 	}
-	others := func(n int) func(*fixture) { return func(f *fixture) { f.failLogins(n) } }
+	others := func(n int) func(*fixture) { return func(f *fixture) { f.FailLogins(mounttest.User, n) } }
 	refused := (*fixture).changePassword
 	each(t, map[string]test{
 		"accepted":                  {directory: domain, logins: 1, lookups: 1, foreign: 0},
@@ -50,11 +50,11 @@ func TestLookupsAroundLogin(t *testing.T) {
 				tt.before(f)
 			}
 			logins, lookups := 0, 0
-			f.Spy.BeforeCall(func(call mounttest.Call) {
-				if call == mounttest.CallOther {
+			f.Client.Before(func(call *mounttest.Call) {
+				if call.Is(mounttest.CallLookUpByToken) {
 					lookups++
 				}
-				if call == mounttest.CallLogin {
+				if call.Is(mounttest.CallLogin) {
 					logins++
 					if tt.during != nil {
 						tt.during(f)
@@ -78,8 +78,8 @@ func TestLookupsAroundLogin(t *testing.T) {
 func TestOutdatedLookupIsNotCompared(t *testing.T) {
 	t.Parallel()
 	run(t, domain, func(t *testing.T, f *fixture) {
-		f.failLogins(2)
-		f.before(mounttest.CallOther, sync.OnceFunc(func() {
+		f.FailLogins(mounttest.User, 2)
+		f.before(mounttest.CallLookUpByToken, sync.OnceFunc(func() {
 			f.editLedger(mounttest.User, func(l *account.Ledger) { *l = account.Ledger{Revision: 70} })
 		}))
 		f.Check()
@@ -108,7 +108,7 @@ func TestLookupIsDatedByItsAnswer(t *testing.T) {
 	run(t, domain, func(t *testing.T, f *fixture) {
 		f.lock()
 		answered := time.Now()
-		f.before(mounttest.CallOther, func() { f.storage.SetHook(mounttest.On(mounttest.Get, "ledger/", delay(3*time.Second))) })
+		f.before(mounttest.CallLookUpByToken, func() { f.storage.SetHook(mounttest.On(mounttest.Get, "ledger/", delay(3*time.Second))) })
 		f.Check()
 		if got := f.ledger(mounttest.User).Observation.Observed; !got.Equal(answered) || time.Since(answered) < 3*time.Second {
 			t.Errorf("the answer of %v is dated %v", answered, got)
@@ -132,9 +132,9 @@ func TestDirectoryWithoutPermissionIsNotAsked(t *testing.T) {
 	test := func(t *testing.T, directory string, arrange func(*fixture)) {
 		run(t, directory, func(t *testing.T, f *fixture) {
 			arrange(f)
-			before := f.Spy.Count(mounttest.CallOther)
+			before := f.Client.Count(mounttest.CallLookUpByToken)
 			f.CheckAndAssert("after the check", fields{"state": "ok", "no_result": nil})
-			if n := f.Spy.Count(mounttest.CallOther) - before; n != 0 {
+			if n := f.Client.Count(mounttest.CallLookUpByToken) - before; n != 0 {
 				t.Errorf("%d lookups", n)
 			}
 			f.assertErrorsLogged(1)

@@ -78,11 +78,11 @@ func TestOutageAfterUnlockIsRetriedWithBackoff(t *testing.T) {
 			f.Check()
 			f.must(f.pod.Unlock(mounttest.User))
 			f.must(f.pod.Inject(fault))
-			before := f.Spy.Count(mounttest.CallLogin)
+			before := f.Client.Count(mounttest.CallLogin)
 			f.enableSweep()
 			f.Advance(10 * time.Hour)
 			// One login, six retries after 1 to 32 minutes, and then hourly checks, whose number depends on the time of day.
-			if n := f.Spy.Count(mounttest.CallLogin) - before; n < 13 || n > 15 {
+			if n := f.Client.Count(mounttest.CallLogin) - before; n < 13 || n > 15 {
 				t.Errorf("%d attempts in ten hours, want 13 to 15", n)
 			}
 			f.pod.ClearFaults()
@@ -96,7 +96,7 @@ func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
 	t.Parallel()
 	each(t, map[string]func(*fixture){
 		"locked":           (*fixture).lock,
-		"one attempt left": func(f *fixture) { f.failLogins(4) },
+		"one attempt left": func(f *fixture) { f.FailLogins(mounttest.User, 4) },
 		"inactive":         (*fixture).disable,
 		"no problem":       func(*fixture) {},
 	}, func(t *testing.T, arrange func(*fixture)) {

@@ -37,12 +37,12 @@ func TestStorageFailureLeavesNoLoginUncounted(t *testing.T) {
 				if tt.arrange != nil {
 					tt.arrange(f)
 				}
-				users := map[mounttest.Call]string{mounttest.CallLogin: mounttest.User, mounttest.CallLookUp: mounttest.AdminUser}
+				users := map[mounttest.CallKind]string{mounttest.CallLogin: mounttest.User, mounttest.CallLookUp: mounttest.AdminUser}
 				if tt.directory == domain {
 					users[mounttest.CallLookUp] = mounttest.ClientID
 				}
-				f.Spy.BeforeCall(func(call mounttest.Call) {
-					user, isLogin := users[call]
+				f.Client.Before(func(call *mounttest.Call) {
+					user, isLogin := users[call.Kind]
 					if isLogin && !slices.Contains(f.charges(user), account.ChargePending) {
 						t.Errorf("operation %d: a login of %s is sent without a stored charge", n, user)
 					}

@@ -68,7 +68,7 @@ func TestRefusalIsKeptIfSecondLookupFails(t *testing.T) {
 		"answer not stored":    mounttest.On(mounttest.Put, "ledger/", (&mounttest.FailNth{N: 2}).Hook), // the first write settles the login
 	}, func(t *testing.T, hook mounttest.Hook) {
 		run(t, domain, func(t *testing.T, f *fixture) {
-			f.failLogins(2)
+			f.FailLogins(mounttest.User, 2)
 			f.before(mounttest.CallLogin, func() {
 				f.changePassword()
 				f.storage.SetHook(hook)

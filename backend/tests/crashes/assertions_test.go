@@ -23,7 +23,7 @@ func runAfterRotation(t *testing.T, switches oraclesim.Switches, over []mounttes
 	for _, w := range over {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, switches, func(tr *trial) {
+			newSnapshot(t, w, switches, func(tr *trial) {
 				rotateAll(tr)
 				tr.pod().ResetLogs()
 				act(tr.T, tr)

@@ -14,12 +14,12 @@ import (
 
 // candidateScenarios returns the scenarios that begin with a candidate: a password whose change was settled as not applied, but
 // that is kept because Oracle may still apply it.
-func candidateScenarios(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []scenario {
+func candidateScenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 	t.Helper()
-	kept := newSnapshot(t, s, w, oraclesim.Switches{}, leaveCandidate)
-	applied := newSnapshot(t, s, w, oraclesim.Switches{}, func(tr *trial) {
+	kept := newSnapshot(t, w, oraclesim.Switches{}, leaveCandidate)
+	applied := newSnapshot(t, w, oraclesim.Switches{}, func(tr *trial) {
 		leaveCandidate(tr)
-		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
+		tr.pod().ReleaseLate()
 	})
 	return []scenario{
 		{name: "rotate, with one kept", start: kept, run: update("rotate/gl", nil)},

@@ -17,17 +17,21 @@ func TestCleanupEndsRotationWithinOneSecond(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			verified := newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, rotateAll)
-			for _, at := range []call{callLookUp, callSet, callSurvey} {
+			verified := newSnapshot(t, w, oraclesim.Switches{}, rotateAll)
+			for at := range calls() {
 				verified.play(t, func(tr *trial) { checkCleanupAt(t, tr, at) })
 			}
 		})
 	}
 }
 
-func checkCleanupAt(t *testing.T, tr *trial, at call) {
+func checkCleanupAt(t *testing.T, tr *trial, at string) {
 	t.Helper()
-	tr.client.hangs = at
+	tr.setHooks(func(_ *mounttest.ProcessStorage, call *mounttest.Call) {
+		if call.Is(calls()[at]...) {
+			<-call.Ctx.Done()
+		}
+	}, nil)
 	m := *tr.Mount
 	answered := make(chan struct{})
 	go func() {
@@ -41,6 +45,7 @@ func checkCleanupAt(t *testing.T, tr *trial, at call) {
 	if took := time.Since(began); took > time.Second {
 		t.Errorf("%s, at a %s that hangs: the request was answered %v after the mount was taken down", tr.way, at, took)
 	}
+	tr.setHooks(nil, nil)
 	tr.restart()
 	tr.advance(7 * time.Hour)
 	tr.wantHealthy("the next process")

@@ -37,8 +37,7 @@ func TestNoPasswordIsLostAtAnyCrashPoint(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewSharedPod(t, string(w))
-			for _, sc := range scenarios(t, s, w) {
+			for _, sc := range scenarios(t, w) {
 				var sum outcomes
 				sc.tryAllPoints(t, &sum)
 				t.Logf("%-16s %-36s %s", w, sc.name, &sum)
@@ -144,22 +143,22 @@ func update(path string, data map[string]any) func(*trial) {
 	return func(tr *trial) { _, _ = tr.Do(logical.UpdateOperation, path, data) }
 }
 
-func scenarios(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []scenario {
+func scenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 	t.Helper()
-	first := newSnapshot(t, s, w, oraclesim.Switches{}, func(*trial) {})
-	verified := newSnapshot(t, s, w, oraclesim.Switches{}, rotateAll)
-	scheduled := newSnapshot(t, s, w, oraclesim.Switches{}, awaitRotation)
-	history := newSnapshot(t, s, w, oraclesim.Switches{PasswordHistory: 5}, rotateAll)
+	first := newSnapshot(t, w, oraclesim.Switches{}, func(*trial) {})
+	verified := newSnapshot(t, w, oraclesim.Switches{}, rotateAll)
+	scheduled := newSnapshot(t, w, oraclesim.Switches{}, awaitRotation)
+	history := newSnapshot(t, w, oraclesim.Switches{PasswordHistory: 5}, rotateAll)
 	all := []scenario{
 		{name: "the first rotation", start: first, run: update("rotate/gl", nil)},
 		{name: "rotate", start: verified, run: update("rotate/gl", nil)},
 		{name: "rotate, passwords may not repeat", start: history, run: update("rotate/gl", nil)},
 		{name: "schedule", start: scheduled, run: func(tr *trial) { tr.advanceWithoutRevive(3 * time.Minute) }},
 	}
-	all = append(all, candidateScenarios(t, s, w)...)
-	all = append(all, reconcileScenarios(t, s, w)...)
+	all = append(all, candidateScenarios(t, w)...)
+	all = append(all, reconcileScenarios(t, w)...)
 	if w == mounttest.ThroughFusion {
-		all = append(all, directoryScenarios(t, s)...)
+		all = append(all, directoryScenarios(t)...)
 	}
 	return all
 }
@@ -176,5 +175,4 @@ func awaitRotation(tr *trial) {
 // advanceWithoutRevive lets time pass, but does not replace a process that dies.
 func (tr *trial) advanceWithoutRevive(d time.Duration) {
 	time.Sleep(d)
-	tr.tick()
 }

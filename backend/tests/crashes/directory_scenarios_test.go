@@ -14,13 +14,13 @@ import (
 )
 
 // directoryScenarios returns the scenarios that change the password of a Fusion directory's own user.
-func directoryScenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
+func directoryScenarios(t *testing.T) []scenario {
 	t.Helper()
-	first := newSnapshot(t, s, mounttest.ThroughFusion, oraclesim.Switches{}, func(*trial) {})
-	unresolved := newSnapshot(t, s, mounttest.ThroughFusion, oraclesim.Switches{}, leaveDirectoryUnresolved)
+	first := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(*trial) {})
+	unresolved := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, leaveDirectoryUnresolved)
 	all := []scenario{
 		{name: "directories/:name/rotate", start: first, run: update("directories/idm/rotate", nil)},
-		{name: "the same again", start: newSnapshot(t, s, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
+		{name: "the same again", start: newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
 			tr.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
 			tr.advance(time.Minute)
 			tr.sent = nil

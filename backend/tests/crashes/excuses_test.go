@@ -16,7 +16,7 @@ import (
 
 // charges returns the charges in the user's ledger.
 func (tr *trial) charges(name string) []account.Charge {
-	under := tr.baseStorage()
+	under := tr.base
 	keys, err := logical.CollectKeysWithPrefix(context.Background(), under, "ledger/")
 	mounttest.Must(tr.T, err)
 	for _, key := range keys {

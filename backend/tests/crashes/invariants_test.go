@@ -42,7 +42,7 @@ type storedEntry struct {
 // readEntry reads an entry directly from storage. It returns the entry, its JSON, and whether it exists.
 func (tr *trial) readEntry(key string) (storedEntry, string, bool) {
 	var h storedEntry
-	entry, err := tr.baseStorage().Get(context.Background(), key)
+	entry, err := tr.base.Get(context.Background(), key)
 	if err != nil || entry == nil || json.Unmarshal(entry.Value, &h) != nil {
 		return h, "", false
 	}

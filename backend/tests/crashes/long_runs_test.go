@@ -20,9 +20,7 @@ func TestExpiredLockWithWrongPasswordStaysWithinBudget(t *testing.T) {
 	switches := oraclesim.Switches{LockEndsAtLogin: true, LockDuration: 30 * time.Minute}
 	runAfterCheck(t, switches, []mounttest.RotationMode{mounttest.ThroughDomain}, func(tr *trial) {
 		tr.setByHand(mounttest.User, handPassword)
-		for range 5 {
-			tr.shared.SignIn(mounttest.User, "Foreign-Horse-0")
-		}
+		tr.FailLogins(mounttest.User, 5)
 		tr.pod().ResetLogs()
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
 		tr.advance(30 * 24 * time.Hour)
@@ -39,7 +37,7 @@ func TestRotationManagerCallRotatesOnce(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			due := newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, func(tr *trial) {
+			due := newSnapshot(t, w, oraclesim.Switches{}, func(tr *trial) {
 				awaitRotation(tr)
 				tr.Ok(logical.UpdateOperation, "policies/other", map[string]any{"rotation_period": "4d"})
 			})
@@ -74,7 +72,7 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 		}
 	}
 	meanwhile := 0
-	tr.setHooks(func(*hookedClient, call, string) {
+	tr.setHooks(func(*mounttest.ProcessStorage, *mounttest.Call) {
 		meanwhile++
 		mounttest.Must(t, tr.managerCall("default"))
 	}, nil)
@@ -181,8 +179,8 @@ func checkOutage(t *testing.T, tr *trial, kind oraclesim.FaultKind, long time.Du
 	t.Helper()
 	name := tr.target().Username
 	tr.failChanges(kind, 1)
-	tr.setHooks(nil, func(_ *hookedClient, what call, _ string) {
-		if what == callSet {
+	tr.setHooks(nil, func(_ *mounttest.ProcessStorage, call *mounttest.Call) {
+		if setsPassword(call) {
 			tr.setHooks(nil, nil)
 			tr.startOutage()
 		}
@@ -216,14 +214,14 @@ func (tr *trial) startOutage() {
 // A process is suspended before a call to Oracle. The next process settles the rotation, and somebody changes the password. When
 // the first process resumes, it must neither send an uncharged login nor change what the other has stored.
 func TestTrap05ResumedProcessChangesNothing(t *testing.T) {
-	for _, at := range []call{callSurvey, callSet, callLookUp} {
-		t.Run(string(at), func(t *testing.T) {
+	for at := range calls() {
+		t.Run(at, func(t *testing.T) {
 			runAfterRotation(t, oraclesim.Switches{LockThreshold: 3}, mounttest.RotationModes(), func(t *testing.T, tr *trial) { checkSuspendedAt(t, tr, at) })
 		})
 	}
 }
 
-func checkSuspendedAt(t *testing.T, tr *trial, at call) {
+func checkSuspendedAt(t *testing.T, tr *trial, at string) {
 	t.Helper()
 	name := tr.target().Username
 	suspended, resume := tr.suspendAt(at)
@@ -235,7 +233,7 @@ func checkSuspendedAt(t *testing.T, tr *trial, at call) {
 		t.Errorf("%s, the first process made no such call", tr.way)
 	}
 	time.Sleep(time.Second)
-	firstClient := tr.client
+	firstDisk := tr.disk
 	tr.restart()
 	tr.advance(10 * time.Minute)
 	tr.wantHealthy("the next process")
@@ -249,9 +247,8 @@ func checkSuspendedAt(t *testing.T, tr *trial, at call) {
 	if _, got, _ := tr.readEntry("integration/gl"); got != stored {
 		t.Errorf("%s, the first process changed what is stored", tr.way)
 	}
-	firstClient.disk.Kill()
-	first.Backend.Cleanup(t.Context())
-	firstClient.Close()
+	firstDisk.Kill()
+	first.Stop()
 	tr.advance(3 * 24 * time.Hour)
 	if got := tr.logins(name); strings.Count(got, "-") > 2 {
 		t.Errorf("%s, the logins since were %q", tr.way, got)
@@ -260,12 +257,13 @@ func checkSuspendedAt(t *testing.T, tr *trial, at call) {
 
 // suspendAt blocks the current process at its next call of the given kind. It returns a channel that is closed then, and a function
 // that resumes the process.
-func (tr *trial) suspendAt(at call) (suspended <-chan struct{}, resume func()) {
-	wake, stopped := make(chan struct{}), tr.client
+func (tr *trial) suspendAt(at string) (suspended <-chan struct{}, resume func()) {
+	stopped := tr.disk
+	wake := make(chan struct{})
 	reached := make(chan struct{})
 	signal := sync.OnceFunc(func() { close(reached) })
-	tr.setHooks(func(of *hookedClient, what call, _ string) {
-		if of == stopped && what == at {
+	tr.setHooks(func(disk *mounttest.ProcessStorage, call *mounttest.Call) {
+		if disk == stopped && call.Is(calls()[at]...) {
 			signal()
 			<-wake
 		}

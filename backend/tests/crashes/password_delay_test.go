@@ -19,7 +19,7 @@ func TestFirstRotationWithDelayedPassword(t *testing.T) {
 			t.Run(string(w)+", by "+by, func(t *testing.T) {
 				t.Parallel()
 				late := oraclesim.Switches{PasswordDelay: 4 * time.Second}
-				newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, late, func(tr *trial) {
+				newSnapshot(t, w, late, func(tr *trial) {
 					if by == "a person" {
 						tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
 					} else {
@@ -27,7 +27,6 @@ func TestFirstRotationWithDelayedPassword(t *testing.T) {
 						tr.advance(time.Hour)
 					}
 					time.Sleep(15 * time.Second)
-					tr.tick()
 					served := tr.Read("creds/gl")
 					if version := served["credential_version"]; version != 2 || !tr.pod().HasPassword(mounttest.User, served["password"].(string)) {
 						t.Errorf("version %v is served, and is not the live one", version)

@@ -15,10 +15,10 @@ import (
 
 // reconcileScenarios returns the scenarios in which an operator settles a rotation that the engine may not. Each combines a
 // password that is valid in Oracle with an action.
-func reconcileScenarios(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []scenario {
+func reconcileScenarios(t *testing.T, w mounttest.RotationMode) []scenario {
 	t.Helper()
-	unresolved := newSnapshot(t, s, w, oraclesim.Switches{}, leaveUnresolved)
-	unverified := newSnapshot(t, s, w, oraclesim.Switches{}, leaveUnverified)
+	unresolved := newSnapshot(t, w, oraclesim.Switches{}, leaveUnresolved)
+	unverified := newSnapshot(t, w, oraclesim.Switches{}, leaveUnverified)
 	all := []scenario{
 		unresolved.reconcile("release", func(k storedUser, pending string) string { return pending }),
 		unresolved.reconcile("use_pending", func(k storedUser, pending string) string { return pending }),

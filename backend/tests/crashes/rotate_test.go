@@ -58,7 +58,7 @@ func TestResentPasswordStaysCandidate(t *testing.T) {
 			tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
 			tr.advance(time.Minute)
 		}
-		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
+		tr.pod().ReleaseLate()
 		if tr.target().Password == late || tr.live(mounttest.User) != late {
 			t.Fatal("the first request was not carried out after the rotations")
 		}

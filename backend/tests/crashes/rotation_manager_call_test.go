@@ -48,7 +48,7 @@ func (tr *trial) takeRequestCounts() (requests, sets int) {
 // repeat it.
 func TestRotationManagerCallRespectsGuard(t *testing.T) {
 	t.Parallel()
-	overdue := newSnapshot(t, mounttest.NewSharedPod(t, string(mounttest.ThroughFusion)), mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
+	overdue := newSnapshot(t, mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
 		rotateAll(tr)
 		tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
 		tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})

@@ -38,7 +38,7 @@ func TestTrap12IneffectiveChangeIsNotServed(t *testing.T) {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			switches := oraclesim.Switches{ScimPasswordIgnored: true, DomainNotLoginStore: true}
-			newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, switches, checkChangeWithoutEffect)
+			newSnapshot(t, w, switches, checkChangeWithoutEffect)
 		})
 	}
 	t.Run("a pair, also after a rotation was verified", func(t *testing.T) {

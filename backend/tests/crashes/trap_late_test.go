@@ -18,9 +18,9 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 		// A Fusion directory gets the request twice.
 		lost := map[mounttest.RotationMode]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.SelfManaged: 1, mounttest.AsPair: 2}
 		tr.failChanges(oraclesim.FaultLate, lost[tr.way])
-		tr.setHooks(nil, func(of *hookedClient, what call, _ string) {
-			if what == callSet {
-				of.disk.Kill()
+		tr.setHooks(nil, func(disk *mounttest.ProcessStorage, call *mounttest.Call) {
+			if setsPassword(call) {
+				disk.Kill()
 			}
 		})
 		tr.rotate()
@@ -36,7 +36,7 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 			t.Fatal("it was applied already")
 		}
 		tr.pod().ResetLogs()
-		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
+		tr.pod().ReleaseLate()
 		if tr.live(before.Username) == before.Password {
 			t.Fatal("it is not applied late")
 		}
@@ -90,7 +90,7 @@ func TestChangeAppliedAfterNextRotation(t *testing.T) {
 		}
 		tr.wantHealthy("rotated twice since")
 		stored := tr.target().Password
-		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
+		tr.pod().ReleaseLate()
 		tr.advance(7 * time.Hour)
 		tr.wantHealthy("applied late")
 		// A self-managed user's request carries the old password, which has become invalid, so Oracle refuses it.

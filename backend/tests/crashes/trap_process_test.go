@@ -15,10 +15,10 @@ import (
 func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {
 	runAfterRotation(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		name, deaths := tr.target().Username, 0
-		tr.setHooks(nil, func(of *hookedClient, what call, username string) {
-			if what == callSurvey && username == name && (tr.way != mounttest.ThroughDomain || deaths < 4) {
+		tr.setHooks(nil, func(disk *mounttest.ProcessStorage, call *mounttest.Call) {
+			if call.Is(mounttest.CallLogin) && call.Username == name && (tr.way != mounttest.ThroughDomain || deaths < 4) {
 				deaths++
-				of.disk.Kill()
+				disk.Kill()
 			}
 		})
 		tr.rotate()
@@ -61,8 +61,8 @@ func TestTrap14RefusedChangeWithLostAnswer(t *testing.T) {
 			runAfterRotation(t, oraclesim.Switches{LockThreshold: threshold}, []mounttest.RotationMode{mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
 				tr.locked = true
 				tr.failChanges(oraclesim.FaultLostReply, 1)
-				tr.setHooks(func(_ *hookedClient, what call, _ string) {
-					if what == callSet {
+				tr.setHooks(func(_ *mounttest.ProcessStorage, call *mounttest.Call) {
+					if setsPassword(call) {
 						tr.setByHand(mounttest.User, handPassword)
 					}
 				}, nil)

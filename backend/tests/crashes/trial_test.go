@@ -1,33 +1,27 @@
 package crashes_test
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // A trial is one mount and a pod in fake time. The storage and the pod outlive the mount's processes.
 type trial struct {
 	*mounttest.Mount // the current process
-	shared           *mounttest.SharedPod
 	way              mounttest.RotationMode
 	began            time.Time
 
-	base   logical.Storage // shared by all processes
-	disk   *mounttest.ProcessStorage
-	client *hookedClient
-	late   sync.WaitGroup // delayed requests and suspended processes
+	base logical.Storage // shared by all processes
+	disk *mounttest.ProcessStorage
+	late sync.WaitGroup // delayed requests and suspended processes
 
 	mu              sync.Mutex
 	passwords       map[string][]string // by user: every password that it may have
@@ -42,15 +36,16 @@ type trial struct {
 	before, after hook
 }
 
-// A hook receives the client of the calling process, the kind of call, and the user that logs in or is looked up or changed.
-type hook func(of *hookedClient, what call, username string)
+// A hook receives a call, and the storage of the process that makes it.
+type hook func(disk *mounttest.ProcessStorage, call *mounttest.Call)
 
-func newTrial(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) *trial {
+// newTrial returns a trial with an empty storage and a pod without users.
+func newTrial(t *testing.T, w mounttest.RotationMode, switches oraclesim.Switches) *trial {
 	t.Helper()
-	tr := &trial{shared: s, way: w, passwords: map[string][]string{}}
+	tr := &trial{way: w, began: time.Now(), passwords: map[string][]string{}}
 	tr.setHooks(nil, nil)
 	tr.base = &logical.InmemStorage{}
-	tr.Mount = &mounttest.Mount{T: t, Sim: s.Sim, Storage: tr.base}
+	tr.Mount = &mounttest.Mount{T: t, Sim: mounttest.NewPod(t, switches), Storage: tr.base}
 	t.Cleanup(tr.end)
 	return tr
 }
@@ -58,17 +53,10 @@ func newTrial(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) *t
 // restart starts a new process on the trial's storage, with its sweep, and makes it the current one.
 func (tr *trial) restart() {
 	tr.T.Helper()
-	under := tr.baseStorage()
-	d := mounttest.NewProcessStorage(under, func(string) { tr.checkInvariants("after a write") })
-	w := &hookedClient{Client: oracle.NewClient(), tr: tr, disk: d}
-	config := logical.TestBackendConfig()
-	config.StorageView = d
-	config.Logger = log.NewNullLogger()
-	b, err := backend.New(backend.Options{Oracle: w, OnError: mounttest.RecordCode})(context.Background(), config)
-	mounttest.Must(tr.T, err)
-	mounttest.Must(tr.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: d}))
-	tr.disk, tr.client = d, w
-	tr.Mount = &mounttest.Mount{T: tr.T, Sim: tr.Sim, Backend: b, Storage: d, Config: config}
+	disk := mounttest.NewProcessStorage(tr.base, func(string) { tr.checkInvariants("after a write") })
+	tr.disk = disk
+	tr.Mount = &mounttest.Mount{T: tr.T, Sim: tr.Sim, Storage: disk, FakeTime: true, Hook: func(call *mounttest.Call) { tr.send(disk, call) }}
+	tr.Restart()
 	synctest.Wait()
 }
 
@@ -76,7 +64,7 @@ func (tr *trial) restart() {
 func (tr *trial) setHooks(before, after hook) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	nothing := func(*hookedClient, call, string) {}
+	nothing := func(*mounttest.ProcessStorage, *mounttest.Call) {}
 	tr.before, tr.after = before, after
 	if before == nil {
 		tr.before = nothing
@@ -92,9 +80,6 @@ func (tr *trial) hooks() (before, after hook) {
 	return tr.before, tr.after
 }
 
-// baseStorage returns the storage that all processes share.
-func (tr *trial) baseStorage() logical.Storage { return tr.base }
-
 // kill ends the process at once. It stores and sends nothing more.
 func (tr *trial) kill() {
 	tr.disk.Kill()
@@ -103,16 +88,11 @@ func (tr *trial) kill() {
 
 // stop ends the process as Vault does, and checks that this takes at most a second.
 func (tr *trial) stop() {
-	if tr.Backend == nil {
-		return // not started, or already stopped
-	}
 	began := time.Now()
-	tr.Backend.Cleanup(context.Background())
+	tr.Stop()
 	if took := time.Since(began); took > time.Second {
 		tr.failf("the process took %v to end", took)
 	}
-	tr.client.Close()
-	tr.Backend = nil
 }
 
 // revive starts a new process if the current one has died.
@@ -124,9 +104,6 @@ func (tr *trial) revive() {
 	}
 }
 
-// tick sets the pod's clock to the fake time.
-func (tr *trial) tick() { tr.shared.Clock.Store(time.Now().UnixNano()) }
-
 // advance lets time pass, replaces a process that dies meanwhile, and checks the invariants.
 func (tr *trial) advance(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
@@ -134,7 +111,6 @@ func (tr *trial) advance(d time.Duration) {
 		synctest.Wait()
 		tr.revive()
 	}
-	tr.tick()
 	tr.checkInvariants("in time")
 }
 
@@ -175,7 +151,7 @@ func (tr *trial) setByHand(username, password string) {
 	}
 }
 
-func (tr *trial) pod() *oraclesim.Pod { return tr.shared.Pod }
+func (tr *trial) pod() *oraclesim.Pod { return tr.Sim.Pod() }
 
 // live returns the user's password in Oracle, or "" if the test does not know it.
 func (tr *trial) live(username string) string {

@@ -33,8 +33,7 @@ func TestNoPasswordIsLostByTwoFaults(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewSharedPod(t, string(w))
-			d := faultPicker{rand.New(rand.NewPCG(seed, 0)), scenarios(t, s, w), map[string]int{}}
+			d := faultPicker{rand.New(rand.NewPCG(seed, 0)), scenarios(t, w), map[string]int{}}
 			excuses, sum := map[string]int{}, outcomes{}
 			for sum.points < number {
 				sc, first, second := d.draw(w)

@@ -20,7 +20,7 @@ func runAfterCheck(t *testing.T, switches oraclesim.Switches, over []mounttest.R
 	for _, w := range over {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, switches, func(tr *trial) {
+			newSnapshot(t, w, switches, func(tr *trial) {
 				tr.locked = true // the test locks accounts on purpose
 				tr.Ok(logical.UpdateOperation, "check/gl", nil)
 				tr.pod().ResetLogs()
@@ -69,7 +69,6 @@ func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 		mounttest.Must(tr.T, tr.pod().Lock(mounttest.User))
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
-		tr.tick()
 		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl",
 			map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
 		if !strings.Contains(text, "may refuse it until") || strings.Contains(text, "so the password is probably wrong") {
@@ -84,9 +83,7 @@ func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 func TestExpiredLockIsEndedByLogin(t *testing.T) {
 	switches := oraclesim.Switches{LockEndsAtLogin: true, LockDuration: 30 * time.Minute, LagAfterTimedUnlock: true}
 	runAfterCheck(t, switches, []mounttest.RotationMode{mounttest.ThroughDomain}, func(tr *trial) {
-		for range 5 {
-			tr.shared.SignIn(mounttest.User, "Foreign-Horse-0")
-		}
+		tr.FailLogins(mounttest.User, 5)
 		began := time.Now()
 		tr.pod().ResetLogs()
 		status := tr.Ok(logical.UpdateOperation, "check/gl", nil).Data

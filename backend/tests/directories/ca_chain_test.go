@@ -16,7 +16,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // otherCA returns the PEM certificate of a new, unrelated certificate authority.
@@ -36,7 +35,7 @@ func otherCA(t *testing.T) string {
 // Each certificate of a chain is trusted, however its files were saved and concatenated.
 func TestAllCertificatesOfChainAreTrusted(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m := mounttest.NewTLSMount(t)
 	pod, other := string(m.Sim.CACertPEM()), otherCA(t)
 	for name, chain := range map[string]string{
 		"whole":                                other + pod,

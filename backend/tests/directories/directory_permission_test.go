@@ -17,7 +17,7 @@ import (
 func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 	t.Parallel()
 	elsewhere := func(m *mounttest.Mount) map[string]any {
-		return map[string]any{"server_url": strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1)}
+		return map[string]any{"server_url": mounttest.Alias(m.Sim.URL())}
 	}
 	sends := func(fields map[string]any) func(*mounttest.Mount) map[string]any {
 		return func(*mounttest.Mount) map[string]any { return fields }

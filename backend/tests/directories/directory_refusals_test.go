@@ -170,10 +170,9 @@ func TestDirectoryTypeCannotChange(t *testing.T) {
 func TestChangingDirectoryDestinationRequiresSecret(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	elsewhere := func(url string) string { return strings.Replace(url, "localhost", "127.0.0.1", 1) }
 	for kind, ways := range map[string]map[string]any{
-		"fusion":          {"url": elsewhere(m.Sim.URL()), "username": "OTHER", "ca_cert": nil},
-		"identity_domain": {"url": elsewhere(m.Sim.DomainURL()), "client_id": "other", "ca_cert": nil},
+		"fusion":          {"url": mounttest.Alias(m.Sim.URL()), "username": "OTHER", "ca_cert": nil},
+		"identity_domain": {"url": mounttest.Alias(m.Sim.DomainURL()), "client_id": "other", "ca_cert": nil},
 	} {
 		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()

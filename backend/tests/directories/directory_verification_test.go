@@ -97,7 +97,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m := mounttest.NewTLSMount(t)
 			m.Ok(logical.UpdateOperation, "directories/old", m.DirectoryKinds()[tt.kind])
 			m.Restart()
 			before := m.StoredWithoutLedgers()

@@ -8,12 +8,11 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 func TestMoveNamesWhatKeepsTheOldAuthority(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	m.AddSigner(nil)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	second, _ := secondServer(t)

@@ -18,9 +18,7 @@ const madeUpPassword = "Made-Up-Horse-4"
 // directory's allowed_server_hosts admits it, as another port of the listed host.
 func secondServer(t *testing.T) (*oraclesim.Server, map[string]any) {
 	t.Helper()
-	second, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: mounttest.User, Password: madeUpPassword}}})
-	mounttest.Must(t, err)
-	t.Cleanup(second.Close)
+	second := mounttest.NewTLSPod(t, oraclesim.User{Name: mounttest.User, Password: madeUpPassword})
 	return second, map[string]any{
 		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "password": madeUpPassword, "directory": "domain",
 	}
@@ -47,7 +45,7 @@ func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
+			m := mounttest.NewTLSMount(t).AddDirectories("")
 			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "30d"})
 			arrange(m)
 			second, fields := secondServer(t)
@@ -78,7 +76,7 @@ func TestDirectorySetsNoPasswordForSecondServer(t *testing.T) {
 // An invalidation logs in with the new password too, and is allowed for a user who has left the integration.
 func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	second, fields := secondServer(t)
 	for _, server := range []*oraclesim.Server{m.Sim, second} {
 		mounttest.Must(t, server.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: madeUpPassword}))
@@ -93,12 +91,12 @@ func TestDirectoryInvalidatesNothingForSecondServer(t *testing.T) {
 
 func TestTargetOfMoveBecomesOwnPod(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	patched := m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
 	if !strings.Contains(fmt.Sprint(patched.Warnings), "allowed_server_hosts has a pattern") {
 		t.Errorf("a pattern got the warnings %q", patched.Warnings)
 	}
-	to := strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1)
+	to := mounttest.Alias(m.Sim.URL())
 	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": m.Sim.URL(), "new_server_url": to})
 	m.Ok(logical.UpdateOperation, "move/pod", nil)
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
@@ -107,7 +105,7 @@ func TestTargetOfMoveBecomesOwnPod(t *testing.T) {
 
 func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	second, fields := secondServer(t)
 	m.Write(fields)
 	both := string(second.CACertPEM()) + string(m.Sim.CACertPEM())
@@ -119,11 +117,11 @@ func TestNewAuthorityMakesNoOwnPod(t *testing.T) {
 
 func TestMoveFromAnotherPodMakesNoOwnPod(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"allowed_server_hosts": "localhost,127.0.0.*"})
 	second, fields := secondServer(t)
 	m.Write(fields)
-	to := strings.Replace(second.URL(), "localhost", "127.0.0.1", 1)
+	to := mounttest.Alias(second.URL())
 	m.Ok(logical.UpdateOperation, "moves/pod", map[string]any{"server_url": second.URL(), "new_server_url": to})
 	m.Ok(logical.UpdateOperation, "move/pod", nil)
 	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), map[string]any{"server_url": to})
@@ -140,14 +138,14 @@ func wantOwnPods(m *mounttest.Mount, want ...string) {
 
 func TestDirectoryOfAnotherDomainForgetsItsPods(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewTLSMount(t).AddDirectories("domain")
 	pod := strings.TrimPrefix(m.Sim.URL(), "https://")
 	if written := m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"timeout": "9s"})); len(written.Warnings) > 0 {
 		t.Errorf("the same address got the warnings %q", written.Warnings)
 	}
 	wantOwnPods(m, pod)
 
-	other := m.DomainFields(map[string]any{"url": strings.Replace(m.Sim.DomainURL(), "localhost", "127.0.0.1", 1)})
+	other := m.DomainFields(map[string]any{"url": mounttest.Alias(m.Sim.DomainURL())})
 	warnings := fmt.Sprint(m.Ok(logical.UpdateOperation, "directories/domain", other).Warnings)
 	// Neither a login, a repeated write nor a restart makes the pod its own again.
 	m.Check()

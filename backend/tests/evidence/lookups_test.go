@@ -162,7 +162,7 @@ func TestRoundRepeatsCheckThatTheDomainDidNotAnswer(t *testing.T) {
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		var once atomic.Bool
-		m.Spy.AfterCall(func(mounttest.Call) {
+		m.Client.After(func(*mounttest.Call) {
 			if !once.Swap(true) {
 				mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500, Domain: true}))
 			}

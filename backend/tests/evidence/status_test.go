@@ -124,11 +124,7 @@ func TestUnknownOutcomeOfRotationIsWarning(t *testing.T) {
 		m.Advance(time.Minute)
 		revision := m.Read("report")["revision"]
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Method: http.MethodPut}))
-		m.Spy.BeforeCall(func(call mounttest.Call) {
-			if call == mounttest.CallLogin {
-				time.Sleep(10 * time.Second)
-			}
-		})
+		m.Client.Before(func(*mounttest.Call) { time.Sleep(10 * time.Second) }, mounttest.CallLogin)
 		mounttest.AssertFields(t, "the answer", m.Ok(write, "rotate/gl", nil).Data, fields{"severity": "warning"})
 		m.Advance(9 * time.Second)
 		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})

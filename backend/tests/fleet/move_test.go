@@ -19,7 +19,7 @@ import (
 
 // permitMove permits the move to another address of the same pod, and returns that address.
 func permitMove(m *mounttest.Mount) string {
-	to := strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1)
+	to := mounttest.Alias(m.Sim.URL())
 	if directory, found := m.Read("integrations/gl")["directory"].(string); found && m.Read("directories/" + directory)["type"] == "identity_domain" {
 		m.Ok(patch, "directories/"+directory, fields{"allowed_server_hosts": "localhost,127.0.0.1"})
 	}
@@ -67,7 +67,7 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 
 func TestMoveToAnotherCA(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewMount(t)
+	m := mounttest.NewTLSMount(t)
 	m.Write()
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
@@ -107,7 +107,7 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 
 func TestRefusedPasswordDoesNotMoveToWrongCA(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewMount(t)
+	m := mounttest.NewTLSMount(t)
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
 	m.Check()
@@ -264,11 +264,8 @@ func TestMoveKeepsFailedLoginsOfFormerStandby(t *testing.T) {
 			}
 		}
 		invalidateOften()
-		m.Ok(write, "config", fields{"allowed_hosts": "localhost,127.0.0.1"})
 		m.Ok(patch, "integrations/gl", fields{"signer": nil})
-		m.Ok(patch, "directories/idm", fields{"allowed_server_hosts": "localhost,127.0.0.1"})
-		from := m.Read("integrations/gl")["server_url"].(string)
-		m.Ok(write, "moves/pod", fields{"server_url": from, "new_server_url": strings.Replace(from, "127.0.0.1", "localhost", 1)})
+		permitMove(m)
 		wantMove(m, nil, "moved")
 		invalidateOften()
 		if state, err := m.Sim.Pod().State(mounttest.StandbyUser); err != nil || state.Locks > 0 || state.RefusedInARowMax > 4 {

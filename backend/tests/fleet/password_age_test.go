@@ -17,8 +17,7 @@ func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 	t.Parallel()
 	dated := func() fields { return fields{"password_set_time": ago(0)} }
 	otherAddress := func(m *mounttest.Mount) fields {
-		m.Ok(write, "config", fields{"allowed_hosts": "127.0.0.1,localhost"})
-		return m.Fields(dated(), fields{"server_url": m.Sim.URL(), "verify_connection": false})
+		return m.Fields(dated(), fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false})
 	}
 	for name, renew := range map[string]func(m *mounttest.Mount){
 		"new date":      func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", dated()) },

@@ -119,7 +119,7 @@ func TestSweepLeavesNothingDue(t *testing.T) {
 		"candidate and a pod down": {changed, operatorLogin, keep, podDown},
 		"one attempt left": {func(f *fixture) {
 			for range 4 {
-				f.SharedPod.SignIn(f.user, "Other-Horse-1")
+				f.FailLogins(f.user, 1)
 			}
 		}},
 		"permission withdrawn": {func(f *fixture) {

@@ -144,11 +144,7 @@ func TestHeldDirectorySetsNoPassword(t *testing.T) {
 	for name, fail := range map[string]func(*fixture){"held after the lookup": hold, "ping unanswered": disconnect} {
 		runTest(t, name, fusion, func(f *fixture) {
 			// A scheduled rotation logs in with the stored password between its lookup and its request.
-			f.Spy.AfterCall(func(call mounttest.Call) {
-				if call == mounttest.CallLogin {
-					fail(f)
-				}
-			})
+			f.Client.After(func(*mounttest.Call) { fail(f) }, mounttest.CallLogin)
 			f.rotateOnSchedule()
 			f.Advance(time.Minute)
 			f.expect("+", "idle | old | not_done")
@@ -160,11 +156,7 @@ func TestHeldDirectorySetsNoPassword(t *testing.T) {
 // blockLogins makes each login wait for a value from the returned channel, or for the channel to be closed.
 func (f *fixture) blockLogins() chan<- struct{} {
 	proceed := make(chan struct{})
-	f.Spy.BeforeCall(func(call mounttest.Call) {
-		if call == mounttest.CallLogin {
-			<-proceed
-		}
-	})
+	f.Client.Before(func(*mounttest.Call) { <-proceed }, mounttest.CallLogin)
 	return proceed
 }
 

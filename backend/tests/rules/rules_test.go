@@ -69,9 +69,6 @@ func tokenOnly(m *mounttest.Mount, user string, more fields) fields {
 	return sent
 }
 
-// alias returns another address of the same server.
-func alias(url string) string { return strings.Replace(url, "localhost", "127.0.0.1", 1) }
-
 func mentions(t *testing.T, text, want string) {
 	t.Helper()
 	if !strings.Contains(text, want) {
@@ -103,9 +100,9 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 }
 
 func secretsAreSentAgain(m *mounttest.Mount, k kind) {
-	pod := strings.TrimPrefix(alias(m.Sim.URL()), "https://")
+	pod := strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")
 	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
-	for field, value := range (fields{k.urlField: alias(fmt.Sprint(m.Read(k.path)[k.urlField])), "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
+	for field, value := range (fields{k.urlField: mounttest.Alias(fmt.Sprint(m.Read(k.path)[k.urlField])), "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
 		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
 		sent[field] = value
 		for omitted := range k.secrets {
@@ -123,7 +120,7 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 
 func endpointIsChecked(m *mounttest.Mount, k kind) {
 	m.Ok(write, "config", fields{"allowed_hosts": "localhost"})
-	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: alias(m.Sim.URL())}, {"timeout": 61}, {"ca_cert": "text"}} {
+	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: mounttest.Alias(m.Sim.URL())}, {"timeout": 61}, {"ca_cert": "text"}} {
 		m.Refused(400, patch, k.path, mounttest.Merge(sent, k.secrets))
 	}
 	broken := string(m.Sim.CACertPEM()) + "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
@@ -214,7 +211,7 @@ func TestGeneratedPasswordIsNotLostAtNewAddress(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
 	m.Ok(write, "rotate/gl", nil)
-	sent := fields{"server_url": alias(m.Sim.URL()), "password": "Another-Horse-9"}
+	sent := fields{"server_url": mounttest.Alias(m.Sim.URL()), "password": "Another-Horse-9"}
 	m.RefusedAs(usererror.ReplacesUser, patch, "integrations/gl", sent, "replace_user")
 	sent["password"] = m.Read("creds/gl")["password"]
 	m.Ok(patch, "integrations/gl", sent)
@@ -223,11 +220,10 @@ func TestGeneratedPasswordIsNotLostAtNewAddress(t *testing.T) {
 func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, &mounttest.FakePod{})
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
 		for _, name := range []string{"a", "b", "c"} {
-			m.Ok(write, "integrations/"+name, mounttest.FakePodFields(fields{"username": name, "verify_connection": false}))
+			m.Ok(write, "integrations/"+name, m.Fields(fields{"username": name, "verify_connection": false}))
 		}
 		time.Sleep(48 * time.Hour)
 		for due := 3; due > 0; due-- {

@@ -12,7 +12,7 @@ import (
 )
 
 func listAlias(m *mounttest.Mount) {
-	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(alias(m.Sim.URL()), "https://")})
+	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")})
 }
 
 func TestSignerServesEachUserInOneIntegration(t *testing.T) {
@@ -20,7 +20,7 @@ func TestSignerServesEachUserInOneIntegration(t *testing.T) {
 	m := newMount(t)
 	listAlias(m)
 	m.Ok(patch, "integrations/single", fields{"signer": nil})
-	elsewhere := fields{"server_url": alias(m.Sim.URL()), "verify_connection": false}
+	elsewhere := fields{"server_url": mounttest.Alias(m.Sim.URL()), "verify_connection": false}
 	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
 		m.RefusedAs(usererror.UserTaken, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
 	}
@@ -38,14 +38,14 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	}
 	m.Restart()
 	m.Sim.Pod().ResetLogs()
-	for _, address := range []string{alias(m.Sim.URL()), m.Sim.DomainURL()} {
+	for _, address := range []string{mounttest.Alias(m.Sim.URL()), m.Sim.DomainURL()} {
 		m.RefusedAs(usererror.NotPermitted, write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": address}), "allowed_server_hosts")
 	}
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
 	}
 	listAlias(m)
-	m.Ok(write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": alias(m.Sim.URL())}))
+	m.Ok(write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": mounttest.Alias(m.Sim.URL())}))
 	warns(t, m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
 	m.RefusedAs(usererror.NotPermitted, read, "token/x", nil)
 }
@@ -53,7 +53,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	entry := mounttest.Merge(m.Entry("integration/keyless"), fields{"id": "old", "server_url": alias(m.Sim.URL()), "proxy_url": alias(m.Sim.URL())})
+	entry := mounttest.Merge(m.Entry("integration/keyless"), fields{"id": "old", "server_url": mounttest.Alias(m.Sim.URL()), "proxy_url": mounttest.Alias(m.Sim.URL())})
 	delete(entry, "strict_address")
 	m.PutEntry("integration/old", entry)
 	m.Restart()
@@ -74,7 +74,7 @@ func TestNewSignerAddressReplacesKeys(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	old := fmt.Sprint(m.Read("signers/fin/certificate")["alias"])
-	warns(t, m.Ok(patch, "signers/fin", fields{"url": alias(m.Sim.DomainURL())}), old)
+	warns(t, m.Ok(patch, "signers/fin", fields{"url": mounttest.Alias(m.Sim.DomainURL())}), old)
 	if m.Ok(write, "signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
 		t.Error("the old key is still in use")
 	}
@@ -89,7 +89,7 @@ func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	m.Ok(write, "signers/other", m.SignerFields(fields{"directory": "iam"}))
-	warns(t, m.Ok(patch, "directories/iam", fields{"url": alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
+	warns(t, m.Ok(patch, "directories/iam", fields{"url": mounttest.Alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
 	m.Sim.Pod().ResetLogs()
 	m.Ok(remove, "signers/other", nil) // removing and importing certificates use the same code
 	if n := len(m.Sim.Pod().Requests()); n > 0 {

@@ -31,7 +31,7 @@ func TestWriteNamesReplacedAddress(t *testing.T) {
 			if warnings := m.Ok(operation, path, entry).Warnings; strings.Contains(fmt.Sprint(warnings), first) {
 				t.Errorf("%s %s at the same address warns: %q", operation, path, warnings)
 			}
-			entry[field], entry["verify_connection"] = alias(first), false
+			entry[field], entry["verify_connection"] = mounttest.Alias(first), false
 			warns(t, m.Ok(operation, path, entry), first)
 		}
 	}

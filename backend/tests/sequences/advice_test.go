@@ -31,7 +31,7 @@ func (w *world) finish(rt *rapid.T) {
 		w.sleep(w.lag())
 		p := w.policy()
 		if w.becomesOK(p.HoldPeriod + p.UnlockDelay + p.OperatorLoginWindow + 3*p.CheckPeriod + w.retries() + slack) {
-			w.shared.Counters.Add("ends in ok by itself", 1)
+			w.counters.add("ends in ok by itself", 1)
 			return
 		}
 		for range 8 {
@@ -42,7 +42,7 @@ func (w *world) finish(rt *rapid.T) {
 			w.log("  %v", message)
 			w.follow(rt, message)
 			if w.becomesOK(p.UnlockDelay + p.OperatorLoginWindow + p.CheckPeriod + slack) {
-				w.shared.Counters.Add("ends in ok by following the message", 1)
+				w.counters.add("ends in ok by following the message", 1)
 				return
 			}
 		}
@@ -94,11 +94,11 @@ func (w *world) follow(rt *rapid.T, message string) bool {
 	}
 	option := slices.MinFunc(options, func(a, b advice) int { return w.followed[a.name] - w.followed[b.name] })
 	write := func(w advice) bool { return w.name == "write" }
-	if i := slices.IndexFunc(options, write); i >= 0 && !w.shared.Pod.HasPassword(name, w.storedPassword(name)) && w.followed["write"] > 0 {
+	if i := slices.IndexFunc(options, write); i >= 0 && !w.pod.HasPassword(name, w.storedPassword(name)) && w.followed["write"] > 0 {
 		option = options[i] // the password was already set by hand, but the write failed
 	}
 	w.followed[option.name]++
-	w.shared.Counters.Add("ways out: "+option.name, 1)
+	w.counters.add("ways out: "+option.name, 1)
 	w.log("  followed: %s", option.name)
 	option.follow()
 	return true
@@ -162,7 +162,7 @@ func (w *world) followWarning(rt *rapid.T, got answer) {
 	w.logStatus(got)
 	if containsAny(got.text, "grant the user its roles") {
 		// The other modules are granted from the start.
-		mounttest.MustRapid(rt, w.shared.Pod.SetPrivilege(w.accountInTrouble(), oraclesim.FixedAssets, oraclesim.AccessGranted))
+		must(rt, w.pod.SetPrivilege(w.accountInTrouble(), oraclesim.FixedAssets, oraclesim.AccessGranted))
 	}
 	if w.followingWarning {
 		return

@@ -33,13 +33,13 @@ func (w *world) injectChangeFault(rt *rapid.T) {
 		fault.AfterLogin = true
 	case oraclesim.FaultLate:
 		late := func(f oraclesim.Fault) bool { return f.Kind == oraclesim.FaultLate && !setsPassword(f) }
-		if slices.ContainsFunc(w.shared.Pod.Faults(), late) {
+		if slices.ContainsFunc(w.pod.Faults(), late) {
 			rt.Skip() // the pod releases all delayed requests together, so kinds must not be mixed
 		}
 	default:
 	}
 	w.log("  %+v", fault)
-	mounttest.MustRapid(rt, w.shared.Pod.Inject(fault))
+	must(rt, w.pod.Inject(fault))
 }
 
 // maxChangeDelay is how long Oracle may delay a password change. The engine remembers a change for one day.
@@ -62,12 +62,12 @@ func (w *world) applyDelayedChanges() bool {
 		return false
 	}
 	w.log("  %d held back arrive", held)
-	w.shared.Counters.Add("set requests carried out late", held)
+	w.counters.add("set requests carried out late", held)
 	asOf := w.newLoginInfo()
 	asOf.change, asOf.late = true, true
 	w.countLoginAs(asOf, mounttest.AdminUser, engine, func() bool {
 		w.countLoginAs(asOf, mounttest.User, engine, func() bool {
-			w.shared.Outside(func() { w.shared.Pod.ReleaseLate() })
+			w.pod.ReleaseLate()
 			return false
 		})
 		return false
@@ -98,7 +98,7 @@ func (w *world) forgetDeadlines() {
 
 // changeRights takes away something that is needed to set passwords, or gives everything back.
 func (w *world) changeRights(rt *rapid.T) {
-	pod := w.shared.Pod
+	pod := w.pod
 	what := []string{"give it back", "the right to set"}
 	switch w.directory {
 	case fusionDirectory:
@@ -114,11 +114,11 @@ func (w *world) changeRights(rt *rapid.T) {
 	case "the right to set":
 		w.allowChanges(rt, false)
 	case "the user is disabled":
-		mounttest.MustRapid(rt, pod.Disable(mounttest.AdminUser))
+		must(rt, pod.Disable(mounttest.AdminUser))
 	case "another password":
-		mounttest.MustRapid(rt, pod.SetPassword(mounttest.AdminUser, "Admin-Horse-88"))
+		must(rt, pod.SetPassword(mounttest.AdminUser, "Admin-Horse-88"))
 	case "another secret":
-		mounttest.MustRapid(rt, pod.Domain.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
+		must(rt, pod.Domain.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
 	case "its tokens":
 		pod.Domain.RevokeTokens()
 	}
@@ -131,9 +131,9 @@ func (w *world) allowChanges(rt *rapid.T, may bool) {
 	case w.directory == domainDirectory:
 		w.setClientRights(rt, []oraclesim.Right{oraclesim.RightReadUsers})
 	case w.directory == fusionDirectory:
-		mounttest.MustRapid(rt, w.shared.Pod.SetIdentityAdmin(mounttest.AdminUser, may))
+		must(rt, w.pod.SetIdentityAdmin(mounttest.AdminUser, may))
 	default:
-		mounttest.MustRapid(rt, w.shared.Pod.SetIdentityAdmin(mounttest.User, may))
+		must(rt, w.pod.SetIdentityAdmin(mounttest.User, may))
 	}
 }
 
@@ -144,9 +144,9 @@ func (w *world) restoreRights(rt *rapid.T) {
 	if w.directory != fusionDirectory {
 		return
 	}
-	mounttest.MustRapid(rt, w.shared.Pod.Enable(mounttest.AdminUser))
-	mounttest.MustRapid(rt, w.shared.Pod.Unlock(mounttest.AdminUser))
+	must(rt, w.pod.Enable(mounttest.AdminUser))
+	must(rt, w.pod.Unlock(mounttest.AdminUser))
 	if d, exists := w.directoryEntry(); exists && w.changedByHand(mounttest.AdminUser) {
-		mounttest.MustRapid(rt, w.shared.Pod.SetPassword(mounttest.AdminUser, d.Secret))
+		must(rt, w.pod.SetPassword(mounttest.AdminUser, d.Secret))
 	}
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -60,10 +59,10 @@ type checker struct {
 	adminLocksSeen map[string]int
 	failures       []string
 	generated      []string // the passwords that the engine has generated, oldest first
-	counters       *mounttest.Counters
+	counters       *counters
 }
 
-func newChecker(t *mounttest.Counters) *checker {
+func newChecker(t *counters) *checker {
 	return &checker{
 		runs: map[string][]failedLogin{}, read: map[string]int{}, last: map[string]oraclesim.State{}, adminLocks: map[string]int{},
 		adminLocksSeen: map[string]int{}, counters: t,
@@ -111,11 +110,11 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 	c.last[user] = after
 	for _, login := range log[min(c.read[user], len(log)):] {
 		if login.Accepted {
-			c.counters.Add("logins of "+string(by)+", accepted", 1)
+			c.counters.add("logins of "+string(by)+", accepted", 1)
 			delete(c.runs, user)
 			continue
 		}
-		c.counters.Add("logins of "+string(by)+", refused", 1)
+		c.counters.add("logins of "+string(by)+", refused", 1)
 		uncounted := after.FailedInARow <= before.FailedInARow && after.Locks == before.Locks
 		if !asOf.answered && uncounted {
 			continue // Oracle did not count it, and nobody else knows of it
@@ -130,7 +129,7 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 	}
 	c.read[user] = len(log)
 	if after.Locks > before.Locks {
-		c.counters.Add("locks by logins of "+string(by), 1)
+		c.counters.add("locks by logins of "+string(by), 1)
 		if c.count(user, others, time.Time{})+c.lostChanges(user, true) == 0 && len(c.runs[user]) >= 5 {
 			c.failures = append(c.failures, fmt.Sprintf("promise 16: engine and people locked %s together: %v", user, c.runs[user]))
 		}
@@ -144,9 +143,9 @@ func (c *checker) afterLogin(user string, by party, log []oraclesim.Login, befor
 // If somebody else has just changed that password and the answer is lost, the engine cannot know that the login failed. The same
 // holds for a request that arrives long after its client has given up.
 func (c *checker) countLostChange(user string, asOf loginInfo) {
-	c.counters.Add("refused logins of changes whose answer was lost", 1)
+	c.counters.add("refused logins of changes whose answer was lost", 1)
 	if asOf.late {
-		c.counters.Add("of them, late", 1)
+		c.counters.add("of them, late", 1)
 		return
 	}
 	if c.lostChanges(user, false) > 1 {

@@ -7,7 +7,6 @@ import (
 
 	"pgregory.net/rapid"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -66,15 +65,14 @@ func (w *world) setEngineClock(rt *rapid.T) {
 func (w *world) setPodClock(rt *rapid.T) {
 	by := time.Duration(rapid.IntRange(-7200, 7200).Draw(rt, "seconds")) * time.Second
 	w.log("  by %v", by)
-	w.tick()
-	w.shared.Pod.AdvanceClock(by)
-	w.shared.ClockOffset += by
+	w.pod.AdvanceClock(by)
+	w.podClockOffset += by
 }
 
 func (w *world) passwordSetElsewhere(rt *rapid.T) {
 	name, next := w.anyUser(rt), rapid.SampledFrom(passwords).Draw(rt, "password")
 	w.log("  of %s, to %s", name, next)
-	mounttest.MustRapid(rt, w.shared.Pod.SetPassword(name, next))
+	must(rt, w.pod.SetPassword(name, next))
 }
 
 // passwordRestored sets the stored password in Oracle, as an administrator might.
@@ -82,15 +80,15 @@ func (w *world) passwordRestored(rt *rapid.T) { w.restore(rt, w.anyUser(rt)) }
 
 func (w *world) restore(rt *rapid.T, name string) {
 	if stored := w.storedPassword(name); stored != "" {
-		mounttest.MustRapid(rt, w.shared.Pod.SetPassword(name, stored))
+		must(rt, w.pod.SetPassword(name, stored))
 	}
 }
 
 // passwordExpires expires a password. It may also run Oracle's expiry report, which replaces the password.
 func (w *world) passwordExpires(rt *rapid.T) {
-	mounttest.MustRapid(rt, w.shared.Pod.Expire(w.anyUser(rt)))
+	must(rt, w.pod.Expire(w.anyUser(rt)))
 	if rapid.Bool().Draw(rt, "report") {
-		w.shared.Pod.RunExpiryReport()
+		w.pod.RunExpiryReport()
 	}
 }
 
@@ -101,22 +99,22 @@ func (w *world) adminLocks(rt *rapid.T) {
 		rt.Skip()
 	}
 	w.checker.addAdminLock(name)
-	mounttest.MustRapid(rt, w.shared.Pod.Lock(name))
+	must(rt, w.pod.Lock(name))
 }
 
 func (w *world) adminUnlocks(rt *rapid.T) {
-	mounttest.MustRapid(rt, w.shared.Pod.Unlock(w.anyUser(rt)))
+	must(rt, w.pod.Unlock(w.anyUser(rt)))
 	w.forgetRefusals()
 }
 
 func (w *world) adminDisables(rt *rapid.T) {
-	mounttest.MustRapid(rt, w.shared.Pod.Disable(w.anyUser(rt)))
+	must(rt, w.pod.Disable(w.anyUser(rt)))
 }
 
 func (w *world) adminEnables(rt *rapid.T) {
 	name := w.anyUser(rt)
-	mounttest.MustRapid(rt, w.shared.Pod.Enable(name))
-	mounttest.MustRapid(rt, w.shared.Pod.SetMustChange(name, rapid.IntRange(0, 3).Draw(rt, "must change") == 0))
+	must(rt, w.pod.Enable(name))
+	must(rt, w.pod.SetMustChange(name, rapid.IntRange(0, 3).Draw(rt, "must change") == 0))
 }
 
 // injectRequestFault makes the next requests fail. It injects no hang, which would stop the fake clock.
@@ -128,7 +126,7 @@ func (w *world) injectRequestFault(rt *rapid.T) {
 	if kind == oraclesim.FaultStatus {
 		fault.Status = rapid.SampledFrom([]int{429, 500, 503}).Draw(rt, "status")
 	}
-	if w.shared.Kind != noDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
+	if w.kind != noDirectory && rapid.IntRange(0, 2).Draw(rt, "of the directory") == 0 {
 		fault.Path, fault.Method = "/hcmRestApi/scim", "GET"
 		fault.Domain = w.directory == domainDirectory
 		if fault.Domain {
@@ -140,7 +138,7 @@ func (w *world) injectRequestFault(rt *rapid.T) {
 		rt.Skip() // the pod releases all delayed requests together, so kinds must not be mixed
 	}
 	w.log("  %+v", fault)
-	mounttest.MustRapid(rt, w.shared.Pod.Inject(fault))
+	must(rt, w.pod.Inject(fault))
 }
 
 // locations lists how location-based access control may answer. LocationForbidden is left out because of a known limit: as
@@ -149,23 +147,19 @@ var locations = []oraclesim.LocationAccess{oraclesim.LocationUnauthorized}
 
 // blockLocation makes the pod refuse the engine's network location until the faults are cleared.
 func (w *world) blockLocation(rt *rapid.T) {
-	switches := w.shared.DefaultSwitches
+	switches := w.usualSwitches
 	switches.LocationAccess = rapid.SampledFrom(locations).Draw(rt, "answer")
 	switches.LocationAccessCountsLogin = rapid.Bool().Draw(rt, "counts logins")
 	w.log("  %s, counts %v", switches.LocationAccess, switches.LocationAccessCountsLogin)
-	mounttest.MustRapid(rt, w.shared.Pod.SetSwitches(switches))
+	must(rt, w.pod.SetSwitches(switches))
 }
-
-func (w *world) clearFaults(rt *rapid.T) { w.shared.EndOutages(rt) }
 
 func (w *world) toggleDown(rt *rapid.T) {
 	domain, down := rapid.Bool().Draw(rt, "domain"), rapid.Bool().Draw(rt, "down")
 	w.log("  domain %v, down %v", domain, down)
-	w.shared.Outside(func() {
-		if domain {
-			mounttest.MustRapid(rt, w.shared.Pod.SetDomainDown(down))
-			return
-		}
-		mounttest.MustRapid(rt, w.shared.Pod.SetDown(down))
-	})
+	if domain {
+		must(rt, w.pod.SetDomainDown(down))
+		return
+	}
+	must(rt, w.pod.SetDown(down))
 }

@@ -64,22 +64,23 @@ func TestGuardInAnyOrder(t *testing.T) {
 	for _, kind := range []string{noDirectory, fusionDirectory, domainDirectory, selfManaged, inPairs} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewSharedPod(t, kind)
+			counted := &counters{counts: map[string]int{}}
 			rapid.Check(t, func(rt *rapid.T) {
-				rapid.SyncTest(rt, func(rt *rapid.T) { sequence(rt, s) })
+				rapid.SyncTest(rt, func(rt *rapid.T) { sequence(rt, kind, counted) })
 			})
-			t.Log(s.Counters)
+			t.Log(counted)
 		})
 	}
 }
 
 // sequence plays one history of a mount, from its first write until everything is healthy again.
-func sequence(rt *rapid.T, s *mounttest.SharedPod) {
-	w := newWorld(rt, s)
+func sequence(rt *rapid.T, kind string, counted *counters) {
+	w := newWorld(rt, kind, counted)
 	w.setUp(rt)
 	rt.Repeat(w.actions())
 	w.finish(rt)
-	s.Counters.Add("sequences", 1)
+	counted.add("sequences", 1)
+	counted.add("requests to Oracle", len(w.pod.Requests()))
 }
 
 // actions returns the steps that a sequence is drawn from. rapid picks them with equal probability, so an action that should
@@ -94,7 +95,7 @@ func (w *world) actions() map[string]func(*rapid.T) {
 		"password set in Oracle 1": w.passwordSetElsewhere, "password set in Oracle 2": w.passwordSetElsewhere,
 		"password restored": w.passwordRestored, "expiry": w.passwordExpires,
 		"lock": w.adminLocks, "unlock 1": w.adminUnlocks, "unlock 2": w.adminUnlocks, "disable": w.adminDisables, "enable 1": w.adminEnables,
-		"enable 2": w.adminEnables, "faults 1": w.injectRequestFault, "faults 2": w.injectRequestFault, "calm": w.clearFaults, "up and down": w.toggleDown,
+		"enable 2": w.adminEnables, "faults 1": w.injectRequestFault, "faults 2": w.injectRequestFault, "calm": w.endOutages, "up and down": w.toggleDown,
 		"location": w.blockLocation, "weather": w.outage, "recovery": w.recovery,
 	}
 	maps.Copy(all, w.lagActions())
@@ -109,7 +110,7 @@ func (w *world) actions() map[string]func(*rapid.T) {
 			"others fail 1": w.othersFail, "others fail 2": w.othersFail, "others sign in": w.othersSignIn,
 		})
 	}
-	if w.shared.Kind != noDirectory {
+	if w.kind != noDirectory {
 		maps.Copy(all, w.rotationActions())
 	}
 	steps := map[string]func(*rapid.T){"": w.invariants}

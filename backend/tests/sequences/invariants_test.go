@@ -17,7 +17,7 @@ import (
 func (w *world) invariants(rt *rapid.T) {
 	status := w.status()
 	if status != nil {
-		w.shared.Counters.Add("status "+status["state"].(string), 1)
+		w.counters.add("status "+status["state"].(string), 1)
 		w.checkConfirmed(w.current(), status)
 		w.checkRefusal(status)
 		if standby, found := status["standby"].(map[string]any); found {
@@ -74,7 +74,7 @@ func (w *world) checkRefusal(status map[string]any) {
 	if !creds.ok {
 		return
 	}
-	w.shared.Counters.Add("creds "+creds.data["password_state"].(string), 1)
+	w.counters.add("creds "+creds.data["password_state"].(string), 1)
 	if err := mounttest.CompareRefusal(status, creds.data); err != nil {
 		w.checker.failf("promise 18: %v", err)
 	}
@@ -97,7 +97,7 @@ func (w *world) checkConfirmed(name string, status map[string]any) {
 	case "locked":
 		w.checkObserved(a, status, lie, func(s oraclesim.State) bool { return s.Locked })
 	case "disabled":
-		flips := w.shared.Pod.Switches().ActiveFlipsOnLock
+		flips := w.pod.Switches().ActiveFlipsOnLock
 		w.checkObserved(a, status, lie, func(s oraclesim.State) bool { return s.Disabled || flips && s.Locked })
 	case "must_change":
 		w.checkObserved(a, status, lie, func(s oraclesim.State) bool { return s.MustChange })

@@ -9,7 +9,6 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -20,24 +19,24 @@ func (w *world) lagActions() map[string]func(*rapid.T) {
 
 // setPasswordDelay sets how long after confirming a new password the pod begins to accept it. The delay may be zero.
 func (w *world) setPasswordDelay(rt *rapid.T) {
-	w.shared.DefaultSwitches.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
-	w.log("  %v", w.shared.DefaultSwitches.PasswordDelay)
+	w.usualSwitches.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
+	w.log("  %v", w.usualSwitches.PasswordDelay)
 	w.applyLagSwitches(rt)
 }
 
 // toggleLockEndsAtLogin switches between locks that end after their duration and locks that remain until the next login.
 func (w *world) toggleLockEndsAtLogin(rt *rapid.T) {
-	w.shared.DefaultSwitches.LockEndsAtLogin = !w.shared.DefaultSwitches.LockEndsAtLogin
-	w.log("  %v", w.shared.DefaultSwitches.LockEndsAtLogin)
+	w.usualSwitches.LockEndsAtLogin = !w.usualSwitches.LockEndsAtLogin
+	w.log("  %v", w.usualSwitches.LockEndsAtLogin)
 	w.applyLagSwitches(rt)
 }
 
 // applyLagSwitches applies these two switches to the pod, and leaves the others unchanged.
 func (w *world) applyLagSwitches(rt *rapid.T) {
-	now := w.shared.Pod.Switches()
-	now.PasswordDelay = w.shared.DefaultSwitches.PasswordDelay
-	now.LockEndsAtLogin = w.shared.DefaultSwitches.LockEndsAtLogin
-	mounttest.MustRapid(rt, w.shared.Pod.SetSwitches(now))
+	now := w.pod.Switches()
+	now.PasswordDelay = w.usualSwitches.PasswordDelay
+	now.LockEndsAtLogin = w.usualSwitches.LockEndsAtLogin
+	must(rt, w.pod.SetSwitches(now))
 }
 
 // lockIsOver reports whether a lock that a domain shows has expired by the domain's own rules. A domain may show such a lock

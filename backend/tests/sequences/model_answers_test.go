@@ -26,7 +26,7 @@ func (w *world) observeLookUp(p *process, name string, look oracle.LookUp) {
 	}
 	truth := w.truth(name)
 	// Such a domain has a state of its own, so its answer counts as true.
-	if w.directory == domainDirectory && w.shared.DefaultSwitches.DomainNotLoginStore {
+	if w.directory == domainDirectory && w.usualSwitches.DomainNotLoginStore {
 		v := look.Status
 		truth = oraclesim.State{
 			Locked: v.Locked == oracle.Yes, Disabled: v.Active == oracle.No, Expired: v.Expired == oracle.Yes,
@@ -112,7 +112,7 @@ func (w *world) observeLogin(l login, result oracle.LoginResult) {
 		return
 	}
 	if _, stored, turn, _ := w.storedFor(name); stored == password {
-		a.pendingRefused, a.unrecorded = false, !l.survey && w.shared.Kind == selfManaged
+		a.pendingRefused, a.unrecorded = false, !l.survey && w.kind == selfManaged
 	} else if turn != nil && turn.Password == password && turn.Phase == "unverified" && turn.Refusals > 0 {
 		a.pendingRefused = true
 	}

@@ -77,13 +77,13 @@ func (w *world) observeRotation(s storedChange, name string, before, next stored
 		}
 	}
 	if before.phase() != next.phase() {
-		w.shared.Counters.Add(fmt.Sprintf("%sphase %s to %s", of, before.phase(), next.phase()), 1)
+		w.counters.add(fmt.Sprintf("%sphase %s to %s", of, before.phase(), next.phase()), 1)
 	}
 	if next.Error != "" && (next.Error != before.Error || next.Retry.Failures != before.Retry.Failures) {
-		w.shared.Counters.Add(fmt.Sprintf("%srotations: %s", of, next.Error), 1)
+		w.counters.add(fmt.Sprintf("%srotations: %s", of, next.Error), 1)
 	}
 	if next.Retry.Stopped && !before.Retry.Stopped {
-		w.shared.Counters.Add(of+"rotations given up", 1)
+		w.counters.add(of+"rotations given up", 1)
 	}
 }
 
@@ -111,7 +111,7 @@ func (w *world) checkCredentialChange(p *process, before, next storedIntegration
 	w.Lock()
 	w.user(next.Username).served[next.Password] = true
 	w.Unlock()
-	w.shared.Counters.Add("credentials moved by "+by, 1)
+	w.counters.add("credentials moved by "+by, 1)
 	if person {
 		return
 	}

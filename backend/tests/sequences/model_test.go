@@ -112,8 +112,7 @@ func (w *world) observeWrite(p *process, entry *logical.StorageEntry) {
 
 // truth returns the user's state in Oracle.
 func (w *world) truth(name string) oraclesim.State {
-	w.tick()
-	state, _ := w.shared.Pod.State(name) // an unknown user has the zero state
+	state, _ := w.pod.State(name) // an unknown user has the zero state
 	return state
 }
 
@@ -138,8 +137,8 @@ func (w *world) countLoginAs(asOf loginInfo, name string, by party, login func()
 
 // loginsAtPod returns the user's logins, without those at an identity domain that the pod does not use for its logins.
 func (w *world) loginsAtPod(name string) []oraclesim.Login {
-	return slices.DeleteFunc(w.shared.Pod.Logins(name), func(l oraclesim.Login) bool {
-		return w.shared.DefaultSwitches.DomainNotLoginStore && strings.HasPrefix(l.Path, "/sso/")
+	return slices.DeleteFunc(w.pod.Logins(name), func(l oraclesim.Login) bool {
+		return w.usualSwitches.DomainNotLoginStore && strings.HasPrefix(l.Path, "/sso/")
 	})
 }
 

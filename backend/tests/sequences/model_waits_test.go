@@ -80,7 +80,7 @@ func (w *world) checkWaited(p *process, name, password string, by party) {
 		(policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
 		w.checker.failf("promise 2: the engine logged in %v after a refusal, hold_period is %v", now.Sub(held), policy.HoldPeriod)
 	}
-	agree := w.shared.ClockOffset >= -clock.MaxStep // otherwise the domain's date makes a lock look expired too early
+	agree := w.podClockOffset >= -clock.MaxStep // otherwise the domain's date makes a lock look expired too early
 	if lifted := a.waits.lifted; agree && !lifted.IsZero() && now.Before(lifted.Add(policy.UnlockDelay)) {
 		w.checker.failf("promise 2: the engine logged in %v after it saw the account unlocked, unlock_delay is %v", now.Sub(lifted), policy.UnlockDelay)
 	}

@@ -75,7 +75,7 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 	got := w.ask(logical.DeleteOperation, "integrations/gl", fields, nil)
 	w.log("  %v: %v %.100s", fields, got.ok, got.text)
 	if got.ok {
-		w.shared.Counters.Add("deletes in phase "+phase, 1)
+		w.counters.add("deletes in phase "+phase, 1)
 		w.eachUser(func(a *userRecord) { clear(a.earlier) }) // the engine forgets the passwords that only operators changed
 	}
 	w.forgetWaits() // known limit: a delete makes the engine forget that the account was just unlocked
@@ -111,7 +111,7 @@ func (w *world) policyChanges(rt *rapid.T) {
 		"unlock_delay": of("unlock_delay", 0, hour, hour, 2*hour), "check_period": of("check_period", 2*hour, 6*hour),
 		"failure_threshold": of("failure_threshold", 1, 3),
 	}
-	if w.shared.Kind != noDirectory {
+	if w.kind != noDirectory {
 		fields["rotation_period"] = of("rotation_period", 0, 0, 90*minute, 5*hour, 20*hour)
 		fields["rotate_before_expiry"], fields["password_max_age"], fields["expiry_warning"] = 0, 90*24*hour, hour
 		if rapid.IntRange(0, 3).Draw(rt, "short lives") == 0 {

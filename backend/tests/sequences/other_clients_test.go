@@ -14,10 +14,10 @@ func (w *world) othersFail(rt *rapid.T) {
 	for range rapid.IntRange(1, 3).Draw(rt, "times") {
 		w.countLogin(name, others, func() bool {
 			if atDomain {
-				w.shared.SignInAtDomain(name, "Foreign-Horse-0")
-				w.failedAtDomain[name] = w.failedAtDomain[name] || w.shared.DefaultSwitches.DomainNotLoginStore
+				w.signInAtDomain(name, "Foreign-Horse-0")
+				w.failedAtDomain[name] = w.failedAtDomain[name] || w.usualSwitches.DomainNotLoginStore
 			} else {
-				w.shared.SignIn(name, "Foreign-Horse-0")
+				w.signIn(name, "Foreign-Horse-0")
 			}
 			return true
 		})
@@ -29,7 +29,7 @@ func (w *world) othersSignIn(rt *rapid.T) { w.signInRight(w.anyUser(rt)) }
 func (w *world) signInRight(name string) {
 	if password := w.live(name); password != "" {
 		w.countLogin(name, others, func() bool {
-			w.shared.SignIn(name, password)
+			w.signIn(name, password)
 			return true
 		})
 	}
@@ -42,7 +42,7 @@ func (w *world) healDomain() {
 			continue
 		}
 		for _, locked := range []bool{true, false} { // an unlock resets the count only if the user is locked
-			w.shared.LockAtDomain(w.truth(name).DomainID, locked)
+			w.lockAtDomain(w.truth(name).DomainID, locked)
 		}
 		w.failedAtDomain[name] = false
 	}

@@ -25,14 +25,14 @@ func (w *world) checkPasswordStored() {
 			w.checker.failf("promise 9: the password of %s in Oracle is stored nowhere", name)
 		}
 		if ours {
-			w.shared.Counters.Add("live passwords that the engine set", 1)
+			w.counters.add("live passwords that the engine set", 1)
 		}
 	}
 }
 
 // engineSet reports whether the engine was the last to set the user's password.
 func (w *world) engineSet(name string) bool {
-	changes := w.shared.Pod.PasswordChanges(name)
+	changes := w.pod.PasswordChanges(name)
 	if len(changes) == 0 {
 		return false
 	}

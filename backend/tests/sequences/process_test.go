@@ -17,7 +17,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // A process is one running instance of the engine on the mount's storage.
@@ -36,15 +35,15 @@ type process struct {
 func (w *world) boot() {
 	p := &process{charges: map[string]account.Ledger{}, requests: map[string]map[string]any{}}
 	p.injector = newFaultInjector(w.storage, func(entry *logical.StorageEntry) { w.observeWrite(p, entry) })
-	p.spy = &spy{Client: oracle.NewClient(), w: w, process: p, until: map[string]time.Time{}}
+	p.spy = &spy{w: w, process: p, until: map[string]time.Time{}}
 	w.process = p
 	config := logical.TestBackendConfig()
 	config.StorageView = p.injector
 	config.Logger = log.New(&log.LoggerOptions{Level: log.Trace, Output: leakFinder{w.checker}})
-	b, err := backend.New(backend.Options{Oracle: p.spy, Jitter: func() float64 { return 1 }})(context.Background(), config)
-	mounttest.MustRapid(w.rt, err)
+	b, err := backend.New(backend.Options{Oracle: mounttest.NewClient(w.sim, p.spy.observe), Jitter: func() float64 { return 1 }})(context.Background(), config)
+	must(w.rt, err)
 	w.trackPendingLogins()
-	mounttest.MustRapid(w.rt, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: p.injector}))
+	must(w.rt, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: p.injector}))
 	p.backend = b
 	synctest.Wait() // let the work that is due finish, so that a seed always plays the same sequence
 }
@@ -62,7 +61,6 @@ func (p *process) kill() {
 func (p *process) stop() {
 	p.backend.Cleanup(context.Background())
 	p.spy.late.Wait()
-	p.spy.Close()
 	p.backend = nil
 }
 
@@ -93,7 +91,6 @@ type answer struct {
 
 // ask sends a request to the active process, as Vault would. If the process is suspended meanwhile, the request gets no response.
 func (w *world) ask(operation logical.Operation, path string, data map[string]any, by any) answer {
-	w.tick()
 	p, done := w.process, make(chan answer, 1)
 	halted := p.injector.suspendedChan()
 	p.beginRequest(path, data)

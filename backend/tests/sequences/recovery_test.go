@@ -21,8 +21,8 @@ const slack = 3 * time.Minute
 func (w *world) healthy() bool {
 	for _, name := range w.users() {
 		password, s := w.storedPassword(name), w.truth(name)
-		lastAttempt := w.directory == domainDirectory && s.FailedInARow >= w.shared.DefaultSwitches.LockThreshold-1
-		if !w.shared.Pod.HasPassword(name, password) || w.failedAtDomain[name] || lastAttempt || s.Locked ||
+		lastAttempt := w.directory == domainDirectory && s.FailedInARow >= w.usualSwitches.LockThreshold-1
+		if !w.pod.HasPassword(name, password) || w.failedAtDomain[name] || lastAttempt || s.Locked ||
 			s.Disabled || s.Expired || s.MustChange || !s.APILockedUntil.IsZero() || !s.PasswordTakenFrom.IsZero() {
 			return false
 		}
@@ -43,7 +43,7 @@ func (w *world) outage(rt *rapid.T) {
 		w.charged() || w.isPaused() || w.canRotate() && w.changesHaveNoEffect() {
 		rt.Skip()
 	}
-	w.shared.EndOutages(rt)
+	w.endOutages(rt)
 	if w.canRotate() {
 		w.restoreRights(rt)
 	}
@@ -56,19 +56,19 @@ func (w *world) outage(rt *rapid.T) {
 	w.log("  %s for %v", kind, long)
 	switch kind {
 	case "down":
-		w.shared.Outside(func() { mounttest.MustRapid(rt, w.shared.Pod.SetDown(true)) })
+		must(rt, w.pod.SetDown(true))
 	case "unavailable":
-		mounttest.MustRapid(rt, w.shared.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503}))
+		must(rt, w.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503}))
 	case "resets":
-		mounttest.MustRapid(rt, w.shared.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
+		must(rt, w.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 	case "replies are lost":
-		mounttest.MustRapid(rt, w.shared.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
+		must(rt, w.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
 	}
 	w.sleep(long)
 	if !w.healthy() { // an outage cannot lock the account, but the password can expire
 		rt.Skip()
 	}
-	w.shared.EndOutages(rt)
+	w.endOutages(rt)
 	w.sleep(w.policy().CheckPeriod + slack)
 	if w.healthy() {
 		w.mustBeOK(5, "a check period after the pod was back")
@@ -81,7 +81,7 @@ func (w *world) mustBeOK(promise int, when string) {
 		w.checker.failf("promise %d: %s it is %v (%v): %v", promise, when, status["state"], status["reason"], status["message"])
 		return
 	}
-	w.shared.Counters.Add(map[int]string{5: "outages ended in ok", 6: "recoveries by itself"}[promise], 1)
+	w.counters.add(map[int]string{5: "outages ended in ok", 6: "recoveries by itself"}[promise], 1)
 }
 
 // charged reports whether any account's ledger has a charge.
@@ -97,7 +97,7 @@ func (w *world) charged() bool {
 // canRotate reports whether the policy and the integration allow scheduled rotations.
 func (w *world) canRotate() bool {
 	p := w.policy()
-	return w.shared.Kind != noDirectory && !p.DisableAutomatedRotation && (p.RotationPeriod > 0 || p.RotateBeforeExpiry > 0)
+	return w.kind != noDirectory && !p.DisableAutomatedRotation && (p.RotationPeriod > 0 || p.RotateBeforeExpiry > 0)
 }
 
 func (w *world) isPaused() bool {
@@ -107,7 +107,7 @@ func (w *world) isPaused() bool {
 
 // heal repairs the accounts in Oracle, without the engine. The API may still refuse logins for a while after a lock.
 func (w *world) heal(rt *rapid.T) {
-	w.shared.EndOutages(rt)
+	w.endOutages(rt)
 	w.spy.late.Wait() // a delayed login could lock the account again
 	w.applyDelayedChanges()
 	w.restoreRights(rt)
@@ -121,9 +121,9 @@ func (w *world) heal(rt *rapid.T) {
 // healUser repairs one account for good. A password with an expiry is set anew, because after a clock was set back the expiry may
 // still lie ahead. Otherwise a password that the engine has set is left alone.
 func (w *world) healUser(rt *rapid.T, name string) {
-	mounttest.MustRapid(rt, w.shared.Pod.Enable(name))
-	mounttest.MustRapid(rt, w.shared.Pod.SetMustChange(name, false))
-	mounttest.MustRapid(rt, w.shared.Pod.Unlock(name))
+	must(rt, w.pod.Enable(name))
+	must(rt, w.pod.SetMustChange(name, false))
+	must(rt, w.pod.Unlock(name))
 	if w.changedByHand(name) || !w.truth(name).PasswordExpiry.IsZero() {
 		w.restore(rt, name)
 	}
@@ -136,7 +136,7 @@ func (w *world) lag() time.Duration {
 		state := w.truth(name)
 		for _, until := range []time.Time{state.APILockedUntil, state.PasswordTakenFrom} {
 			if !until.IsZero() {
-				longest = max(longest, until.Sub(w.shared.Pod.Now()))
+				longest = max(longest, until.Sub(w.pod.Now()))
 			}
 		}
 	}
@@ -153,7 +153,7 @@ func (w *world) recovery(rt *rapid.T) {
 	}
 	w.heal(rt)
 	for _, name := range w.users() {
-		if !w.shared.Pod.HasPassword(name, w.storedPassword(name)) {
+		if !w.pod.HasPassword(name, w.storedPassword(name)) {
 			rt.Skip() // only a login can show which password is valid
 		}
 	}
@@ -185,7 +185,7 @@ func (w *world) recovery(rt *rapid.T) {
 func (w *world) recoveryBySecondTry(name string, l account.Ledger, p account.Policy) (time.Duration, bool) {
 	end, comes := holdEnds(l, p)
 	s := w.truth(name)
-	blocked := s.FailedInARow >= w.shared.Pod.Switches().LockThreshold-1
+	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1
 	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, which is within the lag
 	if !comes || blocked || soon || w.untriedCandidates(name) >= p.LoginFailureBudget-engineCharges(l) || w.failedAtDomain[name] ||
 		l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero() || l.NewPassword || w.lag() > time.Until(end) {

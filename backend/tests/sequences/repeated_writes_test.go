@@ -37,7 +37,7 @@ func (w *world) writeRepeatedly(rt *rapid.T) {
 		got := w.ask(logical.PatchOperation, path, fields, by)
 		w.revive()
 		if containsAny(got.text, "a rotation replaced this password on") {
-			w.shared.Counters.Add("replaced passwords, written again", 1)
+			w.counters.add("replaced passwords, written again", 1)
 		}
 		w.log("  %s: %v %.100s", name, got.ok, got.text)
 		w.sleep(every)
@@ -57,7 +57,6 @@ func (w *world) writeConcurrently(rt *rapid.T) {
 	field := w.passwordField(name)
 	var writes sync.WaitGroup
 	w.setConcurrentWrites(written)
-	w.tick()
 	answers := make([]answer, len(written))
 	for i, password := range written {
 		writes.Go(func() {
@@ -92,13 +91,13 @@ func (w *world) writeAndInsist(operation logical.Operation, fields map[string]an
 	got := w.ask(operation, "integrations/gl", fields, byWrite)
 	told := casAdvice.FindStringSubmatch(got.text)
 	_, exists := w.integration()
-	if right := w.shared.Pod.HasPassword(name, password); told == nil || exists && !right {
+	if right := w.pod.HasPassword(name, password); told == nil || exists && !right {
 		return got // a wrong password is forced only if there is no integration to lose
 	}
 	version, err := strconv.Atoi(told[1])
-	mounttest.MustRapid(w.rt, err)
+	must(w.rt, err)
 	fields["cas"] = version
-	w.shared.Counters.Add("old passwords that somebody insists on", 1)
+	w.counters.add("old passwords that somebody insists on", 1)
 	got = w.ask(operation, "integrations/gl", fields, byWrite)
 	if got.ok {
 		w.Lock()

@@ -16,7 +16,7 @@ func (w *world) rotationActions() map[string]func(*rapid.T) {
 		"set requests fail": w.injectChangeFault, "late requests arrive 1": w.delayedChangesArrive,
 		"late requests arrive 2": w.delayedChangesArrive, "late requests arrive 3": w.delayedChangesArrive,
 		"a process is stopped": w.armSuspension, "the stopped process goes on": w.resumeSuspended,
-		"rights 1": w.changeRights, "rights 2": w.changeRights, "permission": w.changeAllowedUsers, "pause": w.togglePause, "calm 2": w.clearFaults,
+		"rights 1": w.changeRights, "rights 2": w.changeRights, "permission": w.changeAllowedUsers, "pause": w.togglePause, "calm 2": w.endOutages,
 		"time passes 4": w.timePasses, "time passes 5": w.timePasses, "a moment passes 2": w.momentPasses, "a moment passes 3": w.momentPasses,
 	}
 	if w.people {

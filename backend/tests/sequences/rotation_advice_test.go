@@ -18,7 +18,7 @@ import (
 // removeObstacles undoes what would keep a healthy account from becoming ok and idle: a withdrawn permission, which makes every
 // write fail, a pause, and scheduled rotations whose password changes have no effect.
 func (w *world) removeObstacles() {
-	if w.shared.Kind == noDirectory {
+	if w.kind == noDirectory {
 		return
 	}
 	if w.directory != noDirectory {
@@ -33,7 +33,7 @@ func (w *world) removeObstacles() {
 // changesHaveNoEffect reports whether Oracle confirms a password change but ignores it, or applies it so late that both of the
 // engine's logins are refused.
 func (w *world) changesHaveNoEffect() bool {
-	usual := w.shared.DefaultSwitches
+	usual := w.usualSwitches
 	return usual.PasswordDelay > max(time.Minute, w.policy().UnlockDelay) ||
 		usual.ScimPasswordIgnored && w.directory != domainDirectory || usual.DomainNotLoginStore && w.directory == domainDirectory
 }
@@ -54,12 +54,12 @@ func (w *world) reconcileCorrectly(rt *rapid.T, name, message string) {
 		fields["action"] = "use_previous"
 	default:
 		w.log("  live is none of %d", len(passwords))
-		mounttest.MustRapid(rt, w.shared.Pod.SetPassword(name, "Adopted-Horse-7"))
+		must(rt, w.pod.SetPassword(name, "Adopted-Horse-7"))
 		fields["action"], fields["password"] = "adopt", "Adopted-Horse-7"
 	}
 	got := w.ask(logical.UpdateOperation, "reconcile/gl", w.withAccount(name, fields), byCommand)
 	w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)
-	w.shared.Counters.Add(fmt.Sprintf("ways out: state, %v", fields["action"]), 1)
+	w.counters.add(fmt.Sprintf("ways out: state, %v", fields["action"]), 1)
 }
 
 func (w *world) candidates(name string) (kept []string) {
@@ -102,7 +102,7 @@ func (w *world) followDirectory(rt *rapid.T) {
 		} else if d.Rotation.Turn != nil && live == d.Rotation.Turn.Password {
 			fields = map[string]any{"action": "use_pending"}
 		} else {
-			mounttest.MustRapid(rt, w.shared.Pod.SetPassword(mounttest.AdminUser, "Admin-Horse-99"))
+			must(rt, w.pod.SetPassword(mounttest.AdminUser, "Admin-Horse-99"))
 		}
 		got := w.ask(logical.UpdateOperation, "directories/d/reconcile", fields, byDirectoryCommand)
 		w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)

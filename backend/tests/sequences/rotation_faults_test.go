@@ -9,7 +9,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 	"pgregory.net/rapid"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -31,7 +30,7 @@ func (w *world) rotateWithFaults(rt *rapid.T) {
 		w.rotateBySchedule(rt)
 	}
 	w.revive()
-	w.shared.Counters.Add("rotations in trouble: "+w.phase(), 1)
+	w.counters.add("rotations in trouble: "+w.phase(), 1)
 }
 
 // healAndCheck repairs the accounts, and makes the engine verify that they log in.
@@ -83,7 +82,7 @@ func (w *world) injectLoginFault(rt *rapid.T) {
 		fault.Status = rapid.SampledFrom([]int{401, 503}).Draw(rt, "status")
 	}
 	w.log("  %+v", fault)
-	mounttest.MustRapid(rt, w.shared.Pod.Inject(fault))
+	must(rt, w.pod.Inject(fault))
 }
 
 // rotateBySchedule changes the policy for a moment, so that a scheduled rotation is due.

@@ -22,11 +22,11 @@ func (w *world) rotate(*rapid.T) {
 	after, _ := w.integration()
 	switch {
 	case before.Version != after.Version:
-		w.shared.Counters.Add("rotate by a person: another version", 1)
+		w.counters.add("rotate by a person: another version", 1)
 	case !got.ok:
-		w.shared.Counters.Add("rotate by a person: refused", 1)
+		w.counters.add("rotate by a person: refused", 1)
 	default:
-		w.shared.Counters.Add("rotate by a person: in phase "+after.Rotation.phase(), 1)
+		w.counters.add("rotate by a person: in phase "+after.Rotation.phase(), 1)
 	}
 }
 
@@ -57,7 +57,7 @@ func (w *world) reconcile(rt *rapid.T) {
 
 func (w *world) countStatement(of, phase string, fields map[string]any, got answer) {
 	w.log("  %v: %v", fields["action"], got.ok)
-	w.shared.Counters.Add(fmt.Sprintf("%s%v in %s: %v", of, fields["action"], phase, map[bool]string{true: "taken", false: "refused"}[got.ok]), 1)
+	w.counters.add(fmt.Sprintf("%s%v in %s: %v", of, fields["action"], phase, map[bool]string{true: "taken", false: "refused"}[got.ok]), 1)
 }
 
 // drawStatement draws the fields of a reconcile request. A password to adopt has just been set by hand, was already valid, or is
@@ -71,7 +71,7 @@ func (w *world) drawStatement(rt *rapid.T, name string) map[string]any {
 	switch rapid.SampledFrom([]string{"set by hand", "live", "wrong"}).Draw(rt, "password") {
 	case "set by hand":
 		byHand := rapid.SampledFrom(passwords).Draw(rt, "by hand")
-		mounttest.MustRapid(rt, w.shared.Pod.SetPassword(name, byHand))
+		must(rt, w.pod.SetPassword(name, byHand))
 		fields["password"] = byHand
 	case "live":
 		fields["password"] = orElse(w.knownToOperators(name), passwords[1])

@@ -75,7 +75,7 @@ func (w *world) knownOrReset(name string) string {
 	password := w.knownToOperators(name)
 	if password == "" {
 		password = "By-Hand-Horse-6"
-		mounttest.MustRapid(w.rt, w.shared.Pod.SetPassword(name, password))
+		must(w.rt, w.pod.SetPassword(name, password))
 	}
 	return password
 }
@@ -83,7 +83,7 @@ func (w *world) knownOrReset(name string) string {
 // live returns the user's password in Oracle, or "" if the test does not know it.
 func (w *world) live(name string) string {
 	for _, password := range w.checker.known() {
-		if w.shared.Pod.HasPassword(name, password) {
+		if w.pod.HasPassword(name, password) {
 			return password
 		}
 	}

@@ -14,20 +14,20 @@ import (
 
 // setUp draws the pod's behaviour and a policy, and creates the integration with the right password.
 func (w *world) setUp(rt *rapid.T) {
-	w.directory = w.shared.Kind
-	switch w.shared.Kind {
+	w.directory = w.kind
+	switch w.kind {
 	case selfManaged:
 		w.directory = noDirectory
 	case inPairs:
 		w.pair = true
 		w.directory = rapid.SampledFrom([]string{fusionDirectory, domainDirectory}).Draw(rt, "directory")
 	}
-	w.shared.DefaultSwitches = w.switches(rt)
-	w.shared.EndOutages(rt)
-	w.log("%s, %s, %+v", w.shared.Kind, w.directory, w.shared.DefaultSwitches)
+	w.usualSwitches = w.switches(rt)
+	w.endOutages(rt)
+	w.log("%s, %s, %+v", w.kind, w.directory, w.usualSwitches)
 	w.addUsers(rt)
 	w.boot()
-	w.mustAnswer(rt, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"}, nil)
+	w.mustAnswer(rt, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"}, nil)
 	w.policyChanges(rt)
 	if w.directory != noDirectory {
 		w.mustAnswer(rt, logical.UpdateOperation, "directories/d", w.directoryFields(), byDirectoryWrite)
@@ -57,22 +57,22 @@ func (w *world) switches(rt *rapid.T) oraclesim.Switches {
 }
 
 func (w *world) addUsers(rt *rapid.T) {
-	pod := w.shared.Pod
+	pod := w.pod
 	access := map[oraclesim.Module]oraclesim.Access{oraclesim.GeneralLedger: oraclesim.AccessGranted, oraclesim.Payables: oraclesim.AccessGranted}
-	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{
-		Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.shared.Kind == selfManaged,
+	must(rt, pod.AddUser(oraclesim.User{
+		Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.kind == selfManaged,
 	}))
-	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
+	must(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	if w.pair {
-		mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
+		must(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
 	}
 	w.setClientRights(rt, oraclesim.Rights())
 }
 
 // setClientRights replaces the identity domain's client by one with the given rights.
 func (w *world) setClientRights(rt *rapid.T, rights []oraclesim.Right) {
-	mounttest.MustRapid(rt, w.shared.Pod.Domain.RemoveClient(mounttest.ClientID))
-	mounttest.MustRapid(rt, w.shared.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
+	must(rt, w.pod.Domain.RemoveClient(mounttest.ClientID))
+	must(rt, w.pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
 }
 
 func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string, data map[string]any, by any) {
@@ -82,25 +82,25 @@ func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string
 }
 
 func (w *world) directoryFields() map[string]any {
-	fields := map[string]any{"type": w.directory, "allowed_usernames": "API_*", "ca_cert": string(w.shared.Sim.CACertPEM())}
+	fields := map[string]any{"type": w.directory, "allowed_usernames": "API_*", "ca_cert": string(w.sim.CACertPEM())}
 	if w.directory == fusionDirectory {
-		return mounttest.Merge(fields, map[string]any{"url": w.shared.PodURL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
+		return mounttest.Merge(fields, map[string]any{"url": w.sim.URL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	}
 	return mounttest.Merge(fields, map[string]any{
-		"url": w.shared.DomainURL(), "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey, "allowed_server_hosts": "127.0.0.1",
+		"url": w.sim.DomainURL(), "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey, "allowed_server_hosts": "localhost",
 	})
 }
 
 // create writes the integration with all its fields. choice selects the password, as for put.
 func (w *world) create(rt *rapid.T, choice string) {
 	fields := map[string]any{
-		"server_url": w.shared.PodURL(), "username": mounttest.User, "ca_cert": string(w.shared.Sim.CACertPEM()),
+		"server_url": w.sim.URL(), "username": mounttest.User, "ca_cert": string(w.sim.CACertPEM()),
 		"retry_attempts": rapid.SampledFrom([]int{0, 0, 0, 2}).Draw(rt, "retry attempts"),
 	}
 	if w.directory != noDirectory {
 		fields["directory"] = "d"
 	}
-	if w.shared.Kind == selfManaged {
+	if w.kind == selfManaged {
 		fields["self_managed"], fields["accept_broad_privilege"] = true, true
 	}
 	if w.pair {

@@ -10,7 +10,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -25,47 +24,25 @@ type setRequest struct {
 // setMargin is how long after its deadline a password change must not be settled yet.
 const setMargin = 5 * time.Second
 
-// SetPassword implements rotation.Oracle.
-func (v *spy) SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.Setting {
-	none := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}
-	request, lives := v.beginChange(ctx, directory, username, password.Reveal())
+// setPassword sends a password change. With a Fusion directory it is also a login.
+func (v *spy) setPassword(call *mounttest.Call) {
+	request, lives := v.beginChange(call.Ctx, call.Directory, call.Username, call.Password.Reveal())
 	if !lives {
-		return none
+		return
 	}
-	var setting oracle.Setting
 	v.sendChange(request, func() oracle.Setting {
-		if directory.Kind != oracle.FusionDirectory {
-			setting = v.Client.SetPassword(ctx, directory, userID, username, password)
-			return setting
+		if call.Directory.Kind != oracle.FusionDirectory {
+			call.Do()
+			return call.Setting
 		}
-		send := func() (oracle.LoginResult, bool) {
-			setting = v.Client.SetPassword(ctx, directory, userID, username, password)
-			return setting.Login, false
-		}
-		v.sendLogin(ctx, login{name: directory.Login.Username, password: directory.Login.Password.Reveal(), change: true, do: send})
-		return setting
+		admin := call.Directory.Login
+		v.sendLogin(call.Ctx, login{name: admin.Username, password: admin.Password.Reveal(), change: true, do: func() (oracle.LoginResult, bool) {
+			call.Do()
+			return call.Setting.Login, false
+		}})
+		return call.Setting
 	})
 	v.process.injector.checkpoint()
-	return setting
-}
-
-// SetPasswordByToken implements rotation.Oracle.
-func (v *spy) SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.Setting, bool) {
-	if directory.Kind != oracle.IdentityDomain {
-		return oracle.Setting{Login: oracle.LoginUnproved, Result: oracle.SetNotDone}, false
-	}
-	request, lives := v.beginChange(ctx, directory, username, password.Reveal())
-	if !lives {
-		return oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}, true
-	}
-	var setting oracle.Setting
-	done := false
-	v.sendChange(request, func() oracle.Setting {
-		setting, done = v.Client.SetPasswordByToken(ctx, directory, userID, username, password)
-		return setting
-	})
-	v.process.injector.checkpoint()
-	return setting, done
 }
 
 // beginChange checks a password change that is about to be sent against promises 9, 12 and 13. It blocks while the process is
@@ -105,7 +82,6 @@ func (v *spy) beginChange(ctx context.Context, directory oracle.Directory, name,
 	if !lives {
 		v.endChange(request)
 	}
-	w.tick()
 	return request, lives
 }
 
@@ -149,7 +125,7 @@ func (v *spy) sendChange(request *setRequest, send func() oracle.Setting) {
 	defer w.Unlock()
 	w.held += held - w.armedLate()
 	w.user(request.user).lookUps = nil // a new password may reset the count of failed logins
-	w.shared.Counters.Add("set requests: "+string(setting.Result), 1)
+	w.counters.add("set requests: "+string(setting.Result), 1)
 	if setting.Result == oracle.SetAccepted {
 		w.user(request.user).confirmed[request.password] = true
 	}
@@ -160,7 +136,7 @@ func (v *spy) sendChange(request *setRequest, send func() oracle.Setting) {
 
 // setRequests returns the password changes in the pod's log of requests.
 func (w *world) setRequests() []oraclesim.Request {
-	return slices.DeleteFunc(w.shared.Pod.Requests(), func(r oraclesim.Request) bool {
+	return slices.DeleteFunc(w.pod.Requests(), func(r oraclesim.Request) bool {
 		return r.Method != "PATCH" && !strings.HasPrefix(r.Path, "/admin/v1/UserPasswordChanger/")
 	})
 }
@@ -168,7 +144,7 @@ func (w *world) setRequests() []oraclesim.Request {
 // armedLate returns how many future password changes the pod is going to delay.
 func (w *world) armedLate() int {
 	n := 0
-	for _, fault := range w.shared.Pod.Faults() {
+	for _, fault := range w.pod.Faults() {
 		if fault.Kind == oraclesim.FaultLate && setsPassword(fault) {
 			n += fault.Count
 		}

@@ -27,9 +27,8 @@ const (
 // must wait for it, and never at an instant at which the test acts.
 const lateAfter = 2500 * time.Millisecond
 
-// A spy is the Oracle client of one process. It wraps the real client, and checks and records every call.
+// A spy checks and records the calls of one process to Oracle.
 type spy struct {
-	*oracle.Client
 	w             *world
 	process       *process
 	late          sync.WaitGroup
@@ -39,16 +38,31 @@ type spy struct {
 	until map[string]time.Time // by user: until when the engine waits for a look-up
 }
 
-// Ping implements rotation.Oracle.
-func (v *spy) Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer {
-	if !v.process.injector.checkpoint() {
-		return mounttest.NoConnection()
+// observe is the hook of the process's client.
+func (v *spy) observe(call *mounttest.Call) {
+	switch {
+	case call.Is(mounttest.CallPing):
+		v.ping(call)
+	case call.Is(mounttest.CallLogin):
+		v.survey(call)
+	case call.Is(mounttest.CallLookUp):
+		v.lookUp(call)
+	case call.Is(mounttest.CallLookUpByToken):
+		v.lookUpByToken(call)
+	case call.Is(mounttest.CallSet, mounttest.CallSetByToken) && !call.NeverSent():
+		v.setPassword(call)
+	default:
+		call.Do()
 	}
-	v.w.tick()
-	answer := v.Client.Ping(ctx, endpoint)
-	v.w.observePing(answer.Delivery == oracle.Answered)
+}
+
+func (v *spy) ping(call *mounttest.Call) {
+	if !v.process.injector.checkpoint() {
+		return
+	}
+	call.Do()
+	v.w.observePing(call.Answer.Delivery == oracle.Answered)
 	v.process.injector.checkpoint()
-	return answer
 }
 
 // A login is one request that carries a user's password.
@@ -74,7 +88,7 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 	}
 	var result oracle.LoginResult
 	var broke bool
-	asOf, left := w.newLoginInfo(), len(w.shared.Pod.Logins(l.name))
+	asOf, left := w.newLoginInfo(), len(w.pod.Logins(l.name))
 	asOf.change = l.change
 	if charge, found := pendingOf(p.charge(l.name)); found {
 		asOf.charge = charge.ID
@@ -83,7 +97,7 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 		result, broke = l.do()
 		return result != oracle.LoginUnanswered
 	})
-	if p.deadlinePassed(l.name) && len(w.shared.Pod.Logins(l.name)) > left {
+	if p.deadlinePassed(l.name) && len(w.pod.Logins(l.name)) > left {
 		w.checker.failf("promise 2: a login of %s left after its deadline", l.name)
 	}
 	w.observeLogin(l, result)
@@ -97,19 +111,15 @@ func (v *spy) sendLogin(ctx context.Context, l login) {
 	}
 }
 
-// Survey implements rotation.Oracle.
-func (v *spy) Survey(ctx context.Context, endpoint oracle.Endpoint, who oracle.Login, plans []oracle.Plan) oracle.Findings {
+func (v *spy) survey(call *mounttest.Call) {
 	if !v.process.injector.checkpoint() {
-		return oracle.Findings{Login: oracle.LoginUnproved, Cause: mounttest.NoConnection()}
+		return
 	}
-	v.w.tick()
-	var findings oracle.Findings
-	v.sendLogin(ctx, login{name: who.Username, password: who.Password.Reveal(), survey: true, do: func() (oracle.LoginResult, bool) {
-		findings = v.Client.Survey(ctx, endpoint, who, plans)
-		return findings.Login, findings.LastUnanswered
+	v.sendLogin(call.Ctx, login{name: call.Username, password: call.Password.Reveal(), survey: true, do: func() (oracle.LoginResult, bool) {
+		call.Do()
+		return call.Findings.Login, call.Findings.LastUnanswered
 	}})
 	v.process.injector.checkpoint()
-	return findings
 }
 
 // deliverLate lets a delayed login reach Oracle after lateAfter.
@@ -118,66 +128,61 @@ func (v *spy) deliverLate(username string, by party) {
 	asOf := v.w.newLoginInfo()
 	v.late.Go(func() {
 		time.Sleep(lateAfter)
-		v.w.tick()
 		if v.w.delaysChange() {
 			return // no login is delayed together with a password change
 		}
 		v.w.countLoginAs(asOf, username, by, func() bool {
-			v.w.shared.Outside(func() { v.w.shared.Pod.ReleaseLate() })
+			v.w.pod.ReleaseLate()
 			return false
 		})
 	})
 }
 
-// LookUp implements rotation.Oracle. With a Fusion directory it is a login of the administrator, or of a self-managed user.
-func (v *spy) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
+// lookUp sends a lookup. With a Fusion directory it is a login of the administrator, or of a self-managed user.
+func (v *spy) lookUp(call *mounttest.Call) {
 	v.activeLookUps.Add(1)
 	defer v.activeLookUps.Add(-1)
 	if !v.process.injector.checkpoint() {
-		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}
+		return
 	}
-	v.w.tick()
-	var look oracle.LookUp
-	if directory.Kind != oracle.FusionDirectory {
-		look = v.Client.LookUp(ctx, directory, username)
+	admin := call.Directory.Login
+	if call.Directory.Kind != oracle.FusionDirectory {
+		call.Do()
 	} else {
-		v.sendLogin(ctx, login{name: directory.Login.Username, password: directory.Login.Password.Reveal(), do: func() (oracle.LoginResult, bool) {
-			look = v.Client.LookUp(ctx, directory, username)
-			return look.Login, false
+		v.sendLogin(call.Ctx, login{name: admin.Username, password: admin.Password.Reveal(), do: func() (oracle.LoginResult, bool) {
+			call.Do()
+			return call.LookUp.Login, false
 		}})
 	}
-	own := directory.Login.Username == username // the engine ignores what a directory says about its own user
+	own := admin.Username == call.Username // the engine ignores what a directory says about its own user
 	if !own {
-		v.w.observeLookUp(v.process, username, look)
+		v.w.observeLookUp(v.process, call.Username, call.LookUp)
 	}
 	v.process.injector.checkpoint()
-	if !own && look.Answered() {
-		v.w.markReceived(v.process, username)
+	if !own && call.LookUp.Answered() {
+		v.w.markReceived(v.process, call.Username)
 	}
-	if !own && v.lookUpAbandoned(username) {
-		v.w.forgetLookUp(v.process, username)
+	if !own && v.lookUpAbandoned(call.Username) {
+		v.w.forgetLookUp(v.process, call.Username)
 	}
-	return look
 }
 
-// LookUpByToken implements rotation.Oracle. The engine calls it before LookUp, and waits for both with the same deadline.
-func (v *spy) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool) {
+// lookUpByToken sends a lookup by token. The engine tries it first, and waits for both lookups with the same deadline.
+func (v *spy) lookUpByToken(call *mounttest.Call) {
 	v.activeLookUps.Add(1)
 	defer v.activeLookUps.Add(-1)
 	if !v.process.injector.checkpoint() {
-		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}, true
+		return
 	}
-	v.setLookUpDeadline(ctx, username)
-	v.w.tick()
-	look, answered := v.Client.LookUpByToken(ctx, directory, username)
-	if answered {
-		v.w.observeLookUp(v.process, username, look)
+	v.setLookUpDeadline(call.Ctx, call.Username)
+	call.Do()
+	if call.Done {
+		v.w.observeLookUp(v.process, call.Username, call.LookUp)
 	}
 	v.process.injector.checkpoint()
-	if answered && look.Answered() {
-		v.w.markReceived(v.process, username)
+	if call.Done && call.LookUp.Answered() {
+		v.w.markReceived(v.process, call.Username)
 	}
-	return look, answered
 }
 
 // setLookUpDeadline records until when the engine waits for a look-up of the user.

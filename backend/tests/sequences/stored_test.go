@@ -26,7 +26,7 @@ func peeker(storage logical.Storage) func(key string) *logical.StorageEntry {
 
 func (w *world) keys() []string {
 	keys, err := logical.CollectKeys(context.Background(), w.storage)
-	mounttest.MustRapid(w.rt, err)
+	must(w.rt, err)
 	return keys
 }
 
@@ -62,10 +62,10 @@ func (w *world) shiftTimes(by time.Duration) {
 		var value any
 		decoder := json.NewDecoder(strings.NewReader(string(entry.Value)))
 		decoder.UseNumber()
-		mounttest.MustRapid(w.rt, decoder.Decode(&value))
+		must(w.rt, decoder.Decode(&value))
 		text, err := json.Marshal(shifted(value, by))
-		mounttest.MustRapid(w.rt, err)
-		mounttest.MustRapid(w.rt, w.storage.Put(context.Background(), &logical.StorageEntry{Key: key, Value: text}))
+		must(w.rt, err)
+		must(w.rt, w.storage.Put(context.Background(), &logical.StorageEntry{Key: key, Value: text}))
 	}
 }
 

@@ -92,16 +92,15 @@ func (w *world) handleSuspension() {
 	h := w.injector.suspension
 	if !h.takeover {
 		w.log("  the process is stopped for %v", h.after)
-		w.shared.Counters.Add("processes stopped for a while", 1)
+		w.counters.add("processes stopped for a while", 1)
 		time.Sleep(h.after)
 		w.injector.resume(false)
 		synctest.Wait()
-		w.tick()
 		w.revive()
 		return
 	}
 	w.log("  the process is stopped, and another takes over")
-	w.shared.Counters.Add("processes stopped and taken over", 1)
+	w.counters.add("processes stopped and taken over", 1)
 	w.suspended = w.process
 	w.boot()
 }
@@ -125,7 +124,7 @@ func (w *world) stopSuspended() {
 	if w.suspended == nil {
 		return
 	}
-	w.shared.Counters.Add("stopped processes that went on", 1)
+	w.counters.add("stopped processes that went on", 1)
 	w.suspended.injector.resume(true)
 	w.suspended.stop()
 	w.suspended = nil

@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 
 	"github.com/hashicorp/vault/sdk/logical"
 	"pgregory.net/rapid"
@@ -16,13 +16,19 @@ import (
 
 // A world is the state of one sequence: a mount, its processes, a pod, and the test's model of them.
 type world struct {
-	shared         *mounttest.SharedPod
+	kind           string // the name of the subtest
+	counters       *counters
 	rt             *rapid.T
 	directory      string // the type of the directory, or noDirectory
 	pair           bool
 	people, others bool // whether operators and other clients log in, besides the engine
 	checker        *checker
 	began          time.Time
+
+	sim            *oraclesim.Server
+	pod            *oraclesim.Pod
+	usualSwitches  oraclesim.Switches // the pod's switches outside of outages
+	podClockOffset time.Duration      // how far the pod's clock is ahead
 
 	storage      *logical.InmemStorage // outlives the processes
 	peek         func(key string) *logical.StorageEntry
@@ -37,13 +43,13 @@ type world struct {
 	model
 }
 
-// newWorld resets the pod, and returns the world for a new sequence.
-func newWorld(rt *rapid.T, s *mounttest.SharedPod) *world {
-	s.Reset(rt)
+// newWorld returns the world for a new sequence.
+func newWorld(rt *rapid.T, kind string, counted *counters) *world {
 	w := &world{
-		shared: s, rt: rt, directory: noDirectory, checker: newChecker(s.Counters), began: time.Now(),
+		kind: kind, counters: counted, rt: rt, directory: noDirectory, checker: newChecker(counted), began: time.Now(),
 		storage: &logical.InmemStorage{}, failedAtDomain: map[string]bool{}, followed: map[string]int{}, model: newModel(),
 	}
+	w.startPod()
 	w.peek = peeker(w.storage)
 	w.process = &process{}
 	rt.Cleanup(func() {
@@ -53,8 +59,13 @@ func newWorld(rt *rapid.T, s *mounttest.SharedPod) *world {
 	return w
 }
 
-// tick sets the pod's clock to the fake time.
-func (w *world) tick() { w.shared.Clock.Store(time.Now().UnixNano()) }
+// must fails the sequence at once if err is not nil.
+func must(rt *rapid.T, err error) {
+	rt.Helper()
+	if err != nil {
+		rt.Fatal(err)
+	}
+}
 
 // engineTime returns the time that the engine's clock would show after all changes by setEngineClock. Fake time cannot go back,
 // so that action shifts the stored times instead.
@@ -73,7 +84,6 @@ func (w *world) sleep(d time.Duration) {
 		w.revive()
 		w.applyOverdueChanges()
 	}
-	w.tick()
 }
 
 // step wraps an action with what must happen before and after every step.
@@ -85,12 +95,11 @@ func (w *world) step(name string, action func(*rapid.T)) func(*rapid.T) {
 		w.applyOverdueChanges()
 		w.forgetLookUps()
 		w.forgetGrants()
-		w.tick()
 		w.log("%s", name)
 		action(rt)
 		synctest.Wait()
 		w.revive()
-		w.shared.Counters.Add("steps", 1)
+		w.counters.add("steps", 1)
 	}
 }
 

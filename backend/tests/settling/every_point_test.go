@@ -100,7 +100,7 @@ func (f *fixture) resumeAfter(pause time.Duration, resume func()) {
 	}
 	resume()
 	f.assertLivePasswordStored()
-	first.stop()
+	first.Stop()
 	f.assertRecovers()
 }
 
@@ -136,7 +136,7 @@ func TestStorageFailsAtEveryPoint(t *testing.T) {
 
 // assertRecovers restarts the engine, which must come to the password that Oracle has, at the latest when an operator names it.
 func (f *fixture) assertRecovers() {
-	f.stop()
+	f.Stop()
 	f.start().write("config", fields{"disable_automated_sweep": false})
 	f.setPolicy(fields{"rotation_period": 0})
 	time.Sleep(150 * time.Minute)

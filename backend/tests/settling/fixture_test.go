@@ -6,11 +6,9 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,9 +17,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/memnet"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim/pod"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -44,12 +40,8 @@ func (m mode) usesDomain() bool { return m == domain || m == domainPair }
 
 func (m mode) isPair() bool { return m == fusionPair || m == domainPair }
 
-const (
-	podHost    = "pod.example:443"
-	domainHost = "domain.example:443"
-	// foreignPassword is set in Oracle by somebody who does not tell the engine.
-	foreignPassword = "Foreign-Horse-4"
-)
+// foreignPassword is set in Oracle by somebody who does not tell the engine.
+const foreignPassword = "Foreign-Horse-4"
 
 type fields = map[string]any
 
@@ -60,9 +52,9 @@ type fixture struct {
 	t       *testing.T
 	mode    mode
 	pod     *oraclesim.Pod
-	servers map[string]*memnet.Server
+	sim     *oraclesim.Server
 	storage *logical.InmemStorage
-	events  *logical.MockEventSender
+	events  *mounttest.Bus
 
 	user string // whose password the next rotation changes
 	key  string // the storage key of that password
@@ -81,16 +73,9 @@ type fixture struct {
 func run(t *testing.T, m mode, test func(t *testing.T, f *fixture)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		simulated, err := pod.New(time.Now, oraclesim.Switches{PasswordHistory: 1, LockDuration: 24 * time.Hour})
-		mounttest.Must(t, err)
-		f := &fixture{t: t, mode: m, pod: simulated, storage: &logical.InmemStorage{}, names: map[string]string{}, writes: map[string]int{}}
-		f.events = logical.NewMockEventSender()
-		f.servers = map[string]*memnet.Server{
-			podHost:    memnet.Serve(simulated.Handler(false, t.Context().Done())),
-			domainHost: memnet.Serve(simulated.Handler(true, t.Context().Done())),
-		}
-		t.Cleanup(f.servers[podHost].Close)
-		t.Cleanup(f.servers[domainHost].Close)
+		sim := mounttest.NewPod(t, oraclesim.Switches{PasswordHistory: 1, LockDuration: 24 * time.Hour}, mounttest.Users()...)
+		f := &fixture{t: t, mode: m, sim: sim, pod: sim.Pod(), storage: &logical.InmemStorage{}, names: map[string]string{}, writes: map[string]int{}}
+		f.events = &mounttest.Bus{}
 		f.key = "integration/gl"
 		if m == directory {
 			f.key = "directory/idm"
@@ -104,29 +89,15 @@ func run(t *testing.T, m mode, test func(t *testing.T, f *fixture)) {
 }
 
 func (f *fixture) configure() {
-	for _, user := range []oraclesim.User{
-		{Name: mounttest.User, Password: mounttest.Password, IdentityAdmin: f.mode == selfManaged},
-		{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword},
-		{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true},
-	} {
-		mounttest.Must(f.t, f.pod.AddUser(user))
-	}
-	mounttest.Must(f.t, f.pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey}))
-	f.write("config", fields{"allowed_hosts": "*.example"})
+	mounttest.Must(f.t, f.pod.SetIdentityAdmin(mounttest.User, f.mode == selfManaged))
+	f.write("config", fields{"allowed_hosts": "localhost"})
 	f.write("policies/rotating", fields{"check_period": "30d"})
 
-	idm := fields{"type": "fusion", "url": "https://pod.example", "username": mounttest.AdminUser, "password": mounttest.AdminSecret}
+	idm := f.FusionFields(nil)
 	if f.mode.usesDomain() {
-		idm = fields{
-			"type": "identity_domain", "url": "https://domain.example", "allowed_server_hosts": "pod.example",
-			"client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey,
-		}
+		idm = f.DomainFields(nil)
 	}
-	idm["allowed_usernames"] = "API_*"
-	gl := fields{
-		"server_url": "https://pod.example", "username": mounttest.User, "password": mounttest.Password,
-		"modules": "GL", "retry_attempts": 0, "policy": "rotating",
-	}
+	gl := f.Fields(fields{"policy": "rotating"})
 	if f.mode.isPair() {
 		gl["standby_username"] = mounttest.StandbyUser
 		gl["standby_password"] = mounttest.StandbyPassword
@@ -156,13 +127,6 @@ func (f *fixture) reset() {
 	f.generated = 0
 	f.names[entry.Password] = "other"
 	f.names[rotating.Password] = "old"
-}
-
-func (f *fixture) dial(ctx context.Context, network, address string) (net.Conn, error) {
-	if f.pod.DropsConnection(address == domainHost) {
-		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
-	}
-	return f.servers[address].Dial(ctx, network, address)
 }
 
 // path returns the API path of "status", "rotate" or "reconcile" for the integration or directory that rotates.

@@ -1,17 +1,14 @@
 package settling_test
 
 import (
-	"context"
 	"strings"
 	"sync"
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -21,8 +18,7 @@ import (
 // after each use of a ledger ("ledger read", "ledger written"), and after each write of the passwords ("stored sent").
 type process struct {
 	*mounttest.Mount
-	f    *fixture
-	stop func()
+	f *fixture
 
 	mu         sync.Mutex
 	hooks      []func(point string)
@@ -32,18 +28,11 @@ type process struct {
 // start starts another process on the fixture's storage. Earlier processes keep running, and are not told what it writes.
 func (f *fixture) start() *process {
 	p := &process{f: f, ledgerSeen: map[string]int{}}
-	client := oracle.NewClientWithDialer(f.dial)
-	config := logical.TestBackendConfig()
-	config.StorageView = mounttest.NewStorage(f.storage, p.useStorage)
-	config.EventsSender = f.events
-	config.Logger = hclog.NewNullLogger()
-	options := backend.Options{Oracle: spy{client, p}, OnError: mounttest.RecordCode, Jitter: func() float64 { return 1 }}
-	b, err := backend.New(options)(f.t.Context(), config)
-	mounttest.Must(f.t, err)
-	p.Mount = &mounttest.Mount{T: f.t, Backend: b, Storage: config.StorageView, Config: config}
-	p.stop = sync.OnceFunc(func() { b.Cleanup(context.Background()) })
-	f.t.Cleanup(p.stop)
-	mounttest.Must(f.t, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: p.Storage}))
+	p.Mount = &mounttest.Mount{
+		T: f.t, Sim: f.sim, Storage: mounttest.NewStorage(f.storage, p.useStorage), FakeTime: true,
+		Bus: f.events, Jitter: func() float64 { return 1 }, Hook: p.useOracle,
+	}
+	p.Restart()
 	synctest.Wait()
 	f.process = p
 	return p
@@ -105,105 +94,66 @@ func (p *process) useLedger(op *mounttest.Op) error {
 	return err
 }
 
-// spy is the real Oracle client. It adds the points of requests to a process, and records the fixture's trace.
-type spy struct {
-	*oracle.Client
-	p *process
-}
-
-func (s spy) call(name string, send func()) {
-	s.p.pass("before " + name)
-	send()
-	s.p.pass("after " + name)
-}
-
-// login records a login of the user who rotates, unless it was not sent. Any other request only looks that user up.
-func (s spy) login(login oracle.Login, send func() (oracle.LoginResult, oracle.Answer)) {
-	f := s.p.f
-	if login.Username != f.user {
-		s.call("lookup", func() { send() })
-		return
-	}
-	s.call("login", func() {
-		if result, answer := send(); answer.Delivery != oracle.NotSent {
-			f.record("login %s %s", f.name(login.Password.Reveal()), result)
-		}
-	})
-}
-
-// set records a password change, unless it was not sent. The test fails if storage did not show the password as sent beforehand.
-func (s spy) set(password secret.Value, send func() oracle.Setting) {
-	f := s.p.f
-	s.call("set", func() {
-		progress, started := f.entry().Rotation.Progress, time.Now()
-		setting := send()
-		if setting.Answer.Delivery == oracle.NotSent || setting.Answer.Outcome == "" {
-			return
-		}
-		f.record("set %s %s", f.name(password.Reveal()), setting.Result)
-		if progress == nil || progress.Phase != account.PhaseSent || progress.Password != password.Reveal() || started.After(progress.Deadline) {
-			f.t.Errorf("a password was sent too late, or without being stored as sent: %s", f.state())
-		}
-	})
-}
-
-func (s spy) Ping(ctx context.Context, endpoint oracle.Endpoint) (answer oracle.Answer) {
-	s.call("ping", func() {
-		answer = s.Client.Ping(ctx, endpoint)
-		s.p.f.record("ping")
-	})
-	return answer
-}
-
-func (s spy) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) (found oracle.Findings) {
-	s.login(login, func() (oracle.LoginResult, oracle.Answer) {
-		found = s.Client.Survey(ctx, endpoint, login, plans)
-		return found.Login, found.Cause
-	})
-	return found
-}
-
-func (s spy) LookUp(ctx context.Context, d oracle.Directory, username string) (look oracle.LookUp) {
-	s.login(d.Login, func() (oracle.LoginResult, oracle.Answer) {
-		look = s.Client.LookUp(ctx, d, username)
-		return look.Login, look.Answer
-	})
-	return s.p.f.filter(look)
-}
-
-func (s spy) LookUpByToken(ctx context.Context, d oracle.Directory, username string) (look oracle.LookUp, answered bool) {
-	if d.Kind == oracle.IdentityDomain {
-		s.call("lookup", func() { look, answered = s.Client.LookUpByToken(ctx, d, username) })
-	}
-	return s.p.f.filter(look), answered
-}
-
-func (s spy) SetPassword(ctx context.Context, d oracle.Directory, id, username string, password secret.Value) (setting oracle.Setting) {
-	s.set(password, func() oracle.Setting {
-		setting = s.Client.SetPassword(ctx, d, id, username, password)
-		return setting
-	})
-	return setting
-}
-
-func (s spy) SetPasswordByToken(
-	ctx context.Context, d oracle.Directory, id, username string, password secret.Value,
-) (setting oracle.Setting, done bool) {
-	if d.Kind == oracle.IdentityDomain {
-		s.set(password, func() oracle.Setting {
-			setting, done = s.Client.SetPasswordByToken(ctx, d, id, username, password)
-			return setting
+// useOracle passes the points of a call to Oracle, and adds the call to the fixture's trace. A login or a lookup with the password of
+// the user who rotates is a "login", and any other is a "lookup".
+func (p *process) useOracle(call *mounttest.Call) {
+	f := p.f
+	switch {
+	case call.NeverSent():
+		call.Do()
+	case call.Is(mounttest.CallPing):
+		p.between("ping", func() {
+			call.Do()
+			f.record("ping")
 		})
+	case call.Is(mounttest.CallSet, mounttest.CallSetByToken):
+		p.between("set", func() { f.sendChange(call) })
+	case call.Is(mounttest.CallLogin) && call.Username == f.user:
+		p.between("login", func() {
+			call.Do()
+			f.recordLogin(call.Password, call.Findings.Login, call.Findings.Cause)
+		})
+	case call.Is(mounttest.CallLookUp) && call.Directory.Login.Username == f.user:
+		p.between("login", func() {
+			call.Do()
+			f.recordLogin(call.Directory.Login.Password, call.LookUp.Login, call.LookUp.Answer)
+		})
+	default:
+		p.between("lookup", call.Do)
 	}
-	return setting, done
-}
-
-// filter applies editStatus to the result of a lookup.
-func (f *fixture) filter(look oracle.LookUp) oracle.LookUp {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.editStatus != nil {
-		f.editStatus(&look.Status)
+		f.editStatus(&call.LookUp.Status)
 	}
-	return look
+}
+
+// between calls send between the points before and after a request.
+func (p *process) between(request string, send func()) {
+	p.pass("before " + request)
+	send()
+	p.pass("after " + request)
+}
+
+// recordLogin adds a login to the trace, unless it was not sent.
+func (f *fixture) recordLogin(password secret.Value, result oracle.LoginResult, answer oracle.Answer) {
+	if answer.Delivery != oracle.NotSent {
+		f.record("login %s %s", f.name(password.Reveal()), result)
+	}
+}
+
+// sendChange sends a password change and adds it to the trace, unless it was not sent. The test fails if storage did not show the
+// password as sent beforehand.
+func (f *fixture) sendChange(call *mounttest.Call) {
+	progress := f.entry().Rotation.Progress
+	started := time.Now()
+	call.Do()
+	if answer := call.Setting.Answer; answer.Delivery == oracle.NotSent || answer.Outcome == "" {
+		return
+	}
+	password := call.Password.Reveal()
+	f.record("set %s %s", f.name(password), call.Setting.Result)
+	if progress == nil || progress.Phase != account.PhaseSent || progress.Password != password || started.After(progress.Deadline) {
+		f.t.Errorf("a password was sent too late, or without being stored as sent: %s", f.state())
+	}
 }

@@ -89,7 +89,7 @@ func (f *fixture) suspendAt(want string) (resume func()) {
 func (f *fixture) crash(resume func()) {
 	f.Storage.(*mounttest.Storage).SetHook(mounttest.Fail)
 	resume()
-	f.stop()
+	f.Stop()
 }
 
 // overtake increases the rotation's revision, as any step of another process does.
@@ -159,7 +159,7 @@ func TestOldRequestedRotationFollowsRulesOfSchedule(t *testing.T) {
 			f.write("config", fields{"disable_automated_sweep": true})
 			at("stored prepared", 1, func(f *fixture) { f.Storage.(*mounttest.Storage).SetHook(mounttest.Fail) })(f)
 			_, _ = f.Do(logical.UpdateOperation, "rotate/gl", nil) // fails
-			f.stop()
+			f.Stop()
 			setForeignPassword(f)
 			time.Sleep(age)
 			f.start().sweep()
@@ -192,7 +192,7 @@ func TestStopBeforeVerificationStoresConfirmedChange(t *testing.T) {
 	run(t, domain, func(t *testing.T, f *fixture) {
 		f.scheduleRotation()
 		time.Sleep(time.Second)
-		f.stop()
+		f.Stop()
 		if state := f.state(); state != "unverified new1: old" {
 			t.Errorf("the stopped process left %s", state)
 		}

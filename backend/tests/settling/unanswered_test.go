@@ -9,8 +9,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/logical"
-
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -291,7 +289,7 @@ func TestDirectoryIsNotUsedWhileItsChangeIsUnanswered(t *testing.T) {
 	t.Parallel()
 	run(t, directory, func(t *testing.T, f *fixture) {
 		f.write("integrations/gl", fields{
-			"server_url": "https://pod.example", "username": mounttest.User, "password": mounttest.Password, "directory": "idm",
+			"server_url": f.Sim.URL(), "username": mounttest.User, "password": mounttest.Password, "directory": "idm",
 		})
 		failChanges(replyLost)(f)
 		f.write("directories/idm/rotate", nil)
@@ -329,8 +327,9 @@ func TestUnsuccessfulSettlingIsReported(t *testing.T) {
 				t.Errorf("%s: the history shows %q, want %q", name, got, tt.want)
 			}
 			synctest.Wait()
-			if !slices.ContainsFunc(f.events.Events, func(e logical.MockEvent) bool { return e.Type == "oracle-financials/rotate-fail" }) {
-				t.Errorf("%s: Vault got no event about the failure: %v", name, f.events.Events)
+			sent := f.events.Take()
+			if !slices.ContainsFunc(sent, func(e mounttest.SentEvent) bool { return e.Kind == "oracle-financials/rotate-fail" }) {
+				t.Errorf("%s: Vault got no event about the failure: %v", name, sent)
 			}
 		})
 	}

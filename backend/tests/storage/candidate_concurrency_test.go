@@ -3,8 +3,8 @@
 package storage_test
 
 import (
-	"context"
 	"fmt"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,36 +12,44 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // slowPod takes five seconds for a login. It accepts mounttest.User. For other users it refuses the stored password, and answers 503
 // to a candidate.
 type slowPod struct {
-	mounttest.FakePod
+	mu                                   sync.Mutex
 	running, maxRunning, candidateLogins int
 }
 
-func (p *slowPod) Survey(ctx context.Context, _ oracle.Endpoint, login oracle.Login, _ []oracle.Plan) oracle.Findings {
-	p.Mu.Lock()
+// answer is a mounttest.CallHook that answers logins and pings for any number of pods.
+func (p *slowPod) answer(call *mounttest.Call) {
+	refused := oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}
+	if !call.Is(mounttest.CallLogin) {
+		call.Answer = refused
+		return
+	}
+	p.mu.Lock()
 	p.running++
 	p.maxRunning = max(p.maxRunning, p.running)
-	p.Mu.Unlock()
+	p.mu.Unlock()
 	select {
 	case <-time.After(5 * time.Second):
-	case <-ctx.Done():
+	case <-call.Ctx.Done():
 	}
-	p.Mu.Lock()
-	defer p.Mu.Unlock()
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	p.running--
 	switch {
-	case login.Username == mounttest.User:
-		return oracle.Findings{Login: oracle.LoginAccepted}
-	case login.Password.Reveal() == mounttest.Password:
-		return oracle.Findings{Login: oracle.LoginRefused, Cause: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
+	case call.Username == mounttest.User:
+		call.Findings = oracle.Findings{Login: oracle.LoginAccepted}
+	case call.Password.Reveal() == mounttest.Password:
+		call.Findings = oracle.Findings{Login: oracle.LoginRefused, Cause: refused}
+	default:
+		p.candidateLogins++
+		call.Findings.Cause = oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 503}
 	}
-	p.candidateLogins++
-	return oracle.Findings{Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 503}}
 }
 
 // A login with a candidate password counts against max_concurrent_checks, even if the guard allows the check before it no login.
@@ -50,26 +58,24 @@ func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const pods = 300
 		pod := &slowPod{}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 1})
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Client.SetHook(pod.answer)
+		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "*.oraclecloud.com", "max_concurrent_checks": 1})
 		for i := range pods {
 			name := fmt.Sprintf("gl%d", i)
 			fields := map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
 			if i%10 > 0 {
-				m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.FakePodFields(fields))
+				m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(fields))
 				continue
 			}
 			fields["username"] = "KEPT"
-			m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.FakePodFields(fields))
+			m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(fields))
 			m.StoreCandidate(name, "Set-Late-1")
 		}
 		time.Sleep(6 * time.Hour)
-		pod.Mu.Lock()
-		maxRunning, candidateLogins := pod.maxRunning, pod.candidateLogins
-		pod.Mu.Unlock()
-		if maxRunning != 1 || candidateLogins <= pods/10 {
-			t.Errorf("%d logins ran at once, want 1, and candidates were tried %d times", maxRunning, candidateLogins)
+		m.Stop()
+		if pod.maxRunning != 1 || pod.candidateLogins <= pods/10 {
+			t.Errorf("%d logins ran at once, want 1, and candidates were tried %d times", pod.maxRunning, pod.candidateLogins)
 		}
 	})
 }

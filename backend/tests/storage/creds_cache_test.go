@@ -12,7 +12,6 @@ import (
 	"github.com/hashicorp/vault/sdk/helper/consts"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -21,11 +20,9 @@ import (
 // storage.
 func newActiveMount(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog) {
 	t.Helper()
-	sim, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: mounttest.User, Password: mounttest.Password}}})
-	mounttest.Must(t, err)
-	t.Cleanup(sim.Close)
+	m := mounttest.NewMount(t)
 	storage, log := newLoggedStorage()
-	m := &mounttest.Mount{T: t, Sim: sim, Storage: storage}
+	m.Storage = storage
 	m.Restart()
 	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": true})
 	mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
@@ -69,8 +66,7 @@ func TestCachedCredentialIsNeverStale(t *testing.T) {
 	m.Write(map[string]any{"password": "Another-Horse-1"})
 	m.Read("creds/gl")
 	// Another node writes, and Vault invalidates the key.
-	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
-	other.Restart()
+	other := m.OtherProcess(storage)
 	other.Write(map[string]any{"password": "Another-Horse-1", "timeout": 17})
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
 	if got := m.Read("creds/gl")["timeout"]; got != int64(17) {
@@ -161,8 +157,7 @@ func TestOnlyActiveNodeCachesCredentials(t *testing.T) {
 		m.Read("creds/gl")
 		return len(log.takeReads("integration/"))
 	}
-	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
-	standby.Restart()
+	standby := m.OtherProcess(storage)
 	view, _ := standby.Config.System.(*logical.StaticSystemView)
 	view.ReplicationStateVal = consts.ReplicationPerformanceStandby
 	mounttest.Must(t, standby.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
@@ -183,14 +178,9 @@ func TestCacheIsBypassedAfterPause(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
-		m := &mounttest.Mount{T: t, Storage: storage}
-		m.Restart()
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
-		mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
-		unverified := map[string]any{
-			"server_url": "https://pod.fa.oraclecloud.com", "username": mounttest.User, "password": mounttest.Password, "verify_connection": false,
-		}
-		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
+		m.Write()
 		log.take()
 		for range 30 { // no gap is long enough to count as a pause
 			m.Read("creds/gl")
@@ -201,9 +191,7 @@ func TestCacheIsBypassedAfterPause(t *testing.T) {
 		}
 		m.Read("creds/gl")
 		time.Sleep(time.Second)
-		other := &mounttest.Mount{T: t, Storage: storage}
-		other.Restart()
-		other.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"password": "Another-Horse-1", "verify_connection": false})
+		m.OtherProcess(storage).Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"password": "Another-Horse-1", "verify_connection": false})
 		if got := m.Read("creds/gl")["password"]; got != "Another-Horse-1" {
 			t.Errorf("after the pause, creds has the password %v", got)
 		}
@@ -216,8 +204,7 @@ func TestCheckDropsStaleCredential(t *testing.T) {
 	m, storage, _ := newActiveMount(t)
 	m.Read("creds/gl")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
-	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
-	other.Restart()
+	other := m.OtherProcess(storage)
 	other.Write(map[string]any{"password": "Another-Horse-1"})
 	m.Ok(logical.UpdateOperation, "check/gl", nil)
 	if got := m.Read("creds/gl")["password"]; got != "Another-Horse-1" {
@@ -232,11 +219,8 @@ func TestCredentialReadsDoNotCallVault(t *testing.T) {
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	view, _ := m.Config.System.(*logical.StaticSystemView)
 	asked := &countedView{StaticSystemView: view}
-	m.Config.System = asked
-	made, err := backend.New(backend.Options{})(t.Context(), m.Config)
-	mounttest.Must(t, err)
-	t.Cleanup(func() { made.Cleanup(context.Background()) })
-	m.Backend = made
+	m.System = asked
+	m.Restart()
 	for _, path := range []string{"creds/gl", "connector/gl", "token/gl"} {
 		m.Read(path)
 		before := asked.times.Load()

@@ -7,15 +7,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func TestChangesAreSentToEventBus(t *testing.T) {
@@ -143,17 +140,9 @@ func TestFailingEventBusDoesNotAffectWrite(t *testing.T) {
 func TestSweepSendsEventWhenPasswordStartsExpiring(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, pod := &mounttest.Bus{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := &mounttest.Mount{T: t, Storage: &logical.InmemStorage{}}
-		m.Config = logical.TestBackendConfig()
-		m.Config.StorageView, m.Config.Logger, m.Config.EventsSender = m.Storage, log.NewNullLogger(), b
-		engine, err := backend.New(backend.Options{Oracle: pod})(t.Context(), m.Config)
-		mounttest.Must(t, err)
-		mounttest.Must(t, engine.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
-		defer engine.Cleanup(t.Context())
-		m.Backend = engine
-		m.Ok(logical.UpdateOperation, "integrations/gl",
-			mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(time.Now().Add(-75 * 24 * time.Hour))}))
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		b := m.RestartWithBus()
+		m.Write(map[string]any{"password_set_time": mounttest.FormatTime(time.Now().Add(-75 * 24 * time.Hour))})
 		b.Take()
 		time.Sleep(30 * 24 * time.Hour)
 		var got []string

@@ -9,48 +9,45 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Tests of storage that fails a write, either before it takes effect or after, as raft does when its answer is late.
 
 // withIntegration runs body in fake time, on a mount with one verified integration and a storage whose hook body may set.
-func withIntegration(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.FakePod, *mounttest.Storage)) {
+func withIntegration(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.Storage)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, disk, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
-		pod.Set(func(p *mounttest.FakePod) { p.Logins = nil })
-		body(t, m, pod, disk)
-		m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
+		m.Write()
+		m.Sim.Pod().ResetLogs()
+		body(t, m, disk)
 	})
 }
 
 func TestRefusalShowsAfterRecordWriteFails(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		disk.SetHook(mounttest.FailPuts("record/"))
 		time.Sleep(2 * time.Hour)
 		disk.SetHook(nil)
 		time.Sleep(10 * time.Hour)
-		if status := m.Read("status/gl"); status["state"] != "rejected" || pod.Count() != 1 {
-			t.Errorf("after %d failed logins status answered %v", pod.Count(), status)
+		if status := m.Read("status/gl"); status["state"] != "rejected" || m.Logins() != 1 {
+			t.Errorf("after %d failed logins status answered %v", m.Logins(), status)
 		}
 	})
 }
 
 func TestUnverifiedUserIsUncheckedAfterRecordWriteFails(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts("record/"))
 		m.Ok(logical.PatchOperation, "integrations/gl",
 			map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
 		disk.SetHook(nil)
-		m.Backend.Cleanup(t.Context())
-		*m = *mounttest.NewFakePodMount(t, disk, pod)
+		m.Restart()
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
 			t.Errorf("status answered %v", status)
 		}
@@ -58,7 +55,8 @@ func TestUnverifiedUserIsUncheckedAfterRecordWriteFails(t *testing.T) {
 }
 
 func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/gl", mounttest.ApplyAndFail))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); err == nil {
 			t.Fatal("the write did not fail")
@@ -68,19 +66,18 @@ func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
 			t.Errorf("status speaks of version %v, creds of %v", status["credential_version"], creds["credential_version"])
 		}
 		time.Sleep(24 * time.Hour)
-		if status := m.Read("status/gl"); status["state"] != "ok" || pod.Count() > 30 {
-			t.Errorf("after a day and %d logins status answered %v", pod.Count(), status)
+		if status := m.Read("status/gl"); status["state"] != "ok" || m.Logins() > 30 {
+			t.Errorf("after a day and %d logins status answered %v", m.Logins(), status)
 		}
 	})
 }
 
 func TestNewPasswordIsTriedInNextOperatorWindow(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_budget": 1})
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
 		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) // the third failure in a row, which uses up the operator budget
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		if next := m.Read("status/gl")["next_check_time"]; next == nil {
 			t.Error("status names no next check")
@@ -93,13 +90,13 @@ func TestNewPasswordIsTriedInNextOperatorWindow(t *testing.T) {
 }
 
 func TestNewPasswordIsTriedAfterPodOutage(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginUnproved })
+		mounttest.Must(t, m.Sim.Pod().Inject(mounttest.Unavailable))
 		time.Sleep(5 * time.Hour)
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
+		m.Sim.Pod().ClearFaults()
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("with the pod up again status answered %v", status)
@@ -108,8 +105,8 @@ func TestNewPasswordIsTriedAfterPodOutage(t *testing.T) {
 }
 
 func TestFailedWriteGrantsNoLogin(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
 		disk.SetHook(mounttest.FailPuts("integration/"))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false}); err == nil {
@@ -118,18 +115,16 @@ func TestFailedWriteGrantsNoLogin(t *testing.T) {
 		disk.SetHook(nil)
 		m.Ok(logical.UpdateOperation, "check/gl", nil)
 		time.Sleep(48 * time.Hour)
-		if pod.Count() != 2 {
-			t.Errorf("a password that was refused twice was tried %d times", pod.Count())
+		if m.Logins() != 2 {
+			t.Errorf("a password that was refused twice was tried %d times", m.Logins())
 		}
 	})
 }
 
 func TestModuleChangeDuringCheckLeavesStateUnchecked(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) {
-			p.During = func() {
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
-			}
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
+		m.Client.BeforeNext(mounttest.CallLogin, func() {
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
 		})
 		m.Ok(logical.UpdateOperation, "check/gl", nil)
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
@@ -139,10 +134,10 @@ func TestModuleChangeDuringCheckLeavesStateUnchecked(t *testing.T) {
 }
 
 func TestCheckIsRescheduledWhenOnlyLedgerWasStored(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
+		m.ChangePassword(mounttest.Password)
 		disk.SetHook(mounttest.FailPuts("record/"))
 		if _, err := m.Do(logical.UpdateOperation, "check/gl", map[string]any{"force": true}); err == nil {
 			t.Fatal("the check did not fail")
@@ -156,12 +151,12 @@ func TestCheckIsRescheduledWhenOnlyLedgerWasStored(t *testing.T) {
 }
 
 func TestHoldEndsIfLoginWorksButWriteFails(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
+		m.ChangePassword("Second-Horse-9")
 		time.Sleep(48 * time.Hour)
-		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Module = oracle.LoginAccepted, oracle.NoPrivilege })
+		m.ChangePassword(mounttest.Password)
+		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, oraclesim.Payables, oraclesim.AccessDenied))
 		m.RefusedAs(usererror.NoPrivilege, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP"})
-		pod.Set(func(p *mounttest.FakePod) { p.Module = oracle.Accessible })
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("after Oracle accepted the user's login status answered %v", status)
@@ -170,7 +165,7 @@ func TestHoldEndsIfLoginWorksButWriteFails(t *testing.T) {
 }
 
 func TestSweepLagGrowsWhileWritesFail(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.FakePod, disk *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts(""))
 		time.Sleep(30*time.Hour + 30*time.Second)
 		sweep := m.Read("report")["sweep"].(map[string]any)
@@ -181,14 +176,12 @@ func TestSweepLagGrowsWhileWritesFail(t *testing.T) {
 }
 
 func TestLoginCompletesAfterClientDisconnects(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
 		for range 3 {
 			ctx, cancel := context.WithCancel(t.Context())
-			pod.Set(func(p *mounttest.FakePod) {
-				p.During = func() {
-					cancel() // the client disconnects during the login
-					time.Sleep(2 * time.Second)
-				}
+			m.Client.BeforeNext(mounttest.CallLogin, func() {
+				cancel() // the client disconnects during the login
+				time.Sleep(2 * time.Second)
 			})
 			_, _ = m.Backend.HandleRequest(ctx, &logical.Request{Operation: logical.UpdateOperation, Path: "check/gl", Storage: m.Storage})
 		}
@@ -199,22 +192,20 @@ func TestLoginCompletesAfterClientDisconnects(t *testing.T) {
 }
 
 func TestNoLoginAfterIntegrationIsDeleted(t *testing.T) {
-	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.Storage) {
 		waited := make(chan struct{})
-		pod.Set(func(p *mounttest.FakePod) {
-			p.During = func() {
-				go func() { // waits for its turn behind the login that is under way
-					defer close(waited)
-					m.Refused(404, logical.UpdateOperation, "check/gl", nil)
-				}()
-				time.Sleep(time.Second)
-				m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-			}
+		m.Client.BeforeNext(mounttest.CallLogin, func() {
+			go func() { // waits for its turn behind the login that is under way
+				defer close(waited)
+				m.Refused(404, logical.UpdateOperation, "check/gl", nil)
+			}()
+			time.Sleep(time.Second)
+			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 		})
 		m.Refused(404, logical.UpdateOperation, "check/gl", nil)
 		<-waited
-		if pod.Count() != 1 {
-			t.Errorf("after its end the password was sent %d times", pod.Count()-1)
+		if m.Logins() != 1 {
+			t.Errorf("after its end the password was sent %d times", m.Logins()-1)
 		}
 	})
 }

@@ -14,7 +14,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // The newest events are stored in the record, and the older ones in the history.
@@ -77,10 +76,9 @@ func TestStateChangeByTimeWritesRecordOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
-		m := mounttest.NewFakePodMount(t, storage, &mounttest.FakePod{Login: oracle.LoginAccepted})
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "200d"})
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(time.Now())}))
+		m.Write(map[string]any{"password_set_time": mounttest.FormatTime(time.Now())})
 		synctest.Wait()
 		log.take()
 		time.Sleep(77 * 24 * time.Hour)

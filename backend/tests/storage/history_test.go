@@ -11,7 +11,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func TestHistoryRecordsEachChange(t *testing.T) {
@@ -151,11 +150,9 @@ func TestHistoryRecordsChangesByPolicyAndConfig(t *testing.T) {
 func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		began := time.Now()
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{
+		m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{
 			"password_set_time": began.Add(-70 * 24 * time.Hour).Format(time.RFC3339),
 			"paused_until":      began.Add(48 * time.Hour).Format(time.RFC3339), "pause_reason": "month end",
 		}))
@@ -190,15 +187,13 @@ func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 func TestHistoryCatchesUpAfterDowntime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, storage, pod)
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		began := time.Now()
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(began)}))
+		m.Write(map[string]any{"password_set_time": mounttest.FormatTime(began)})
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(95 * 24 * time.Hour)
-		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
-		m = mounttest.NewFakePodMount(t, storage, pod)
-		defer m.Backend.Cleanup(t.Context())
+		m.ChangePassword("Second-Horse-9")
+		m.Restart()
 		time.Sleep(time.Second)
 		events := m.ConsistentEvents("a season later")
 		for i, want := range []map[string]any{

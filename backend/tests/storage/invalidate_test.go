@@ -25,8 +25,7 @@ func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 	}
 	m.Ok(logical.UpdateOperation, "directories/d", directory)
 	log := &opLog{}
-	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: mounttest.NewStorage(m.Storage, log.record)}
-	standby.Restart()
+	standby := m.OtherProcess(mounttest.NewStorage(m.Storage, log.record))
 	revision := standby.Read("report")["revision"]
 	log.take()
 	for _, step := range []struct {
@@ -109,8 +108,7 @@ func TestInvalidationReloadsLedger(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})
 	log := &opLog{}
-	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: mounttest.NewStorage(m.Storage, log.record)}
-	standby.Restart()
+	standby := m.OtherProcess(mounttest.NewStorage(m.Storage, log.record))
 	standby.Read("status/gl")
 	before := m.Stored()
 	m.Ok(logical.UpdateOperation, "check/gl", nil)

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // applyLate is a mounttest.Hook that fails an operation and applies it three seconds later, after its caller has given up.
@@ -36,9 +36,7 @@ func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				disk := mounttest.NewStorage(nil, nil)
-				pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-				m := mounttest.NewFakePodMount(t, disk, pod)
-				defer m.Backend.Cleanup(t.Context())
+				m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 				synctest.Wait() // the engine has loaded the empty mount
 				disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 					disk.SetHook(nil)
@@ -48,11 +46,11 @@ func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 					}
 					return c.put(op)
 				}))
-				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
+				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false})); err == nil {
 					t.Fatal("the write did not fail")
 				}
 				time.Sleep(3 * time.Hour)
-				if n := pod.Count(); n < 2 || n > 4 {
+				if n := m.Logins(); n < 2 || n > 4 {
 					t.Errorf("in three hours it was checked %d times", n)
 				}
 				if status := m.Read("status/gl"); status["state"] != "ok" {
@@ -68,11 +66,10 @@ func TestFailedWriteIsReadBackOnlyOnceMore(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
-		m := mounttest.NewFakePodMount(t, storage, &mounttest.FakePod{Login: oracle.LoginAccepted})
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
 		synctest.Wait()
 		storage.SetHook(mounttest.FailPuts("integration/"))
-		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
+		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false})); err == nil {
 			t.Fatal("the write did not fail")
 		}
 		log.take()
@@ -88,8 +85,7 @@ func TestLaterFailuresDoNotDelayReadBack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
-		m := mounttest.NewFakePodMount(t, disk, &mounttest.FakePod{Login: oracle.LoginAccepted})
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
 		synctest.Wait()
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 			if op.Key == "integration/gl" {
@@ -102,7 +98,7 @@ func TestLaterFailuresDoNotDelayReadBack(t *testing.T) {
 			if i > 0 {
 				name = fmt.Sprint("other-", i)
 			}
-			fields := mounttest.FakePodFields(map[string]any{"verify_connection": false, "username": "API_" + name})
+			fields := m.Fields(map[string]any{"verify_connection": false, "username": "API_" + name})
 			if _, err := m.Do(logical.UpdateOperation, "integrations/"+name, fields); err == nil {
 				t.Fatal("the write did not fail")
 			}
@@ -119,15 +115,14 @@ func TestUserReplacedByLateWriteIsFreed(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
-		m := mounttest.NewFakePodMount(t, disk, &mounttest.FakePod{Login: oracle.LoginAccepted})
-		defer m.Backend.Cleanup(t.Context())
-		unverified := mounttest.FakePodFields(map[string]any{"verify_connection": false})
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
+		unverified := m.Fields(map[string]any{"verify_connection": false})
 		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 			disk.SetHook(nil)
 			return applyLate(op)
 		}))
-		other := mounttest.FakePodFields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
+		other := m.Fields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", other); err == nil {
 			t.Fatal("the write did not fail")
 		}

@@ -11,7 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // changeLedger changes the mount's only login ledger in storage, as another process would.
@@ -43,17 +43,15 @@ func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 	for _, takes := range []time.Duration{0, 100 * time.Millisecond, 10 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			disk := mounttest.NewStorage(nil, nil)
-			pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-			m := mounttest.NewFakePodMount(t, disk, pod)
-			defer m.Backend.Cleanup(t.Context())
-			m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false}))
-			pod.During = func() {
+			m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
+			m.Write(map[string]any{"verify_connection": false})
+			m.Client.BeforeNext(mounttest.CallLogin, func() {
 				time.Sleep(takes)
 				changeLedger(m, func(l account.Ledger) account.Ledger {
 					l.Charges = append(slices.Clone(l.Charges), later)
 					return l
 				})
-			}
+			})
 			m.Ok(logical.UpdateOperation, "check/gl", nil)
 			if status := m.Read("status/gl"); status["refused_logins"] != 1 {
 				t.Errorf("after a login of %v what another process stored is gone: %v", takes, status)
@@ -67,16 +65,15 @@ func TestLedgerIsReadBackAfterFailedWrite(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
-		pod := &mounttest.FakePod{Login: oracle.LoginRefused}
-		m := mounttest.NewFakePodMount(t, disk, pod)
-		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false}))
-		pod.During = func() {
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, disk)
+		m.Write(map[string]any{"verify_connection": false})
+		m.ChangePassword("Second-Horse-9")
+		m.Client.BeforeNext(mounttest.CallLogin, func() {
 			disk.SetHook(mounttest.On(mounttest.Put, "", func(op *mounttest.Op) error {
 				disk.SetHook(nil)
 				return mounttest.ApplyAndFail(op)
 			}))
-		}
+		})
 		_, _ = m.Do(logical.UpdateOperation, "check/gl", nil)
 		if status := m.Read("status/gl"); status["refused_logins"] != 1 {
 			t.Errorf("the refused login is not known: %v", status)

@@ -15,8 +15,7 @@ func TestWriteDuringLoadIsSeen(t *testing.T) {
 	m := mounttest.NewMount(t)
 	disk := m.WrapStorage(nil)
 	m.Write(map[string]any{"verify_connection": false})
-	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
-	other.Restart()
+	other := m.OtherProcess(disk)
 	other.Ok(logical.ListOperation, "integrations", nil)
 
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
@@ -58,8 +57,7 @@ func TestLoadDoesNotRestoreDeletedIntegration(t *testing.T) {
 			disk := m.WrapStorage(nil)
 			writer := m
 			if !known {
-				writer = &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
-				writer.Restart()
+				writer = m.OtherProcess(disk)
 			}
 			writer.Write(map[string]any{"verify_connection": false})
 

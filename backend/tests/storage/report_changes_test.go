@@ -19,8 +19,7 @@ func TestReportCountsFollowInvalidation(t *testing.T) {
 		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(map[string]any{"username": name, "verify_connection": false}))
 	}
 	m.Report(nil)
-	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
-	other.Restart()
+	other := m.OtherProcess(m.Storage)
 	other.Ok(logical.DeleteOperation, "integrations/a", nil)
 	other.Ok(logical.UpdateOperation, "integrations/b",
 		map[string]any{"paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "a test"})

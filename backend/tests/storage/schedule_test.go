@@ -1,7 +1,6 @@
 package storage_test
 
 import (
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -10,31 +9,28 @@ import (
 	"go.uber.org/goleak"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 func TestSweepFollowsCheckSchedule(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Write()
 		time.Sleep(24 * time.Hour)
-		if n := pod.Count(); n < 25 || n > 27 {
+		if n := m.Logins(); n < 25 || n > 27 {
 			t.Errorf("in a day of hourly checks, each up to a tenth early, it logged in %d times", n)
 		}
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_schedule": "30 2 * * *"})
-		pod.Set(func(p *mounttest.FakePod) { p.Logins = nil })
+		m.Sim.Pod().ResetLogs()
 		time.Sleep(10 * 24 * time.Hour)
-		var logins []time.Time
-		pod.Set(func(p *mounttest.FakePod) { logins = slices.Clone(p.Logins) })
-		for _, at := range logins {
+		for _, login := range m.Sim.Pod().Logins(mounttest.User) {
+			at := login.Time
 			if minute := at.UTC().Hour()*60 + at.UTC().Minute(); minute < 150 || minute >= 165 {
 				t.Errorf("with a cron at 02:30 it logged in at %v", at.UTC())
 			}
 		}
-		if n := pod.Count(); n != 10 {
+		if n := m.Logins(); n != 10 {
 			t.Errorf("in ten days it logged in %d times", n)
 		}
 	})
@@ -43,19 +39,17 @@ func TestSweepFollowsCheckSchedule(t *testing.T) {
 func TestMissedChecksRunOnceAfterRestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, storage, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Write()
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(50 * time.Hour)
-		if pod.Count() != 1 {
-			t.Fatalf("with the engine down it logged in %d times", pod.Count())
+		if m.Logins() != 1 {
+			t.Fatalf("with the engine down it logged in %d times", m.Logins())
 		}
-		m = mounttest.NewFakePodMount(t, storage, pod)
-		defer m.Backend.Cleanup(t.Context())
+		m.Restart()
 		time.Sleep(time.Second)
-		if pod.Count() != 2 {
-			t.Errorf("a second after the start it had logged in %d times, want one to catch up", pod.Count()-1)
+		if m.Logins() != 2 {
+			t.Errorf("a second after the start it had logged in %d times, want one to catch up", m.Logins()-1)
 		}
 	})
 }
@@ -63,12 +57,9 @@ func TestMissedChecksRunOnceAfterRestart(t *testing.T) {
 func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		defer m.Backend.Cleanup(t.Context())
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
-		m.Ok(logical.UpdateOperation, "integrations/gl",
-			mounttest.FakePodFields(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)}))
+		m.Write(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)})
 		revision := m.Read("report")["revision"]
 		if changed := m.ReadSince(revision); len(changed["integrations"].([]any)) != 0 || changed["full"] != false {
 			t.Errorf("at once, changed: %v", changed["integrations"])
@@ -79,8 +70,8 @@ func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 		if len(rows) != 1 || rows[0].(map[string]any)["state"] != "expiring" || changed["counts"].(map[string]any)["expiring"] != 1 {
 			t.Errorf("a day later, changed: %v", changed)
 		}
-		if pod.Count() != 1 {
-			t.Errorf("with the automated sweep off it logged in %d times", pod.Count())
+		if m.Logins() != 1 {
+			t.Errorf("with the automated sweep off it logged in %d times", m.Logins())
 		}
 	})
 }
@@ -88,10 +79,9 @@ func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
-		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
-		pod.Set(func(p *mounttest.FakePod) { p.Hangs = true })
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		m.Write()
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultHang, AfterLogin: true}))
 		time.Sleep(time.Hour) // a check is under way and hangs
 		began := time.Now()
 		m.Backend.Cleanup(t.Context())
@@ -101,8 +91,8 @@ func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 		}
 		m.Backend.Cleanup(t.Context()) // a second time does no harm
 		time.Sleep(48 * time.Hour)
-		if pod.Count() != 2 {
-			t.Errorf("after its end the engine logged in %d times", pod.Count()-2)
+		if m.Logins() != 2 {
+			t.Errorf("after its end the engine logged in %d times", m.Logins()-2)
 		}
 	})
 }

@@ -92,12 +92,7 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 			Name: name, Password: live, PasswordSet: dates[name], IdentityAdmin: name == mounttest.AdminUser || name == "API_SELF",
 		})
 	}
-	sim, err := oraclesim.Start(oraclesim.Config{
-		Domain: true, Users: users,
-		Clients: []oraclesim.Client{{ID: mounttest.ClientID, Secret: mounttest.ClientKey}},
-	})
-	mounttest.Must(t, err)
-	t.Cleanup(sim.Close)
+	sim := mounttest.NewTLSPod(t, users...)
 
 	ca, err := json.Marshal(strings.TrimSpace(string(sim.CACertPEM())))
 	mounttest.Must(t, err)

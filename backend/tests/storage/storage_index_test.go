@@ -5,8 +5,8 @@ import (
 	"errors"
 	"net/http"
 	"sync"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -84,11 +84,10 @@ func (s *indexTracker) written() uint64 {
 // withIndexTracker runs body in fake time on the integration gl, which has two accounts and a directory.
 func withIndexTracker(t *testing.T, body func(*mounttest.Mount, *indexTracker)) {
 	t.Helper()
-	pod := mounttest.NewSharedPod(t, "")
 	tracker := &indexTracker{t: t, writing: map[*logical.WALState]int{}, answered: map[*logical.WALState]bool{}}
 	storage := mounttest.NewStorage(nil, mounttest.On(mounttest.Put, "", tracker.put))
-	pod.Run(t, pod.Start, oraclesim.Switches{}, storage, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, storage)
 		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 		m.Write(map[string]any{"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		body(m, tracker)
@@ -112,35 +111,29 @@ func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 		before    func(*mounttest.Mount)
 		operation logical.Operation
 		path      string
-		slow      mounttest.Call // calls of this kind take 20 seconds
-		quick     int64          // except for this many at the start
+		slow      mounttest.CallKind // calls of this kind take 20 seconds
 		timeout   time.Duration
 	}{
-		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
+		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallLookUpByToken, time.Minute},
 		"a look-up": {
 			func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation,
-			"check/gl", mounttest.CallLookUp, 0, time.Minute,
+			"check/gl", mounttest.CallLookUp, time.Minute,
 		},
 		"a request for a token": {func(m *mounttest.Mount) {
 			m.AddSigner(nil)
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 			m.Advance(16 * time.Minute) // the first token has ended
 			mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
-		}, logical.ReadOperation, "token/gl", mounttest.CallToken, 0, time.Second},
+		}, logical.ReadOperation, "token/gl", mounttest.CallToken, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			withIndexTracker(t, func(m *mounttest.Mount, tracker *indexTracker) {
 				c.before(m)
-				var calls atomic.Int64
-				m.Spy.BeforeCall(func(call mounttest.Call) {
-					if call == c.slow && calls.Add(1) > c.quick {
-						time.Sleep(20 * time.Second)
-					}
-				})
+				m.Client.Before(func(*mounttest.Call) { time.Sleep(20 * time.Second) }, c.slow)
 				tracker.request(m, c.operation, c.path, c.timeout)
 				answered := tracker.written()
-				m.Spy.BeforeCall(nil)
+				m.Client.SetHook(nil)
 				m.Advance(time.Minute)
 				if tracker.written() == answered {
 					t.Error("nothing was written after the request was answered: the test proves nothing")

@@ -63,7 +63,7 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 	m, written := openGolden(t, "testdata/storage-6d67d466.json")
 	trustStoredCertificates(m)
 	m.Ok(logical.DeleteOperation, "integrations/retired", nil)
-	second := mounttest.NewMount(t).Sim
+	second := mounttest.NewTLSPod(t, mounttest.Users()...)
 	m.Ok(logical.UpdateOperation, "integrations/second", m.Fields(map[string]any{
 		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
 	}))

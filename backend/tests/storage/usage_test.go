@@ -14,9 +14,8 @@ func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	config, written := m.Config, m.Storage
 	synctest.Test(t, func(t *testing.T) {
-		inside := &mounttest.Mount{T: t, Sim: m.Sim, Storage: written, Config: config}
+		inside := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
 		inside.Restart()
 		usage := func() any {
 			return inside.Ok(logical.ReadOperation, "status/gl", nil).Data["usage"].(map[string]any)["reads_24h"]

@@ -14,28 +14,35 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // limitedDomain issues 40 tokens in any second and 1,000 in any minute, without the cost of signatures.
 type limitedDomain struct {
-	mounttest.FakePod
 	mu        sync.Mutex
 	issued    []time.Time
 	throttled int
 }
 
-func (d *limitedDomain) UserToken(_ context.Context, r oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+// answer is a mounttest.CallHook that answers requests for tokens, and drops all other calls.
+func (d *limitedDomain) answer(call *mounttest.Call) {
+	if !call.Is(mounttest.CallToken) {
+		return
+	}
 	time.Sleep(100 * time.Millisecond)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if n := len(d.issued); n >= 40 && time.Since(d.issued[n-40]) <= time.Second || n >= 1000 && time.Since(d.issued[n-1000]) <= time.Minute {
+	if n := len(d.issued); (n >= 40 && time.Since(d.issued[n-40]) <= time.Second) || (n >= 1000 && time.Since(d.issued[n-1000]) <= time.Minute) {
 		d.throttled++
-		return oracle.UserToken{}, oracle.NotRefused, oracle.Answer{Outcome: oracle.Throttled, HTTPStatus: 429}
+		call.Answer = oracle.Answer{Outcome: oracle.Throttled, HTTPStatus: 429}
+		return
 	}
 	d.issued = append(d.issued, time.Now())
-	return oracle.UserToken{Token: secret.New(r.Username), Expires: time.Now().Add(r.Life), Life: r.Life}, oracle.NotRefused, oracle.Answer{Outcome: oracle.OK}
+	const life = 15 * time.Minute
+	call.Token = oracle.UserToken{Token: secret.New(call.Username), Expires: time.Now().Add(life), Life: life}
+	call.Answer = oracle.Answer{Outcome: oracle.OK}
 }
 
 // readAsAdvised reads a token within a deadline, and after each error waits as long as it says. It returns the number of reads.
@@ -67,20 +74,17 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 	}{{100, 1, 5 * time.Second}, {100, 2, time.Second}, {600, 1, time.Minute}, {1000, 2, time.Minute}} {
 		synctest.Test(t, func(t *testing.T) {
 			domain := &limitedDomain{}
-			m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, domain)
-			defer m.Backend.Cleanup(t.Context())
+			m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+			m.Client.SetHook(domain.answer)
 			m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
 			signers := []string{"even", "odd"} // both share the domain's rate limit
 			for _, name := range signers {
-				m.Ok(logical.UpdateOperation, "signers/"+name, map[string]any{
-					"url": "https://idcs.identity.oraclecloud.com", "client_id": name, "scope": "scope",
-					"allowed_usernames": "API_0,API_*", "allowed_server_hosts": "pod.oraclecloud.com",
-				})
+				m.Ok(logical.UpdateOperation, "signers/"+name, m.SignerFields(map[string]any{"client_id": name, "allowed_usernames": "API_0,API_*"}))
 				m.Ok(logical.UpdateOperation, "signers/"+name+"/check", nil)
 			}
 			for n := range tt.readers {
 				m.Ok(logical.UpdateOperation, fmt.Sprint("integrations/i", n), map[string]any{
-					"server_url": "https://pod.oraclecloud.com", "username": fmt.Sprint("API_", n), "signer": signers[n%2], "verify_connection": false,
+					"server_url": m.Sim.URL(), "username": fmt.Sprint("API_", n), "signer": signers[n%2], "verify_connection": false,
 				})
 			}
 			since := m.Read("signers/odd")["state_since"]

@@ -49,7 +49,7 @@ func request(operation logical.Operation, path string, data map[string]any) func
 	return func(m *mounttest.Mount) { _, _ = m.Do(operation, path, data) }
 }
 
-func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
+func scenarios(t *testing.T) []scenario {
 	t.Helper()
 	create := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
@@ -78,7 +78,7 @@ func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
 	byHand := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
 		answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil)
-		if err == nil && !answer.IsError() && !trusts(m.SharedPod.Pod, answer.Data["alias"].(string)) {
+		if err == nil && !answer.IsError() && !trusts(m.Sim.Pod(), answer.Data["alias"].(string)) {
 			m.TrustSigner("fin")
 		}
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/check", nil)
@@ -86,16 +86,16 @@ func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
 	give := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 	return []scenario{
-		{"making a signer", newSnapshot(t, s, func(*mounttest.Mount) {}), true, create, create},
-		{"renewing by a directory", newSnapshot(t, s, withGL(withDirectory)), true, rotate, nil},
-		{"destroying a retired key", newSnapshot(t, s, func(m *mounttest.Mount) {
+		{"making a signer", newSnapshot(t, func(*mounttest.Mount) {}), true, create, create},
+		{"renewing by a directory", newSnapshot(t, withGL(withDirectory)), true, rotate, nil},
+		{"destroying a retired key", newSnapshot(t, func(m *mounttest.Mount) {
 			withGL(withDirectory)(m)
 			rotate(m)
 			m.Advance(50 * time.Minute)
 		}), true, func(m *mounttest.Mount) { m.Advance(20 * time.Minute) }, nil},
-		{"renewing by a person", newSnapshot(t, s, withGL(nil)), false, byHand, nil},
-		{"giving gl a signer", newSnapshot(t, s, signer(withDirectory)), true, give, give},
-		{"removing the password", newSnapshot(t, s, withGL(withDirectory)), true, remove, remove},
+		{"renewing by a person", newSnapshot(t, withGL(nil)), false, byHand, nil},
+		{"giving gl a signer", newSnapshot(t, signer(withDirectory)), true, give, give},
+		{"removing the password", newSnapshot(t, withGL(withDirectory)), true, remove, remove},
 	}
 }
 
@@ -106,12 +106,11 @@ func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
 // key, only that key's certificate in the domain, and nobody locked.
 func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	t.Parallel()
-	s := mounttest.NewSharedPod(t, "tokens")
 	stride := 1
 	if testing.Short() {
 		stride = 2
 	}
-	for _, sc := range scenarios(t, s) {
+	for _, sc := range scenarios(t) {
 		points := 0
 		for _, what := range faults() {
 			for n := 1; ; n += stride {
@@ -141,7 +140,7 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 		base := disk.Inner
 		had := false
 		holds := func(string) {
-			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.SharedPod.Pod, k.Alias) })
+			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.Sim.Pod(), k.Alias) })
 			if had && !has && failure == "" {
 				failure = "a key that the domain trusts was forgotten"
 			}
@@ -152,12 +151,12 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 		if what.disk != "" {
 			disk.Arm(what.disk, n)
 		} else {
-			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{
 				Kind: what.network, Domain: !what.pod, Skip: n - 1, Count: 1,
 				Status: map[bool]int{true: 503}[what.network == oraclesim.FaultStatus],
 			}))
-			m.Spy.AfterCall(func(mounttest.Call) {
-				if what.dies && len(m.SharedPod.Pod.Faults()) == 0 {
+			m.Client.After(func(*mounttest.Call) {
+				if what.dies && len(m.Sim.Pod().Faults()) == 0 {
 					disk.Kill()
 				}
 			})
@@ -166,9 +165,9 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 		m.Advance(0) // wait for the engine's background work too
 		reached = disk.Disarm()
 		if what.disk == "" {
-			reached = len(m.SharedPod.Pod.Faults()) == 0
-			m.Spy.AfterCall(nil)
-			m.SharedPod.Pod.ClearFaults()
+			reached = len(m.Sim.Pod().Faults()) == 0
+			m.Client.SetHook(nil)
+			m.Sim.Pod().ClearFaults()
 		}
 		if disk.IsDead() {
 			m.Stop()
@@ -187,7 +186,7 @@ func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure s
 func (sc scenario) awaitRecovery(m *mounttest.Mount) (why string) {
 	for _, d := range []time.Duration{time.Minute, 10 * time.Minute, time.Hour, 2 * time.Hour, 9 * time.Hour, day, day} {
 		m.Advance(d)
-		if state, err := m.SharedPod.Pod.State(mounttest.User); err != nil || state.Locks > 0 {
+		if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks > 0 {
 			return fmt.Sprintf("the user was locked %d times (%v)", state.Locks, err)
 		}
 		why = findProblem(m, sc.directory)

@@ -33,8 +33,8 @@ func TestSignerDeletionSurvivesCrash(t *testing.T) {
 		m.Storage = disk
 		m.Restart()
 		addUnusedSigner(m, true)
-		m.Spy.AfterCall(func(what mounttest.Call) {
-			if what == mounttest.CallRemove && trustedAliases(m) == "" {
+		m.Client.After(func(call *mounttest.Call) {
+			if call.Is(mounttest.CallRemove) && trustedAliases(m) == "" {
 				disk.Kill()
 			}
 		})

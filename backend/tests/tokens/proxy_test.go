@@ -16,7 +16,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // A fixedVault answers each path with the given data, and has nothing at other paths.
@@ -29,7 +28,9 @@ func (v fixedVault) ReadWithContext(_ context.Context, path string) (*api.Secret
 // These are the services that docs/proxy.md lists as tested against the simulator.
 func TestProxyReachesServicesWithAPasswordAndWithAToken(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m := mounttest.NewTLSMount(t)
+	m.Write()
+	m.AddSigner(nil)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(m.Sim.CACertPEM())

@@ -34,9 +34,9 @@ type event struct {
 
 // events returns all events by name.
 func events() map[string]func(*history) {
-	pod := func(h *history) *oraclesim.Pod { return h.m.SharedPod.Pod }
+	pod := func(h *history) *oraclesim.Pod { return h.m.Sim.Pod() }
 	domain := func(down bool) func(*history) {
-		return func(h *history) { h.m.SharedPod.Outside(func() { _ = pod(h).SetDomainDown(down) }) }
+		return func(h *history) { _ = pod(h).SetDomainDown(down) }
 	}
 	asks := func(operation logical.Operation, path string, data map[string]any) func(*history) {
 		return func(h *history) { _, _ = h.m.Do(operation, path, data) }
@@ -78,7 +78,7 @@ func events() map[string]func(*history) {
 
 // distrustAll removes every certificate from the domain.
 func distrustAll(h *history) {
-	pod := h.m.SharedPod.Pod
+	pod := h.m.Sim.Pod()
 	for _, c := range pod.Domain.Certificates() {
 		for _, id := range c.Applications {
 			_ = pod.Domain.UnassignCertificate(id, c.Alias)
@@ -96,7 +96,7 @@ func (h *history) advance(d time.Duration) {
 		h.m.Restart()
 		h.m.Advance(time.Minute)
 	}
-	if state, err := h.m.SharedPod.Pod.State(mounttest.User); h.failure == "" && (err != nil || state.Locks > h.locks) {
+	if state, err := h.m.Sim.Pod().State(mounttest.User); h.failure == "" && (err != nil || state.Locks > h.locks) {
 		h.failure = fmt.Sprintf("the user was locked %d times, by people %d times (%v)", state.Locks, h.locks, err)
 	}
 }
@@ -115,7 +115,7 @@ func (h *history) compareRefusal() {
 
 // repair ends all faults outside the engine, and lets an operator follow the advice in the status once.
 func (h *history) repair() {
-	pod, all := h.m.SharedPod.Pod, events()
+	pod, all := h.m.Sim.Pod(), events()
 	for _, what := range []string{"the domain is up", "the application is on", "the user is enabled", "the user is unlocked"} {
 		all[what](h)
 	}
@@ -141,8 +141,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 		}
 	}
 	t.Parallel() // only after the flags are set, because parallel tests read them
-	s := mounttest.NewSharedPod(t, "tokens in any order")
-	begin := newSnapshot(t, s, func(m *mounttest.Mount) {
+	begin := newSnapshot(t, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 		m.Advance(2 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})

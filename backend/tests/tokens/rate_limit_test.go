@@ -63,8 +63,8 @@ func TestReadGivesUpOnSilentDomain(t *testing.T) {
 				if throttled {
 					failTokens(m, 429, 1, tt.throttled)
 				}
-				m.Spy.BeforeCall(func(call mounttest.Call) {
-					if call == mounttest.CallToken && !throttled {
+				m.Client.Before(func(call *mounttest.Call) {
+					if call.Is(mounttest.CallToken) && !throttled {
 						time.Sleep(tt.delay)
 					}
 					throttled = false

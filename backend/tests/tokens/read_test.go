@@ -18,9 +18,9 @@ import (
 
 // countTokenRequests returns a function that returns the number of token requests since its previous call.
 func countTokenRequests(m *mounttest.Mount) func() int {
-	before := m.Spy.Count(mounttest.CallToken)
+	before := m.Client.Count(mounttest.CallToken)
 	return func() int {
-		n := m.Spy.Count(mounttest.CallToken) - before
+		n := m.Client.Count(mounttest.CallToken) - before
 		before += n
 		return n
 	}
@@ -45,7 +45,7 @@ func TestOneRequestForAllReaders(t *testing.T) {
 		addSigner(m, nil)
 		m.Advance(16 * time.Minute) // the first token has expired
 		made := countTokenRequests(m)
-		m.Spy.BeforeCall(func(mounttest.Call) { time.Sleep(2 * time.Second) })
+		m.Client.Before(func(*mounttest.Call) { time.Sleep(2 * time.Second) })
 		hasty, hangUp := context.WithTimeout(m.T.Context(), time.Second)
 		defer hangUp()
 		var readers sync.WaitGroup
@@ -79,10 +79,13 @@ func TestCachedTokenIsServedDuringDomainOutage(t *testing.T) {
 	t.Parallel()
 	for name, trouble := range map[string]func(m *mounttest.Mount, on bool){
 		"down": func(m *mounttest.Mount, on bool) {
-			m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(on)) })
+			mounttest.Must(t, m.Sim.Pod().SetDomainDown(on))
 		},
 		"hangs": func(m *mounttest.Mount, on bool) {
-			m.Spy.Hang(map[bool]mounttest.Call{true: mounttest.CallToken}[on])
+			m.Client.SetHook(nil)
+			if on {
+				m.Client.Hang(mounttest.CallToken)
+			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -196,9 +196,9 @@ func TestDeletingSignerRemovesCertificates(t *testing.T) {
 		}},
 		"without a directory": {alone: true, left: true},
 		"the domain is down": {left: true, before: func(m *mounttest.Mount) {
-			m.SharedPod.Outside(func() { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) })
+			mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true))
 		}},
-		"the domain hangs": {left: true, before: func(m *mounttest.Mount) { m.Spy.Hang(mounttest.CallRemove) }},
+		"the domain hangs": {left: true, before: func(m *mounttest.Mount) { m.Client.Hang(mounttest.CallRemove) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -231,8 +231,8 @@ func TestLateRefusalOfPromotedKeyIsIgnored(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{ConsoleReplacesCertificate: true}, func(m *mounttest.Mount) {
 		addSigner(m, nil)
 		m.Advance(time.Minute)
-		m.Spy.AfterCall(func(mounttest.Call) {
-			m.Spy.AfterCall(nil)
+		m.Client.After(func(*mounttest.Call) {
+			m.Client.SetHook(nil)
 			time.Sleep(2 * time.Second)
 		})
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)

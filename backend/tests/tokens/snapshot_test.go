@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -20,7 +21,6 @@ import (
 
 // A snapshot is the state of a mount, and the keys that its domain trusts, at one instant. Many trials can start from it.
 type snapshot struct {
-	shared  *mounttest.SharedPod
 	at      time.Time
 	entries map[string]string
 	trusted []storedKey
@@ -28,20 +28,21 @@ type snapshot struct {
 
 // newSnapshot creates a mount with a directory for the domain and the application, runs before on it, and returns the resulting
 // state.
-func newSnapshot(t *testing.T, s *mounttest.SharedPod, before func(*mounttest.Mount)) *snapshot {
+func newSnapshot(t *testing.T, before func(*mounttest.Mount)) *snapshot {
 	t.Helper()
-	made := &snapshot{shared: s}
-	made.resetDomain(t)
-	s.Run(t, s.Start, oraclesim.Switches{}, &logical.InmemStorage{}, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
+	made := &snapshot{}
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{})
+		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "6h"})
 		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 		m.Write()
 		before(m)
 		m.Stop()
-		made.at, made.entries = time.Now().Add(time.Second), m.Stored()
+		made.at = time.Now().Add(time.Second)
+		made.entries = m.Stored()
 		for _, k := range keysOf(m.Storage) {
-			if trusts(s.Pod, k.Alias) {
+			if trusts(m.Sim.Pod(), k.Alias) {
 				made.trusted = append(made.trusted, k)
 			}
 		}
@@ -49,40 +50,24 @@ func newSnapshot(t *testing.T, s *mounttest.SharedPod, before func(*mounttest.Mo
 	return made
 }
 
-// resetDomain removes every certificate from the domain, and creates the application anew.
-func (s *snapshot) resetDomain(t *testing.T) {
-	t.Helper()
-	for _, c := range s.shared.Pod.Domain.Certificates() {
-		for _, id := range c.Applications {
-			mounttest.Must(t, s.shared.Pod.Domain.UnassignCertificate(id, c.Alias))
-		}
-		if c.Partner {
-			mounttest.Must(t, s.shared.Pod.Domain.RemoveCertificate(c.Alias))
-		}
-	}
-	_ = s.shared.Pod.Domain.RemoveApplication(mounttest.Application) // it may not exist
-	mounttest.Must(t, s.shared.Pod.Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-}
-
-// play restores the snapshot into a new storage, and runs act as one trial.
+// play restores the snapshot into a new storage and a new pod, and runs act as one trial.
 func (s *snapshot) play(t *testing.T, act func(*mounttest.Mount)) {
 	t.Helper()
-	base := &logical.InmemStorage{}
-	for key, value := range s.entries {
-		mounttest.Must(t, base.Put(t.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
-	}
-	s.shared.Clock.Store(s.at.UnixNano())
-	s.shared.Pod.ClearFaults()
-	s.shared.Pod.Domain.RevokeTokens()
-	s.resetDomain(t)
-	for _, k := range s.trusted {
-		der, err := base64.StdEncoding.DecodeString(k.Certificate)
-		mounttest.Must(t, err)
-		mounttest.Must(t, s.shared.Pod.Domain.ImportCertificate(k.Alias, der))
-		mounttest.Must(t, s.shared.Pod.Domain.AssignCertificate(mounttest.Application, k.Alias, der))
-	}
-	s.shared.Pod.ResetLogs()
-	s.shared.Run(t, s.at, oraclesim.Switches{}, mounttest.NewProcessStorage(base, nil), act)
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(s.at))
+		sim := mounttest.NewPod(t, oraclesim.Switches{}, mounttest.Users()...)
+		domain := sim.Pod().Domain
+		mounttest.Must(t, domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
+		for _, k := range s.trusted {
+			der, err := base64.StdEncoding.DecodeString(k.Certificate)
+			mounttest.Must(t, err)
+			mounttest.Must(t, domain.ImportCertificate(k.Alias, der))
+			mounttest.Must(t, domain.AssignCertificate(mounttest.Application, k.Alias, der))
+		}
+		m := &mounttest.Mount{T: t, Sim: sim, Storage: mounttest.NewProcessStorage(mounttest.NewStorageWith(t, s.entries), nil), FakeTime: true}
+		m.Restart()
+		act(m)
+	})
 }
 
 // trusts reports whether the domain has the certificate both as a trusted partner certificate and in the application.
@@ -104,7 +89,7 @@ func findProblem(m *mounttest.Mount, directory bool) string {
 		return fmt.Sprintf("the signer is %v: %v", signer["state"], signer["message"])
 	}
 	if directory {
-		aliases, known := []string{}, m.SharedPod.Pod.Domain.Certificates()
+		aliases, known := []string{}, m.Sim.Pod().Domain.Certificates()
 		for _, c := range known {
 			aliases = append(aliases, c.Alias)
 		}

@@ -11,8 +11,10 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"syscall"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/memnet"
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 )
 
@@ -35,12 +37,29 @@ type Port struct {
 	address  string             // unchanged while the port is down
 	reserved *ports.Reservation // reserves the port number while the port is down; nil if the caller chose the address
 	closed   bool
-	open     *Service // nil while the port is down
+	open     *Service         // nil while the port is down
+	memory   *memnet.Listener // the latest listener of a port in memory; nil for a socket
 }
 
 // NewPort returns a port that is initially down. An empty address selects a free port on 127.0.0.1.
 func NewPort(name, address string, id Identity, drops func() bool, handler func(closing <-chan struct{}) http.Handler) *Port {
 	return &Port{name: name, address: address, identity: id, drops: drops, handler: handler}
+}
+
+// OpenInMemory opens a new port without a socket and without TLS. Only Dial reaches it.
+func (p *Port) OpenInMemory() {
+	p.memory = memnet.Listen()
+	p.open = Serve(p.memory, p.handler)
+}
+
+// Dial connects to a port in memory. It fails if the port is down or drops the connection.
+func (p *Port) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.open == nil || p.drops() {
+		return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
+	}
+	return p.memory.DialBuffered(ctx, network, address)
 }
 
 // HostPort returns "localhost:PORT".
@@ -64,6 +83,8 @@ func (p *Port) SetDown(down bool) error {
 	case down && p.open != nil:
 		p.open.Close()
 		p.open = nil
+	case !down && p.open == nil && p.memory != nil:
+		p.OpenInMemory()
 	case !down && p.open == nil:
 		return p.listen()
 	}

@@ -2,9 +2,12 @@
 package pod
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
+	"syscall"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/domain"
@@ -61,6 +64,25 @@ func (p *Pod) Open(address string) error {
 func (p *Pod) OpenDomain(address string) error {
 	p.domain = p.newPort("domain", address, p.handler(true))
 	return p.domain.SetDown(false)
+}
+
+// OpenInMemory serves the pod and its identity domain without sockets and without TLS. Only Dial reaches them.
+func (p *Pod) OpenInMemory() {
+	p.port = p.newPort("pod", "localhost:7443", p.handler(false))
+	p.port.OpenInMemory()
+	p.domain = p.newPort("domain", "localhost:7445", p.handler(true))
+	p.domain.OpenInMemory()
+}
+
+// Dial connects to a pod in memory, or to its domain, by the port in address. Every host name leads to them.
+func (p *Pod) Dial(ctx context.Context, network, address string) (net.Conn, error) {
+	_, number, _ := net.SplitHostPort(address)
+	for _, port := range []*listen.Port{p.port, p.domain} {
+		if port.HostPort() == net.JoinHostPort("localhost", number) {
+			return port.Dial(ctx, network, address)
+		}
+	}
+	return nil, &net.OpError{Op: "dial", Net: network, Err: syscall.ECONNREFUSED}
 }
 
 // Handler returns an HTTP handler for the pod, or for its identity domain if ofDomain is true. Closing the channel aborts any request
