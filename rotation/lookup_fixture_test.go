@@ -1,0 +1,41 @@
+package rotation_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+const otherPassword = "Production-Horse-9"
+
+// withDirectory gives the integration gl a directory of the given type, and checks it.
+func withDirectory(m *mounttest.Mount, kind string) {
+	m.T.Helper()
+	m.Ok(write, "directories/idm", m.DirectoryKinds()[kind])
+	m.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "idm"})
+	m.Check()
+}
+
+func setSwitches(m *mounttest.Mount, s oraclesim.Switches) {
+	m.T.Helper()
+	mounttest.Must(m.T, m.Sim.Pod().SetSwitches(s))
+}
+
+func wantStatus(m *mounttest.Mount, when string, want fields) fields {
+	m.T.Helper()
+	status := m.Read("status/gl")
+	mounttest.AssertFields(m.T, when, status, want)
+	return status
+}
+
+func wantText(t *testing.T, status fields, field, part string) {
+	t.Helper()
+	if text := fmt.Sprint(status[field]); !strings.Contains(text, part) {
+		t.Errorf("%s = %q, want it to contain %q", field, text, part)
+	}
+}

@@ -1,0 +1,26 @@
+//go:build sim
+
+package rotation_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{PolicyWithoutExpiry: true}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Ok(write, "policies/default", fields{"check_period": "30d"})
+		m.Advance(85 * day)
+		wantText(t, wantStatus(m, "after 85 days", fields{"reason": "password_expiring"}), "message", "sets no expiry")
+		m.Advance(115 * day)
+		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
+		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
+		m.Advance(time.Minute)
+		wantStatus(m, "with a schedule", fields{"state": "ok", "credential_version": 2})
+	})
+}

@@ -1,0 +1,103 @@
+package store_test
+
+import (
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// TestStorageOfReleasesOpens opens the mounts that released commits stored. Each has a single account with a signer and a proxy, a pair
+// whose directory has rotated its own password, a retired password, and a hold.
+func TestStorageOfReleasesOpens(t *testing.T) {
+	t.Parallel()
+	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			openRelease(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func openRelease(t *testing.T, file string) {
+	t.Helper()
+	m, written := openGolden(t, file)
+	trustStoredCertificates(m)
+	write := func(path string) map[string]any { return m.Ok(logical.UpdateOperation, path, nil).Data }
+	wantServed := func(name string, version int) {
+		t.Helper()
+		creds := m.Read("creds/" + name)
+		if !m.Sim.Pod().HasPassword(creds["username"].(string), creds["password"].(string)) || creds["credential_version"] != version {
+			t.Errorf("creds/%s has version %v, want version %d with the password that Oracle accepts", name, creds["credential_version"], version)
+		}
+	}
+	ok := map[string]any{"state": "ok", "severity": "ok"}
+	for name, version := range written.Versions {
+		wantServed(name, version)
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), ok)
+		mounttest.AssertFields(t, name+" is checked", write("check/"+name), ok)
+		mounttest.AssertFields(t, name+" is rotated", write("rotate/"+name), ok)
+		wantServed(name, version+1)
+	}
+	mounttest.AssertFields(t, "the directory is rotated", write("directories/pod/rotate"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "the retired password", write("check/retired"), map[string]any{
+		"state": "ok", "access": "token", "password_invalidated": true,
+	})
+	mounttest.AssertFields(t, "the hold", write("check/held"), map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
+	m.Read("token/gl")
+	m.Read("token/retired")
+	m.Read("connector/gl")
+	for _, user := range m.Sim.Pod().States() {
+		if user.RefusedInARowMax > 0 {
+			t.Errorf("Oracle refused a login of %s", user.Name)
+		}
+	}
+}
+
+// In this mount, only patterns in allowed_server_hosts admit the two addresses of the identity domain's integrations.
+func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
+	t.Parallel()
+	m, written := openGolden(t, "testdata/storage-6d67d466.json")
+	trustStoredCertificates(m)
+	m.Ok(logical.DeleteOperation, "integrations/retired", nil)
+	second := mounttest.NewTLSPod(t, mounttest.Users()...)
+	m.Ok(logical.UpdateOperation, "integrations/second", m.Fields(map[string]any{
+		"server_url": second.URL(), "ca_cert": string(second.CACertPEM()), "directory": "domain",
+	}))
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/second", nil, "allowed_server_hosts")
+	for month := range 2 {
+		m.SkipTime(31 * account.Day)
+		m.Sweep()
+		m.Sweep() // a check may have been due first
+		for _, name := range []string{"gl", "other"} {
+			creds := m.Read("creds/" + name)
+			if !m.Sim.Pod().HasPassword(creds["username"].(string), creds["password"].(string)) ||
+				creds["credential_version"] != written.Versions[name]+month+1 {
+				t.Fatalf("the schedule did not rotate %s in month %d: %v", name, month+1, m.Read("status/"+name))
+			}
+		}
+		m.Backend.Cleanup(t.Context())
+	}
+}
+
+// TestReleasedSettingsAndLockSurviveUpgrade checks what the mount of d24cafb7 stores beyond those of earlier releases.
+func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-d24cafb7.json")
+	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"lookup_period": 17 * 60})
+
+	// Patterns admit both addresses, but only that of gl is stored as the directory's own pod.
+	m.Ok(logical.UpdateOperation, "rotate/gl", map[string]any{"dry_run": true})
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/other", nil, "allowed_server_hosts")
+
+	mounttest.AssertFields(t, "disabled", m.Read("status/disabled"), map[string]any{"disabled": true, "reason": "disabled_in_vault"})
+	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/disabled", nil)
+
+	mounttest.AssertFields(t, "the lock", m.Read("status/locked"), map[string]any{"state": "locked", "reason": "account_locked", "held": true})
+	// The new simulator has no lock, so a check sees an unlock.
+	checked := m.Ok(logical.UpdateOperation, "check/locked", nil).Data
+	mounttest.AssertFields(t, "the unlock", checked, map[string]any{"reason": "unlocked_waiting", "held": true})
+}
