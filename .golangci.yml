@@ -214,7 +214,7 @@ linters:
         linters: [errcheck]
         text: Close
       # These tests use the test's context, because the request's may have ended.
-      - path: ^(backend/tests/settling|e2e/guides)/
+      - path: ^(rotation/settle_.*_test\.go$|e2e/guides/)
         linters: [contextcheck]
       # These start programs and open files whose paths come from the developer who runs them.
       - path: ^(internal/vaultdev|scripts|tools/bench|tools/release)/

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -31,21 +32,23 @@ func TestRotationFollowsDomainPasswordRules(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
-			m.VaultPolicy("oracle", func() (string, error) {
-				return randomString("abcdefghijkmnopqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#@-_", 24), nil
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+				m.VaultPolicy("oracle", func() (string, error) {
+					return randomString("abcdefghijkmnopqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#@-_", 24), nil
+				})
+				if test.policy != nil {
+					m.Ok(logical.UpdateOperation, "policies/default", test.policy)
+				}
+				m.Sim.Pod().Domain.SetDomainRules(test.checked)
+				m.Check()
+				if test.rotated != nil {
+					m.Sim.Pod().Domain.SetDomainRules(*test.rotated)
+				}
+				for range 3 {
+					m.Rotate()
+				}
 			})
-			if test.policy != nil {
-				m.Ok(logical.UpdateOperation, "policies/default", test.policy)
-			}
-			m.Sim.Pod().Domain.SetDomainRules(test.checked)
-			m.Check()
-			if test.rotated != nil {
-				m.Sim.Pod().Domain.SetDomainRules(*test.rotated)
-			}
-			for range 3 {
-				m.Rotate()
-			}
 		})
 	}
 }

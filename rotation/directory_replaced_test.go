@@ -3,6 +3,7 @@ package rotation_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -35,19 +36,21 @@ func TestRefusedSecretDoesNotBlockStoredSecret(t *testing.T) {
 
 func TestReplacedDirectoryPasswordIsRefused(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
-	for range 4 {
-		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
-		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
-		m.RefusedAsReplaced("directories/other", m.FusionFields(nil))
-		m.SkipTime(26 * time.Hour)
-		answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-		mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
-	}
-	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
-	m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
-	mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+		m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
+		for range 4 {
+			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
+			m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
+			m.RefusedAsReplaced("directories/other", m.FusionFields(nil))
+			m.SkipTime(26 * time.Hour)
+			answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
+		}
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
+		m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
+		mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
+	})
 }
 
 // The message of a held directory names a remedy that works without knowing the secret.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"net/http"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -153,9 +154,11 @@ func TestDryRunAgreesWithRotation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, c.mode, oraclesim.Switches{})
-			c.arrange(m)
-			assertDryRunAgrees(m, c.code, write, "rotate/gl", nil)
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, c.mode, oraclesim.Switches{})
+				c.arrange(m)
+				assertDryRunAgrees(m, c.code, write, "rotate/gl", nil)
+			})
 		})
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -44,16 +45,18 @@ func TestRefusedWriteDoesNotBlockStoredPassword(t *testing.T) {
 	for name, tt := range typoWrites {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, tt.mode, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
-			tt.write(m)
-			mounttest.AssertFields(t, "after the typo", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
-			m.SkipTime(25 * time.Hour)
-			for range 2 { // the first check resets Oracle's count, and makes the rotation due
-				m.Sweep()
-			}
-			mounttest.AssertFields(t, "a day later", m.Read("status/gl"),
-				map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, tt.mode, oraclesim.Switches{})
+				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
+				tt.write(m)
+				mounttest.AssertFields(t, "after the typo", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
+				m.SkipTime(25 * time.Hour)
+				for range 2 { // the first check resets Oracle's count, and makes the rotation due
+					m.Sweep()
+				}
+				mounttest.AssertFields(t, "a day later", m.Read("status/gl"),
+					map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
+			})
 		})
 	}
 }
@@ -156,13 +159,15 @@ func TestCountResetGrantsNoExtraLogins(t *testing.T) {
 // A manual rotation of a user that sets its own password begins with a login, which resets Oracle's count of failures.
 func TestRefusedWriteDoesNotBlockManualRotation(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": typo})
-	mounttest.AssertFields(t, "the integration's",
-		m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
-	if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
-		t.Errorf("the directory's own is not rotated: %v", rotated["message"])
-	}
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
+		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": typo})
+		mounttest.AssertFields(t, "the integration's",
+			m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
+		if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
+			t.Errorf("the directory's own is not rotated: %v", rotated["message"])
+		}
+	})
 }

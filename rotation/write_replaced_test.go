@@ -3,6 +3,7 @@ package rotation_test
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -17,28 +18,30 @@ func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
-			rotates := func() {
-				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-				if answer.Data["last_rotation_error"] != nil {
-					t.Fatalf("not rotated: %v", answer.Data)
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
+				rotates := func() {
+					answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+					if answer.Data["last_rotation_error"] != nil {
+						t.Fatalf("not rotated: %v", answer.Data)
+					}
 				}
-			}
-			rotates()
-			if w == mounttest.AsPair {
-				rotates() // so that both accounts have a new password
-			}
-			for run := range 6 {
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl")}, "password", "action=adopt", "cas=")
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl"), "verify_connection": false}, "password")
-				m.SkipTime(26 * time.Hour)
-				m.Check()
-				if run == 2 {
-					rotates()
-					rotates()
+				rotates()
+				if w == mounttest.AsPair {
+					rotates() // so that both accounts have a new password
 				}
-			}
-			mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+				for run := range 6 {
+					m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl")}, "password", "action=adopt", "cas=")
+					m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl"), "verify_connection": false}, "password")
+					m.SkipTime(26 * time.Hour)
+					m.Check()
+					if run == 2 {
+						rotates()
+						rotates()
+					}
+				}
+				mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+			})
 		})
 	}
 }
@@ -82,17 +85,19 @@ func TestRestoredOldPasswordCanBeStored(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-			rotated := m.Read("creds/gl")["password"].(string)
-			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
-			write(m)
-			mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
-			mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
-			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-			m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})
-			m.RefusedAsReplaced("integrations/gl", map[string]any{"password": rotated})
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+				m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+				rotated := m.Read("creds/gl")["password"].(string)
+				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
+				write(m)
+				mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
+				mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
+				m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": rotated})
+			})
 		})
 	}
 }

@@ -21,7 +21,7 @@ run_part() {
     setups) go_test -run '^TestInstallation$' ./backend/tests/installation ;;
     years) SEED=$seed YEARS=3 SETUPS=2 go_test -v -run '^TestInstallation$' ./backend/tests/installation ;;
     crashes) RAPID_CHECKS=60 go_test -short -run '^TestNoPasswordIsLost' ./backend/tests/crashes ;;
-    keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$' ./backend/tests/tokens ;;
+    keys) RAPID_CHECKS=20 go_test -run '^TestNoKeyIsLost|^TestTokensInAnyOrder$' ./rotation/tokens ;;
     sequences) RAPID_CHECKS=150 go_test -run '^TestGuardInAnyOrder$' ./backend/tests/sequences ;;
     proxies) SEED=${seed}000 SEEDS=250 go_test -run '^TestSearchForLockout$' ./backend/tests/proxies ;;
     commands) SEED=$seed go_test -run '^TestCommandsKeepPromises$' ./cmd/oracle-financials-agent ;;

@@ -1,6 +1,7 @@
 package mounttest
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -44,12 +45,16 @@ func (m *Mount) Sweep() {
 	m.Ok(logical.UpdateOperation, "sweep", map[string]any{"wait": 10})
 }
 
+var date = regexp.MustCompile(`\b\d{4}-\d\d-\d\d`)
+
 // RefusedAsReplaced writes a password that a rotation has replaced. It checks that the write is refused without a request to the pod,
-// and that the error contains the date and each of names.
+// and that the error contains a date and each of names.
 func (m *Mount) RefusedAsReplaced(path string, fields map[string]any, names ...string) {
 	m.T.Helper()
 	before := len(m.Sim.Pod().Requests())
-	m.RefusedAs(usererror.PasswordReplaced, logical.UpdateOperation, path, fields, append(names, time.Now().UTC().Format("2006-"))...)
+	if text := m.RefusedAs(usererror.PasswordReplaced, logical.UpdateOperation, path, fields, names...); !date.MatchString(text) {
+		m.T.Errorf("%s: %q names no date", path, text)
+	}
 	if n := len(m.Sim.Pod().Requests()) - before; n != 0 {
 		m.T.Errorf("%s: %d requests were made", path, n)
 	}

@@ -178,14 +178,16 @@ func TestEventsOfAnotherProcessAreKept(t *testing.T) {
 
 func TestRotationKeepsEarlierEvents(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
-	for n := 2; n <= account.MaxRecent+3; n++ {
-		m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-		if events := m.ConsistentEvents("rotated"); len(events) != n || events[n-1]["kind"] != "rotation" {
-			t.Fatalf("after %d events are told %v", n, events)
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+		for n := 2; n <= account.MaxRecent+3; n++ {
+			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			if events := m.ConsistentEvents("rotated"); len(events) != n || events[n-1]["kind"] != "rotation" {
+				t.Fatalf("after %d events are told %v", n, events)
+			}
+			if n%4 == 0 {
+				m.Restart()
+			}
 		}
-		if n%4 == 0 {
-			m.Restart()
-		}
-	}
+	})
 }

@@ -17,29 +17,31 @@ func TestRotationIsVerifiedAndServed(t *testing.T) {
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
-			for n := range 3 {
-				before := m.Read("creds/gl")
-				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-				warnings := 1 // the rotation ends a password whose ttl is still running
-				if w == mounttest.AsPair && n == 0 {
-					warnings = 0 // the standby has not been served yet
+			synctest.Test(t, func(t *testing.T) {
+				m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
+				for n := range 3 {
+					before := m.Read("creds/gl")
+					answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+					warnings := 1 // the rotation ends a password whose ttl is still running
+					if w == mounttest.AsPair && n == 0 {
+						warnings = 0 // the standby has not been served yet
+					}
+					if answer.Data["state"] != "ok" || answer.Data["rotation_phase"] != "idle" || len(answer.Warnings) != warnings ||
+						warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
+						t.Fatalf("rotation %d answered %v %v", n, answer.Data, answer.Warnings)
+					}
+					after := m.Read("creds/gl")
+					if after["password"] == before["password"] || after["credential_version"] != before["credential_version"].(int)+1 {
+						t.Fatalf("creds were %v and are %v", before, after)
+					}
+					if (after["username"] != before["username"]) != (w == mounttest.AsPair) {
+						t.Errorf("the user name was %v and is %v", before["username"], after["username"])
+					}
+					if !m.Sim.Pod().HasPassword(after["username"].(string), after["password"].(string)) {
+						t.Error("what is served is not the live password")
+					}
 				}
-				if answer.Data["state"] != "ok" || answer.Data["rotation_phase"] != "idle" || len(answer.Warnings) != warnings ||
-					warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
-					t.Fatalf("rotation %d answered %v %v", n, answer.Data, answer.Warnings)
-				}
-				after := m.Read("creds/gl")
-				if after["password"] == before["password"] || after["credential_version"] != before["credential_version"].(int)+1 {
-					t.Fatalf("creds were %v and are %v", before, after)
-				}
-				if (after["username"] != before["username"]) != (w == mounttest.AsPair) {
-					t.Errorf("the user name was %v and is %v", before["username"], after["username"])
-				}
-				if !m.Sim.Pod().HasPassword(after["username"].(string), after["password"].(string)) {
-					t.Error("what is served is not the live password")
-				}
-			}
+			})
 		})
 	}
 }

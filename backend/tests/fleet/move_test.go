@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -41,28 +42,30 @@ func wantMove(m *mounttest.Mount, sent fields, result string) {
 
 func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 	t.Parallel()
-	for _, mode := range mounttest.RotationModes() {
-		m := mounttest.NewRotatingMount(t, mode, oraclesim.Switches{})
-		m.Rotate()
-		m.SkipTime(50 * account.Day)
-		m.RefusedAs(usererror.NotFound, write, "move/pod", nil)
-		before, to := m.Read("integrations/gl"), permitMove(m)
-		m.RefusedAs(usererror.SecretRequired, patch, "integrations/gl", fields{"server_url": to})
-		m.RefusedAs(usererror.CASMismatch, write, "move/pod", fields{"id": "earlier"})
+	synctest.Test(t, func(t *testing.T) {
+		for _, mode := range mounttest.RotationModes() {
+			m := mounttest.NewRotatingMount(t, mode, oraclesim.Switches{})
+			m.Rotate()
+			m.SkipTime(50 * account.Day)
+			m.RefusedAs(usererror.NotFound, write, "move/pod", nil)
+			before, to := m.Read("integrations/gl"), permitMove(m)
+			m.RefusedAs(usererror.SecretRequired, patch, "integrations/gl", fields{"server_url": to})
+			m.RefusedAs(usererror.CASMismatch, write, "move/pod", fields{"id": "earlier"})
 
-		stored := m.Stored()
-		m.Sim.Pod().ResetLogs()
-		wantMove(m, fields{"dry_run": true}, "would_move")
-		if !maps.Equal(stored, m.Stored()) || len(m.Sim.Pod().Requests()) > 0 {
-			t.Errorf("%s: the dry run wrote or logged in", mode)
+			stored := m.Stored()
+			m.Sim.Pod().ResetLogs()
+			wantMove(m, fields{"dry_run": true}, "would_move")
+			if !maps.Equal(stored, m.Stored()) || len(m.Sim.Pod().Requests()) > 0 {
+				t.Errorf("%s: the dry run wrote or logged in", mode)
+			}
+			wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
+			mounttest.AssertFields(t, string(mode), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
+			mounttest.AssertFields(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
+			m.Rotate()
+			m.SkipTime(8 * account.Day)
+			m.RefusedAs(usererror.NotPermitted, write, "move/pod", nil)
 		}
-		wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
-		mounttest.AssertFields(t, string(mode), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
-		mounttest.AssertFields(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
-		m.Rotate()
-		m.SkipTime(8 * account.Day)
-		m.RefusedAs(usererror.NotPermitted, write, "move/pod", nil)
-	}
+	})
 }
 
 func TestMoveToAnotherCA(t *testing.T) {
@@ -96,13 +99,15 @@ func TestRepeatedMovesLockNoAccount(t *testing.T) {
 
 func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-	m.Check()
-	permitMove(m)
-	wantMove(m, nil, "moved")
-	mounttest.AssertFields(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
-	m.Rotate()
+	synctest.Test(t, func(t *testing.T) {
+		m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
+		m.Check()
+		permitMove(m)
+		wantMove(m, nil, "moved")
+		mounttest.AssertFields(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
+		m.Rotate()
+	})
 }
 
 func TestRefusedPasswordDoesNotMoveToWrongCA(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -42,41 +43,43 @@ func TestInvalidEntryCanStillBeDisabled(t *testing.T) {
 
 func TestRetirePair(t *testing.T) {
 	t.Parallel()
-	m := newSignedPair(t)
-	retire := func(sent fields, result string, invalidated bool) {
-		t.Helper()
-		mounttest.AssertFields(t, fmt.Sprint(sent), m.Ok(write, "retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
-		for user, password := range map[string]string{mounttest.User: mounttest.Password, mounttest.StandbyUser: mounttest.StandbyPassword} {
-			if m.Sim.Pod().HasPassword(user, password) == invalidated {
-				t.Errorf("%v: the password of %s logs in: %t", sent, user, invalidated)
+	synctest.Test(t, func(t *testing.T) {
+		m := newSignedPair(t)
+		retire := func(sent fields, result string, invalidated bool) {
+			t.Helper()
+			mounttest.AssertFields(t, fmt.Sprint(sent), m.Ok(write, "retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
+			for user, password := range map[string]string{mounttest.User: mounttest.Password, mounttest.StandbyUser: mounttest.StandbyPassword} {
+				if m.Sim.Pod().HasPassword(user, password) == invalidated {
+					t.Errorf("%v: the password of %s logs in: %t", sent, user, invalidated)
+				}
 			}
 		}
-	}
-	stored := m.Stored()
-	retire(fields{"dry_run": true, "invalidate": true}, "would_retire", false)
-	m.Read("creds/gl")
-	retire(fields{"invalidate": true}, "recently_read", false)
-	if !maps.Equal(stored, m.Stored()) {
-		t.Error("storage changed")
-	}
-	m.Ok(patch, "signers/fin", fields{"disabled": true})
-	m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"force": true})
-	m.Ok(patch, "signers/fin", fields{"disabled": false})
+		stored := m.Stored()
+		retire(fields{"dry_run": true, "invalidate": true}, "would_retire", false)
+		m.Read("creds/gl")
+		retire(fields{"invalidate": true}, "recently_read", false)
+		if !maps.Equal(stored, m.Stored()) {
+			t.Error("storage changed")
+		}
+		m.Ok(patch, "signers/fin", fields{"disabled": true})
+		m.RefusedAs(usererror.PasswordNeeded, write, "retire/gl", fields{"force": true})
+		m.Ok(patch, "signers/fin", fields{"disabled": false})
 
-	both := fields{"force": true, "invalidate": true}
-	for _, method := range []string{"PUT", "PATCH"} {
-		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Method: method, Domain: method == "PUT"}))
-	}
-	m.RefusedAs(usererror.RotationFailed, write, "retire/gl", both)
-	m.Sim.Pod().ClearFaults()
-	m.Restart()
-	retire(nil, "already_retired", false)
-	retire(both, "retired", true)
-	retire(fields{"invalidate": true}, "already_retired", true)
-	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // as after a refresh
-	retire(both, "retired", true)
-	m.RefusedAs(usererror.NoPassword, read, "creds/gl", nil)
-	m.CheckAndAssert("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
+		both := fields{"force": true, "invalidate": true}
+		for _, method := range []string{"PUT", "PATCH"} {
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Method: method, Domain: method == "PUT"}))
+		}
+		m.RefusedAs(usererror.RotationFailed, write, "retire/gl", both)
+		m.Sim.Pod().ClearFaults()
+		m.Restart()
+		retire(nil, "already_retired", false)
+		retire(both, "retired", true)
+		retire(fields{"invalidate": true}, "already_retired", true)
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // as after a refresh
+		retire(both, "retired", true)
+		m.RefusedAs(usererror.NoPassword, read, "creds/gl", nil)
+		m.CheckAndAssert("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
+	})
 }
 
 func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
