@@ -104,7 +104,7 @@ type Client struct {
 	queue chan struct{} // a lock that keeps requests in order while they wait because MaxInFlight is reached
 
 	mu        sync.Mutex
-	held      *heldCredential // nil before the first successful read
+	cached    *cachedCredential // nil before the first successful read
 	reading   bool
 	readBegan time.Time     // when the latest read began
 	readErr   error         // error of the last read
@@ -119,9 +119,9 @@ type Client struct {
 	closed    bool
 }
 
-// A heldCredential is the cached credential, with a record of whether Oracle accepted or refused it. When a token is replaced only because
-// of its age, the new token inherits the record. The replacement for a refused token starts with a new heldCredential.
-type heldCredential struct {
+// A cachedCredential is a credential from Vault, with a record of whether Oracle accepted or refused it. When a token is replaced only
+// because of its age, the new token inherits the record. The replacement for a refused token starts with a new cachedCredential.
+type cachedCredential struct {
 	Credential
 	readAt          time.Time // when Vault last returned the credential
 	stateSince      time.Time // when Vault first reported the current password state
@@ -143,19 +143,19 @@ type heldCredential struct {
 }
 
 // withheld reports whether the password must not be sent because its state in Vault is rotating, replaced or refused.
-func (h *heldCredential) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
+func (cc *cachedCredential) withheld() bool { return cc != nil && !cc.state.sendable() && !cc.forgiven }
 
 // update stores a credential that was read from Vault, and keeps the record of Oracle's responses. The read started at began.
-func (h *heldCredential) update(got Credential, began, now time.Time) {
-	if got.state != h.state {
-		h.stateSince, h.forgiven = now, false
+func (cc *cachedCredential) update(got Credential, began, now time.Time) {
+	if got.state != cc.state {
+		cc.stateSince, cc.forgiven = now, false
 	}
 	if got.state == stateRefused || got.state == stateReplaced {
-		h.suspects = nil // the password is at fault, not the paths
+		cc.suspects = nil // the password is at fault, not the paths
 	}
-	h.charges.add(got.engineFailures-h.engineFailures, byEngine, now)
-	h.charges.limit(byEngine, got.engineFailures)
-	h.Credential, h.readAt, h.end = got, now, got.end(began)
+	cc.charges.add(got.engineFailures-cc.engineFailures, byEngine, now)
+	cc.charges.limit(byEngine, got.engineFailures)
+	cc.Credential, cc.readAt, cc.end = got, now, got.end(began)
 }
 
 var _ http.RoundTripper = (*Client)(nil)
@@ -204,21 +204,21 @@ func (c *Client) HTTP() *http.Client {
 // Credential returns the current credential, and reads Vault if necessary. If Oracle has just refused the credential, the call waits
 // up to RotationWait for a replacement, and then fails with ErrRefused.
 func (c *Client) Credential(ctx context.Context) (Credential, error) {
-	held, err := c.current(ctx, "")
+	cached, err := c.current(ctx, "")
 	if err != nil {
 		return Credential{}, err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return held.Credential, nil
+	return cached.Credential, nil
 }
 
 // current waits for a credential that may be sent to the given URL path on the pod. The path is empty if it is not known.
-func (c *Client) current(ctx context.Context, path string) (*heldCredential, error) {
+func (c *Client) current(ctx context.Context, path string) (*cachedCredential, error) {
 	for {
-		held, wait, err := c.tryCurrent(ctx, path, time.Now())
+		cached, wait, err := c.tryCurrent(ctx, path, time.Now())
 		if err != nil || wait == nil {
-			return held, err
+			return cached, err
 		}
 		if err := wait(ctx); err != nil {
 			return nil, fmt.Errorf("wait for the credential at %s: %w", c.source(), err)
@@ -232,8 +232,8 @@ func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.refused, c.next, c.paths = nil, time.Time{}, pathHolds{}
-	if c.held != nil {
-		c.held.forgive()
+	if c.cached != nil {
+		c.cached.forgive()
 	}
 	c.broadcast()
 }

@@ -236,7 +236,7 @@ func TestCanceledCallerDoesNotCancelRead(t *testing.T) {
 		time.Sleep(time.Hour)
 		begun := time.Now()
 		if _, err := c.Credential(t.Context()); err != nil || time.Since(begun) != 30*time.Second {
-			t.Errorf("after %s: %v, want what is held once the reading has taken 30s", time.Since(begun), err)
+			t.Errorf("after %s: %v, want the cached password once the reading has taken 30s", time.Since(begun), err)
 		}
 	})
 }

@@ -180,7 +180,7 @@ func (c *Client) abandon(l *login, written time.Time, cancel func()) {
 		defer c.mu.Unlock()
 		if l.credential.byToken() {
 			cancel()
-		} else if slices.Contains(l.held.charges.only(inFlight), l.charge) {
+		} else if slices.Contains(l.cached.charges.only(inFlight), l.charge) {
 			c.record(l, outcome{verdict: evidence.Unknown, err: errGaveUp}, time.Now())
 			time.AfterFunc(lateAnswerWait, cancel)
 		}

@@ -103,7 +103,7 @@ func (cs *charges) add(n int, kind chargeKind, at time.Time) {
 // A login is one request with the credential. Its charge is guarded by Client.mu.
 type login struct {
 	*charge
-	held       *heldCredential
+	cached     *cachedCredential
 	credential Credential
 	path       string // the URL path, or "" for a test
 	// earlier are the logins that had failed when this one began. Its acceptance clears only those, because a report that Oracle
@@ -112,29 +112,29 @@ type login struct {
 }
 
 // begin counts a login as in flight. The path is empty for a test.
-func (h *heldCredential) begin(path string, now time.Time) *login {
-	if !h.charges.has(inFlight) {
-		h.unansweredSince = now
+func (cc *cachedCredential) begin(path string, now time.Time) *login {
+	if !cc.charges.has(inFlight) {
+		cc.unansweredSince = now
 	}
 	c := &charge{test: path == "", kind: inFlight}
-	h.charges = append(h.charges, c)
-	return &login{charge: c, held: h, credential: h.Credential, path: path, earlier: h.charges.only(failed | byEngine)}
+	cc.charges = append(cc.charges, c)
+	return &login{charge: c, cached: cc, credential: cc.Credential, path: path, earlier: cc.charges.only(failed | byEngine)}
 }
 
 // spent reports whether failed and running logins have used up the password's budget.
-func (h *heldCredential) spent() bool { return !h.byToken() && len(h.charges) >= h.budget }
+func (cc *cachedCredential) spent() bool { return !cc.byToken() && len(cc.charges) >= cc.budget }
 
 // blocked reports whether failed logins keep the next request from being sent, if most requests may be in flight.
-func (h *heldCredential) blocked(most int) bool {
-	if h.byToken() {
+func (cc *cachedCredential) blocked(most int) bool {
+	if cc.byToken() {
 		return false
 	}
-	if h.phase == phaseSilent {
+	if cc.phase == phaseSilent {
 		return true
 	}
-	taken := h.charges.count(failed) + min(h.charges.count(byEngine), h.budget-1)
-	if h.phase == phaseOpen && !h.charges.has(answered) {
+	taken := cc.charges.count(failed) + min(cc.charges.count(byEngine), cc.budget-1)
+	if cc.phase == phaseOpen && !cc.charges.has(answered) {
 		taken = min(taken, most-1) // lost answers alone must not stop a Client whose tests prove nothing
 	}
-	return taken > 0 && taken+h.charges.count(inFlight) >= most
+	return taken > 0 && taken+cc.charges.count(inFlight) >= most
 }

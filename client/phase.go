@@ -44,7 +44,7 @@ const (
 )
 
 // refused reports whether requests have stopped because Oracle refused the credential.
-func (h *heldCredential) refused() bool { return h != nil && h.phase >= phaseSuspect }
+func (cc *cachedCredential) refused() bool { return cc != nil && cc.phase >= phaseSuspect }
 
 // An outcome is how a login ended.
 type outcome struct {
@@ -56,7 +56,7 @@ type outcome struct {
 
 // record applies the outcome of a login. It is called a second time if the answer comes after errGaveUp. The caller must hold c.mu.
 func (c *Client) record(l *login, o outcome, now time.Time) {
-	h, late := l.held, l.kind != inFlight
+	cc, late := l.cached, l.kind != inFlight
 	if late && o.status == 0 {
 		return
 	}
@@ -64,20 +64,20 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	switch {
 	case o.verdict == evidence.Refused:
 		c.refuse(l, o.status, now)
-	case o.verdict == evidence.Unknown && !h.byToken():
-		h.doubt(l, o, now)
+	case o.verdict == evidence.Unknown && !cc.byToken():
+		cc.doubt(l, o, now)
 	default:
-		h.charges.remove(l.charge)
+		cc.charges.remove(l.charge)
 	}
-	if o.verdict == evidence.Accepted && (endsTest || !h.refused()) { // a late success does not outweigh a refusal
-		c.accept(h, l.earlier, now)
+	if o.verdict == evidence.Accepted && (endsTest || !cc.refused()) { // a late success does not outweigh a refusal
+		c.accept(cc, l.earlier, now)
 	}
 	if o.success && !l.test {
-		h.succeeded, c.lastGood = true, l.path
+		cc.succeeded, c.lastGood = true, l.path
 		delete(c.paths, l.path)
 	}
 	if endsTest {
-		c.endTest(h, o, now)
+		c.endTest(cc, o, now)
 	}
 	// Do not wait for the next request, because the engine should learn of a wrong password before its own check.
 	c.sendReport(now)
@@ -86,7 +86,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 }
 
 // doubt records a login with a password that Oracle may have counted as failed.
-func (h *heldCredential) doubt(l *login, o outcome, now time.Time) {
+func (cc *cachedCredential) doubt(l *login, o outcome, now time.Time) {
 	kind, next := lost, phaseSilent
 	switch {
 	case o.status != 0:
@@ -94,110 +94,110 @@ func (h *heldCredential) doubt(l *login, o outcome, now time.Time) {
 	case errors.Is(o.err, errGaveUp):
 		kind, next = abandoned, phaseDoubted
 	}
-	h.charges.fail(l.charge, kind, now)
+	cc.charges.fail(l.charge, kind, now)
 	if !l.test || kind == lost { // a slow test must not undo a login that was accepted meanwhile
-		h.raise(next)
+		cc.raise(next)
 	}
 }
 
 // raise moves to a more severe phase after a failed login.
-func (h *heldCredential) raise(next phase) {
-	if h.phase == phaseOpen {
-		h.pause = testPause{} // an earlier test says nothing about this login
+func (cc *cachedCredential) raise(next phase) {
+	if cc.phase == phaseOpen {
+		cc.pause = testPause{} // an earlier test says nothing about this login
 	}
-	h.phase = max(h.phase, next)
+	cc.phase = max(cc.phase, next)
 }
 
 // refuse records a login that Oracle refused. The caller must hold c.mu.
 func (c *Client) refuse(l *login, status int, now time.Time) {
-	h, next := l.held, phaseSuspect
-	h.charges.fail(l.charge, refused, now)
+	cc, next := l.cached, phaseSuspect
+	cc.charges.fail(l.charge, refused, now)
 	switch {
 	case l.test:
 		next = phaseRefused
 	case !c.paths.until(l.path, now).IsZero():
 		next = phaseDoubted // the path is known to be at fault, and a test resets Oracle's count
 	default:
-		if !slices.Contains(h.suspects, l.path) {
-			h.suspects = append(h.suspects, l.path)
+		if !slices.Contains(cc.suspects, l.path) {
+			cc.suspects = append(cc.suspects, l.path)
 		}
-		if h.byToken() && status != http.StatusUnauthorized {
+		if cc.byToken() && status != http.StatusUnauthorized {
 			next = phaseDoubted // many SOAP services take no token at all, so test this token before replacing it
 		}
 	}
-	if next >= phaseSuspect && !h.refused() {
-		h.refusedAt, h.noReplacement = now, false
-		var hold time.Time
-		if h.fresh { // two tokens in a row were refused, so block this user's tokens: a third would fail too
-			hold = now.Add(tokenHold)
+	if next >= phaseSuspect && !cc.refused() {
+		cc.refusedAt, cc.noReplacement = now, false
+		var blockedUntil time.Time
+		if cc.fresh { // two tokens in a row were refused, so block this user's tokens: a third would fail too
+			blockedUntil = now.Add(tokenBlock)
 		}
-		c.refused = c.refused.with(h.Credential, hold)
-		if h == c.held {
+		c.refused = c.refused.with(cc.Credential, blockedUntil)
+		if cc == c.cached {
 			c.next = time.Time{} // read Vault at once, because it may already have a replacement
 		}
 	}
-	h.raise(next)
+	cc.raise(next)
 }
 
 // accept records that Oracle accepted the credential after the earlier logins had failed. The caller must hold c.mu.
-func (c *Client) accept(h *heldCredential, earlier charges, now time.Time) {
-	if h.phase == phaseRefused || h.refused() && now.Sub(h.refusedAt) > longestHold {
-		h.suspects = nil // the credential itself was refused, or there was an outage, so do not hold the paths
+func (c *Client) accept(cc *cachedCredential, earlier charges, now time.Time) {
+	if cc.phase == phaseRefused || cc.refused() && now.Sub(cc.refusedAt) > longestHold {
+		cc.suspects = nil // the credential itself was refused, or there was an outage, so do not hold the paths
 	}
-	c.resume(h, now)
-	h.charges.remove(earlier...)
-	h.succeeded, h.fresh, h.pause = true, false, testPause{}
+	c.resume(cc, now)
+	cc.charges.remove(earlier...)
+	cc.succeeded, cc.fresh, cc.pause = true, false, testPause{}
 	switch {
-	case h.charges.has(lost):
-		h.phase = phaseSilent
-	case h.charges.has(failed):
-		h.phase = phaseDoubted
+	case cc.charges.has(lost):
+		cc.phase = phaseSilent
+	case cc.charges.has(failed):
+		cc.phase = phaseDoubted
 	}
 }
 
 // endTest decides what follows a test whose login, if it sent one, has been recorded. The caller must hold c.mu.
-func (c *Client) endTest(h *heldCredential, o outcome, now time.Time) {
-	h.pause, h.testBegan = h.pause.after(o, h.testBegan, now), time.Time{}
+func (c *Client) endTest(cc *cachedCredential, o outcome, now time.Time) {
+	cc.pause, cc.testBegan = cc.pause.after(o, cc.testBegan, now), time.Time{}
 	unsent := o.verdict == evidence.Nothing && o.status == 0
-	if unsent || o.verdict == evidence.Accepted || h.phase == phaseOpen || h.phase == phaseRefused {
+	if unsent || o.verdict == evidence.Accepted || cc.phase == phaseOpen || cc.phase == phaseRefused {
 		return
 	}
-	if h.phase == phaseSuspect {
-		if h != c.held || h.charges.count(failed) >= h.budget {
+	if cc.phase == phaseSuspect {
+		if cc != c.cached || cc.charges.count(failed) >= cc.budget {
 			return
 		}
-		c.resume(h, now)
-		h.succeeded = false // the next request goes alone, and shows whether the credential works
+		c.resume(cc, now)
+		cc.succeeded = false // the next request goes alone, and shows whether the credential works
 	}
-	h.phase = phaseOpen
-	if o.status == 0 && !h.byToken() {
-		h.phase = phaseSilent
+	cc.phase = phaseOpen
+	if o.status == 0 && !cc.byToken() {
+		cc.phase = phaseSilent
 	}
 }
 
 // resume holds the paths that refused the credential, and lets requests to all other paths continue. The caller must hold c.mu.
-func (c *Client) resume(h *heldCredential, now time.Time) {
-	for _, path := range h.suspects {
+func (c *Client) resume(cc *cachedCredential, now time.Time) {
+	for _, path := range cc.suspects {
 		c.paths.hold(path, now)
 	}
-	if h.refused() {
-		c.refused, c.next = c.refused.without(h.Credential), time.Time{}
+	if cc.refused() {
+		c.refused, c.next = c.refused.without(cc.Credential), time.Time{}
 	}
-	h.phase, h.suspects = phaseOpen, nil
+	cc.phase, cc.suspects = phaseOpen, nil
 }
 
 // forgive forgets the failed logins, and lets one request try the credential again.
-func (h *heldCredential) forgive() {
-	h.phase, h.suspects, h.succeeded = phaseOpen, nil, false
-	h.charges = h.charges.only(inFlight)
-	h.pause, h.reported = testPause{}, claim{}
-	h.forgiven = h.state != stateRotating
+func (cc *cachedCredential) forgive() {
+	cc.phase, cc.suspects, cc.succeeded = phaseOpen, nil, false
+	cc.charges = cc.charges.only(inFlight)
+	cc.pause, cc.reported = testPause{}, claim{}
+	cc.forgiven = cc.state != stateRotating
 }
 
-// inherit sets the first phase of a credential that is about to replace c.held. Oracle's count of failed logins outlasts a process and a
-// password. The caller must hold c.mu.
-func (c *Client) inherit(next *heldCredential, now time.Time) {
-	old := c.held
+// inherit sets the first phase of a credential that is about to replace c.cached. Oracle's count of failed logins outlasts a process and
+// a password. The caller must hold c.mu.
+func (c *Client) inherit(next *cachedCredential, now time.Time) {
+	old := c.cached
 	if old.failedAfter(next.Credential) {
 		for _, earlier := range old.charges.only(answered) {
 			next.charges.add(1, earlier.kind, earlier.failedAt)
@@ -208,7 +208,7 @@ func (c *Client) inherit(next *heldCredential, now time.Time) {
 	if next.charges.has(failed) {
 		next.phase = phaseDoubted
 	}
-	if c.refused.contains(next.Credential) || now.Before(c.refused.hold(next.Credential)) {
+	if c.refused.contains(next.Credential) || now.Before(c.refused.blockedUntil(next.Credential)) {
 		next.phase, next.refusedAt, next.noReplacement = phaseRefused, c.readBegan, true
 		if next.fresh { // a token goes on where the previous one was, which a path may have refused
 			next.phase, next.suspects = old.phase, old.suspects

@@ -77,7 +77,7 @@ func TestPhaseTransitions(t *testing.T) {
 				for _, happen := range tc.events {
 					happen(c)
 				}
-				if got := names[c.held.phase]; got != want {
+				if got := names[c.cached.phase]; got != want {
 					t.Errorf("the phase is %s, want %s", got, want)
 				}
 			})
@@ -94,10 +94,10 @@ func clientIn(t *testing.T, p phase) *Client {
 	}
 	_ = c.Close()
 	readVault(c)
-	c.held.phase = p
+	c.cached.phase = p
 	causes := map[phase]chargeKind{phaseDoubted: unclear, phaseSilent: lost, phaseSuspect: refused, phaseRefused: refused}
 	if kind, found := causes[p]; found {
-		c.held.charges.add(1, kind, time.Now())
+		c.cached.charges.add(1, kind, time.Now())
 	}
 	return c
 }
@@ -120,13 +120,13 @@ func on(events ...event) []event { return events }
 
 // request returns the event of a request that ends with o.
 func request(o outcome) event {
-	return func(c *Client) { c.end(c.held.begin("/invoices", time.Now()), o) }
+	return func(c *Client) { c.end(c.cached.begin("/invoices", time.Now()), o) }
 }
 
 // test returns the event of a test that ends with o, after the events that happen while it is in flight.
 func test(o outcome, meanwhile ...event) event {
 	return func(c *Client) {
-		l := c.held.begin("", time.Now())
+		l := c.cached.begin("", time.Now())
 		for _, happen := range meanwhile {
 			happen(c)
 		}
@@ -137,18 +137,18 @@ func test(o outcome, meanwhile ...event) event {
 // lateTest returns the event of an answer to a test that has run out of time.
 func lateTest(o outcome) event {
 	return func(c *Client) {
-		l := c.held.begin("", time.Now())
-		c.held.charges.fail(l.charge, abandoned, time.Now())
+		l := c.cached.begin("", time.Now())
+		c.cached.charges.fail(l.charge, abandoned, time.Now())
 		c.end(l, o)
 	}
 }
 
 func readVault(c *Client) {
 	arguments := url.Values{}
-	c.read(context.Background(), arguments, c.held.addReport(arguments, time.Now()))
+	c.read(context.Background(), arguments, c.cached.addReport(arguments, time.Now()))
 }
 
-func failPing(c *Client)   { c.endTest(c.held, outcome{err: io.EOF}, time.Now()) }
+func failPing(c *Client)   { c.endTest(c.cached, outcome{err: io.EOF}, time.Now()) }
 func holdPath(c *Client)   { c.paths.hold("/invoices", time.Now()) }
-func addFailure(c *Client) { c.held.charges.add(1, abandoned, time.Now()) }
-func useToken(c *Client)   { c.held.Token = NewPassword("token") }
+func addFailure(c *Client) { c.cached.charges.add(1, abandoned, time.Now()) }
+func useToken(c *Client)   { c.cached.Token = NewPassword("token") }

@@ -12,7 +12,7 @@ import (
 type waitFunc func(context.Context) error
 
 // tryCurrent returns the credential to send to path. If none is available, it returns a waitFunc or an error.
-func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*heldCredential, waitFunc, error) {
+func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*cachedCredential, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.closed {
@@ -22,7 +22,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*h
 		return nil, nil, &PathHeldError{Path: path, Until: until}
 	}
 	c.refresh(ctx, now)
-	if c.held.refused() {
+	if c.cached.refused() {
 		c.startTest(cmp.Or(path, c.lastGood), now)
 	}
 	switch {
@@ -30,13 +30,13 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*h
 		if c.awaitsRead(now) {
 			return nil, c.wait(c.readWait.Sub(now)), nil
 		}
-		return c.held, nil, nil
-	case c.held.refused() && c.held.testing(),
-		c.reading && (!c.held.refused() || c.held.byToken() || !c.vaultHangs(now) || c.awaitsAnother(now)):
+		return c.cached, nil, nil
+	case c.cached.refused() && c.cached.testing(),
+		c.reading && (!c.cached.refused() || c.cached.byToken() || !c.vaultHangs(now) || c.awaitsAnother(now)):
 		return nil, c.wait(time.Second), nil // a test may start while Vault does not answer
 	case c.awaitsAnother(now):
 		return nil, c.wait(c.next.Sub(now)), nil
-	case !c.withdrawn.IsZero(), !c.held.refused() && !c.held.withheld():
+	case !c.withdrawn.IsZero(), !c.cached.refused() && !c.cached.withheld():
 		return nil, nil, fmt.Errorf("read the credential at %s: %w", c.options.Path, c.readErr)
 	}
 	return nil, nil, c.refusal(now)
@@ -69,60 +69,60 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 		c.readWait = now
 	}
 	arguments := c.arguments(now)
-	r := c.held.addReport(arguments, now)
+	r := c.cached.addReport(arguments, now)
 	go c.read(context.WithoutCancel(ctx), arguments, r) // other requests need the answer even if this one is canceled
 }
 
 // awaitsRead reports whether requests must wait for the running Vault read to refresh a stale credential. The caller must hold c.mu.
 func (c *Client) awaitsRead(now time.Time) bool {
-	return c.reading && now.Sub(c.held.readAt) >= c.lifetime() && now.Before(c.readWait)
+	return c.reading && now.Sub(c.cached.readAt) >= c.lifetime() && now.Before(c.readWait)
 }
 
 // refusal wraps ErrRefused with the credential's source and, if known, the time when requests resume. The caller must hold c.mu.
 func (c *Client) refusal(now time.Time) error {
-	if hold := c.refused.hold(c.held.Credential); now.Before(hold) {
-		return fmt.Errorf("no token of %s from %s is sent until %s: %w", c.held.Username, c.source(), hold.UTC().Format(time.RFC3339), ErrRefused)
+	if until := c.refused.blockedUntil(c.cached.Credential); now.Before(until) {
+		return fmt.Errorf("no token of %s from %s is sent until %s: %w", c.cached.Username, c.source(), until.UTC().Format(time.RFC3339), ErrRefused)
 	}
-	if c.held.byToken() {
-		return fmt.Errorf("the token of %s from %s: %w", c.held.Username, c.source(), ErrRefused)
+	if c.cached.byToken() {
+		return fmt.Errorf("the token of %s from %s: %w", c.cached.Username, c.source(), ErrRefused)
 	}
-	if c.held.withheld() {
-		return fmt.Errorf("version %d of %s has the state %s: %w", c.held.Version, c.source(), c.held.state, ErrRefused)
+	if c.cached.withheld() {
+		return fmt.Errorf("version %d of %s has the state %s: %w", c.cached.Version, c.source(), c.cached.state, ErrRefused)
 	}
-	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
+	return fmt.Errorf("version %d of %s: %w", c.cached.Version, c.source(), ErrRefused)
 }
 
 // due reports whether it is time to read Vault again. That is after three quarters of c.lifetime() for a password, and after two thirds
 // for a token. For a token, this is normally the time at which the ttl from Vault ends. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
-	if !c.usable(now) || c.held.unreported() {
+	if !c.usable(now) || c.cached.unreported() {
 		return true
 	}
 	again := c.lifetime() * 3 / 4
-	if c.held.byToken() {
+	if c.cached.byToken() {
 		again = c.lifetime() * 2 / 3
-	} else if c.held.charges.has(failed) {
+	} else if c.cached.charges.has(failed) {
 		again = min(again, slowPoll) // a check may have cleared them
 	}
-	return now.Sub(c.held.readAt) >= again
+	return now.Sub(c.cached.readAt) >= again
 }
 
 // usable reports whether there is a credential that may be sent. The caller must hold c.mu.
 func (c *Client) usable(now time.Time) bool {
-	return c.served(now) && !c.held.refused()
+	return c.served(now) && !c.cached.refused()
 }
 
 // served reports whether the cached credential is unexpired, and may be sent according to Vault's last response. It ignores whether Oracle
 // has refused the credential. The caller must hold c.mu.
 func (c *Client) served(now time.Time) bool {
-	return c.held != nil && c.withdrawn.IsZero() && !c.held.withheld() && (c.held.end.IsZero() || now.Before(c.held.end))
+	return c.cached != nil && c.withdrawn.IsZero() && !c.cached.withheld() && (c.cached.end.IsZero() || now.Before(c.cached.end))
 }
 
 // lifetime returns how long the result of the last read may be used. The caller must hold c.mu.
 func (c *Client) lifetime() time.Duration {
-	lifetime, watched := c.held.TTL, watchedPassword
+	lifetime, watched := c.cached.TTL, watchedPassword
 	switch {
-	case c.held.byToken():
+	case c.cached.byToken():
 		lifetime += lifetime / 2 // extend to the token's expiry: Vault's ttl is only two thirds of the time left
 		watched = watchedToken
 	case lifetime == 0:
@@ -142,12 +142,12 @@ func (c *Client) lifetime() time.Duration {
 // Vault to get a new token. While the user's tokens are blocked, it returns 0 for the engine's default. The caller must hold c.mu.
 func (c *Client) minTTL(now time.Time) time.Duration {
 	switch {
-	case c.held == nil || !c.held.byToken() || now.Before(c.refused.hold(c.held.Credential)):
+	case c.cached == nil || !c.cached.byToken() || now.Before(c.refused.blockedUntil(c.cached.Credential)):
 		return 0
-	case c.held.refused():
+	case c.cached.refused():
 		return longestMinTTL
 	}
-	return min(c.held.life/2, longestMinTTL)
+	return min(c.cached.life/2, longestMinTTL)
 }
 
 // wait returns a function that blocks until the state changes or a positive timeout elapses. The caller must hold c.mu.
@@ -191,21 +191,21 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 		c.failsFrom = time.Time{}
 	}
 	taken := err == nil && c.update(got, began, now)
-	if h := c.held; err == nil && h == r.held {
+	if cc := c.cached; err == nil && cc == r.cached {
 		if r.informs() {
-			h.reported = r.claim
+			cc.reported = r.claim
 		}
-		if taken && h.state == stateVerified {
-			h.reported = claim{} // the check has cleared the reported logins
-			c.accept(h, r.earlier, now)
+		if taken && cc.state == stateVerified {
+			cc.reported = claim{} // the check has cleared the reported logins
+			c.accept(cc, r.earlier, now)
 		}
 	}
 	switch {
 	case taken && c.usable(now):
 		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
-	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
+	case c.cached.refused() && began.Before(c.cached.refusedAt) && !c.cached.noReplacement:
 		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
-	case c.awaitsAnother(now), !c.usable(now) && !c.held.refused():
+	case c.awaitsAnother(now), !c.usable(now) && !c.cached.refused():
 		c.next = now.Add(fastPoll)
 	default:
 		c.next = now.Add(slowPoll)
@@ -219,20 +219,20 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 // does not replace a working token with a token that Oracle has refused. The caller must hold c.mu.
 func (c *Client) update(got Credential, began, now time.Time) bool {
 	switch {
-	case c.held != nil && got.olderThan(c.held.Credential):
+	case c.cached != nil && got.olderThan(c.cached.Credential):
 		return false // a lagging Vault node returned an earlier password
-	case c.held != nil && got.same(c.held.Credential):
-		c.held.update(got, began, now) // refresh settings such as ttl and timeout
+	case c.cached != nil && got.same(c.cached.Credential):
+		c.cached.update(got, began, now) // refresh settings such as ttl and timeout
 		// If Vault returns the same token although Oracle refused it before this read, requests stop waiting for a replacement. With a
 		// password they keep waiting, because a rotation may be about to finish.
-		c.held.noReplacement = c.held.noReplacement || got.byToken() && !began.Before(c.held.refusedAt)
-	case c.held != nil && !c.held.refused() && got.renews(c.held.Credential):
+		c.cached.noReplacement = c.cached.noReplacement || got.byToken() && !began.Before(c.cached.refusedAt)
+	case c.cached != nil && !c.cached.refused() && got.renews(c.cached.Credential):
 		if c.refused.contains(got) {
 			c.readErr = ErrRefused
 			return false
 		}
-		c.held.fresh = c.held.fresh && !c.held.succeeded
-		c.held.update(got, began, now)
+		c.cached.fresh = c.cached.fresh && !c.cached.succeeded
+		c.cached.update(got, began, now)
 	default:
 		c.replace(got, began, now)
 	}
@@ -241,35 +241,35 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 
 // replace switches to a different credential. The caller must hold c.mu.
 func (c *Client) replace(got Credential, began, now time.Time) {
-	next := &heldCredential{budget: loginBudget, fresh: c.held.refused() && got.renews(c.held.Credential)}
+	next := &cachedCredential{budget: loginBudget, fresh: c.cached.refused() && got.renews(c.cached.Credential)}
 	if c.options.MaxInFlight > 0 && !got.byToken() { // a smaller limit leaves the other logins to other processes
 		next.budget = min(c.options.MaxInFlight, loginBudget)
 	}
 	next.update(got, began, now)
 	c.inherit(next, now)
-	c.held = next
+	c.cached = next
 }
 
-// failedAfter reports whether Oracle may have refused logins with h since Vault stored the same user's next password. Nothing has reset
+// failedAfter reports whether Oracle may have refused logins with cc since Vault stored the same user's next password. Nothing has reset
 // Oracle's count after those. A password that was stored later is the repair of the failures, and may be tried.
-func (h *heldCredential) failedAfter(next Credential) bool {
-	if h == nil || h.byToken() || h.Username != next.Username || !next.countsTests {
+func (cc *cachedCredential) failedAfter(next Credential) bool {
+	if cc == nil || cc.byToken() || cc.Username != next.Username || !next.countsTests {
 		return false
 	}
 	stored := next.LastVaultRotation
-	return h.charges.latest(answered).After(stored) || h.charges.has(inFlight) && h.unansweredSince.After(stored)
+	return cc.charges.latest(answered).After(stored) || cc.charges.has(inFlight) && cc.unansweredSince.After(stored)
 }
 
 // awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.
 func (c *Client) awaitsAnother(now time.Time) bool {
-	switch h := c.held; {
-	case h == nil || c.options.RotationWait < 0:
+	switch cc := c.cached; {
+	case cc == nil || c.options.RotationWait < 0:
 		return false
 	case !c.withdrawn.IsZero():
 		return now.Sub(c.withdrawn) < vaultWait
-	case h.withheld():
-		return h.state == stateRotating && now.Sub(h.stateSince) < announcedWait
+	case cc.withheld():
+		return cc.state == stateRotating && now.Sub(cc.stateSince) < announcedWait
 	default:
-		return h.refused() && !h.noReplacement && now.Sub(h.refusedAt) < c.options.RotationWait
+		return cc.refused() && !cc.noReplacement && now.Sub(cc.refusedAt) < c.options.RotationWait
 	}
 }

@@ -13,11 +13,11 @@ type refusals []refusal
 
 type refusal struct {
 	Credential
-	hold time.Time // no token of this user is sent before this time; may be zero
+	blockedUntil time.Time // no token of this user is sent before this time; may be zero
 }
 
-func (r refusals) with(refused Credential, hold time.Time) refusals {
-	r = append(r, refusal{refused, hold})
+func (r refusals) with(refused Credential, blockedUntil time.Time) refusals {
+	r = append(r, refusal{refused, blockedUntil})
 	return r[max(0, len(r)-maxRefusals):]
 }
 
@@ -30,12 +30,12 @@ func (r refusals) contains(got Credential) bool {
 	return false
 }
 
-// hold returns when the Client may again send tokens for got.Username. It returns the zero time if no block is recorded.
-func (r refusals) hold(got Credential) time.Time {
+// blockedUntil returns when the Client may again send tokens for got.Username. It returns the zero time if no block is recorded.
+func (r refusals) blockedUntil(got Credential) time.Time {
 	var last time.Time
 	for _, old := range r {
-		if got.renews(old.Credential) && old.hold.After(last) {
-			last = old.hold
+		if got.renews(old.Credential) && old.blockedUntil.After(last) {
+			last = old.blockedUntil
 		}
 	}
 	return last
@@ -45,7 +45,7 @@ func (r refusals) hold(got Credential) time.Time {
 func (r refusals) without(valid Credential) refusals {
 	for i := range r {
 		if valid.renews(r[i].Credential) {
-			r[i].hold = time.Time{}
+			r[i].blockedUntil = time.Time{}
 		}
 	}
 	return slices.DeleteFunc(r, func(old refusal) bool { return valid.same(old.Credential) })

@@ -26,24 +26,24 @@ type claim struct {
 }
 
 // claim returns what the next read of Vault should say. The engine counts lost answers only together with a refusal.
-func (h *heldCredential) claim() claim {
-	if h == nil || h.byToken() || h.charges.hasTest(inFlight) { // a check beside a test could be one login too many
+func (cc *cachedCredential) claim() claim {
+	if cc == nil || cc.byToken() || cc.charges.hasTest(inFlight) { // a check beside a test could be one login too many
 		return claim{}
 	}
-	failures, latest := h.charges.count(failed), h.charges.latest(failed)
-	lastRefused := h.spent() && h.charges[h.budget:].hasTest(refused)
-	isNew := failures != h.reported.failures || latest.After(h.reported.latest)
-	checkRefused := h.state == stateRefused && h.charges.has(byEngine) && failures > 0
+	failures, latest := cc.charges.count(failed), cc.charges.latest(failed)
+	lastRefused := cc.spent() && cc.charges[cc.budget:].hasTest(refused)
+	isNew := failures != cc.reported.failures || latest.After(cc.reported.latest)
+	checkRefused := cc.state == stateRefused && cc.charges.has(byEngine) && failures > 0
 	switch {
-	case lastRefused && isNew && h.state.sendable():
+	case lastRefused && isNew && cc.state.sendable():
 		return claim{refusedVersion, resultRefused, failures, latest} // the engine's check could lock the account
-	case h.refused(), h.charges.has(refused), checkRefused:
+	case cc.refused(), cc.charges.has(refused), checkRefused:
 		return claim{refusedVersion, "", failures, latest}
-	case h.charges.has(unclear) && h.phase == phaseOpen: // a test has proved nothing
-		return claim{doubtedVersion, resultInconclusive, h.charges.count(unclear), latest}
-	case h.charges.has(unclear) && h.spent() && !h.charges.has(unanswered|byEngine): // the last login is safer as a check
-		return claim{doubtedVersion, resultInconclusive, h.reported.failures, latest}
-	case h.reported.failures > 0 && !h.charges.has(unclear):
+	case cc.charges.has(unclear) && cc.phase == phaseOpen: // a test has proved nothing
+		return claim{doubtedVersion, resultInconclusive, cc.charges.count(unclear), latest}
+	case cc.charges.has(unclear) && cc.spent() && !cc.charges.has(unanswered|byEngine): // the last login is safer as a check
+		return claim{doubtedVersion, resultInconclusive, cc.reported.failures, latest}
+	case cc.reported.failures > 0 && !cc.charges.has(unclear):
 		return claim{doubtedVersion, resultAccepted, 0, latest}
 	case failures > 0:
 		return claim{doubtedVersion, "", 0, latest} // only asks whether a check has succeeded since
@@ -55,9 +55,9 @@ func (h *heldCredential) claim() claim {
 func (c claim) informs() bool { return c.failures > 0 || c.result != "" }
 
 // unreported reports whether there is a claim that Vault should have, and has not received.
-func (h *heldCredential) unreported() bool {
-	current := h.claim()
-	return current.informs() && current != h.reported
+func (cc *cachedCredential) unreported() bool {
+	current := cc.claim()
+	return current.informs() && current != cc.reported
 }
 
 // sendReport reads Vault if there is something new to tell it. It schedules a later read if Vault has just failed, or if a running check
@@ -66,10 +66,10 @@ func (h *heldCredential) unreported() bool {
 //nolint:contextcheck,nolintlint // the read belongs to no request; the first linter reads this line itself
 func (c *Client) sendReport(now time.Time) {
 	switch {
-	case c.closed, c.held == nil, !c.withdrawn.IsZero():
-	case c.held.unreported() && c.readErr == nil:
+	case c.closed, c.cached == nil, !c.withdrawn.IsZero():
+	case c.cached.unreported() && c.readErr == nil:
 		c.startRead(context.Background(), now)
-	case c.held.unreported(), c.held.awaitsEngine(now):
+	case c.cached.unreported(), c.cached.awaitsEngine(now):
 		time.AfterFunc(c.reportDelay(now), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
@@ -87,19 +87,19 @@ func (c *Client) reportDelay(now time.Time) time.Duration {
 // A report is a claim that one read of Vault carries. The zero value is no report.
 type report struct {
 	claim
-	held    *heldCredential
+	cached  *cachedCredential
 	earlier charges // the failed logins that the answer verified clears
 }
 
 // addReport adds the current claim to the query of a read, and returns it.
-func (h *heldCredential) addReport(arguments url.Values, now time.Time) report {
-	c := h.claim()
+func (cc *cachedCredential) addReport(arguments url.Values, now time.Time) report {
+	c := cc.claim()
 	if c.field == "" {
 		return report{}
 	}
-	arguments.Set(c.field, strconv.Itoa(h.Version))
+	arguments.Set(c.field, strconv.Itoa(cc.Version))
 	if c.failures > 0 {
-		arguments.Set("refused_logins", strconv.Itoa(c.failures+h.charges.count(inFlight)))
+		arguments.Set("refused_logins", strconv.Itoa(c.failures+cc.charges.count(inFlight)))
 	}
 	if !c.latest.IsZero() {
 		arguments.Set("refused_age", strconv.Itoa(int(now.Sub(c.latest).Seconds())))
@@ -107,5 +107,5 @@ func (h *heldCredential) addReport(arguments url.Values, now time.Time) report {
 	if c.result != "" {
 		arguments.Set("test_result", c.result)
 	}
-	return report{claim: c, held: h, earlier: h.charges.only(failed)}
+	return report{claim: c, cached: cc, earlier: cc.charges.only(failed)}
 }

@@ -181,24 +181,24 @@ func TestClaimsInTheQuery(t *testing.T) {
 		},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			h := &heldCredential{Credential: Credential{Version: 7, state: tc.state}, phase: tc.phase, reported: tc.reported}
-			h.budget = cmp.Or(tc.budget, loginBudget)
+			cc := &cachedCredential{Credential: Credential{Version: 7, state: tc.state}, phase: tc.phase, reported: tc.reported}
+			cc.budget = cmp.Or(tc.budget, loginBudget)
 			if tc.token {
-				h.Token = NewPassword("token")
+				cc.Token = NewPassword("token")
 			}
 			for _, kind := range tc.logins {
 				c := &charge{test: kind&byTest != 0, kind: kind &^ byTest, failedAt: failedAt}
 				if c.kind&failed == 0 {
 					c.failedAt = now // refused_age must ignore these
 				}
-				h.charges = append(h.charges, c)
+				cc.charges = append(cc.charges, c)
 			}
 			want, err := url.ParseQuery(tc.want)
 			if err != nil {
 				t.Fatal(err)
 			}
 			got := url.Values{}
-			h.addReport(got, now)
+			cc.addReport(got, now)
 			if got.Encode() != want.Encode() {
 				t.Errorf("the query is %q, want %q", got.Encode(), want.Encode())
 			}
@@ -207,9 +207,9 @@ func TestClaimsInTheQuery(t *testing.T) {
 }
 
 func TestFirstReadHasNoClaim(t *testing.T) {
-	var h *heldCredential
+	var cc *cachedCredential
 	got := url.Values{}
-	h.addReport(got, time.Now())
+	cc.addReport(got, time.Now())
 	if len(got) > 0 {
 		t.Errorf("the query is %q, want none", got.Encode())
 	}

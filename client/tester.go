@@ -56,19 +56,19 @@ func errSilent(cause error) error {
 	return fmt.Errorf("it has not answered since an earlier request was lost (%w): check the firewall, and check whether Oracle is in maintenance", cause)
 }
 
-func (h *heldCredential) testing() bool { return !h.testBegan.IsZero() }
+func (cc *cachedCredential) testing() bool { return !cc.testBegan.IsZero() }
 
 // wantsTest reports whether a test would be of use. path is where a waiting request wants to go, or "" if none waits.
-func (h *heldCredential) wantsTest(path string, now time.Time) bool {
-	switch h.phase {
+func (cc *cachedCredential) wantsTest(path string, now time.Time) bool {
+	switch cc.phase {
 	case phaseOpen:
-		answerSoon := h.charges.has(inFlight) && now.Sub(h.unansweredSince) < refusalTime
-		return path != "" && h.charges.has(failed|byEngine) && !answerSoon
+		answerSoon := cc.charges.has(inFlight) && now.Sub(cc.unansweredSince) < refusalTime
+		return path != "" && cc.charges.has(failed|byEngine) && !answerSoon
 	case phaseDoubted, phaseSilent:
 		return true
 	case phaseSuspect:
-		if slices.Contains(h.suspects, path) { // this request is held even if the credential is valid, so the engine gets time to check
-			return h.countsTests && len(h.charges) < loginBudget && now.Sub(h.refusedAt) >= verdictWait
+		if slices.Contains(cc.suspects, path) { // this path is held even if the credential is valid, so the engine gets time to check
+			return cc.countsTests && len(cc.charges) < loginBudget && now.Sub(cc.refusedAt) >= verdictWait
 		}
 		return path != ""
 	default:
@@ -77,49 +77,49 @@ func (h *heldCredential) wantsTest(path string, now time.Time) bool {
 }
 
 // mayTest reports whether the account can afford a test. lastGood is the path of the latest success.
-func (h *heldCredential) mayTest(lastGood string, now time.Time) bool {
-	if h.exhausted() || h.awaitsEngine(now) {
+func (cc *cachedCredential) mayTest(lastGood string, now time.Time) bool {
+	if cc.exhausted() || cc.awaitsEngine(now) {
 		return false
 	}
-	if h.byToken() || h.phase != phaseSuspect || h.charges.count(failed|inFlight) < loginBudget {
+	if cc.byToken() || cc.phase != phaseSuspect || cc.charges.count(failed|inFlight) < loginBudget {
 		return true
 	}
 	// The test would be the last login before a lock. Leave that to the engine if it would not hear of the test, or if a service that
 	// worked refuses every request, so that the test would probably fail too.
-	worked := slices.ContainsFunc(h.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
-	othersPassed := h.charges.count(failed) < loginBudget && now.Sub(h.refusedAt) >= refusalTime
-	return h.countsTests && (!worked || othersPassed)
+	worked := slices.ContainsFunc(cc.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
+	othersPassed := cc.charges.count(failed) < loginBudget && now.Sub(cc.refusedAt) >= refusalTime
+	return cc.countsTests && (!worked || othersPassed)
 }
 
 // exhausted reports whether Oracle has refused a login, and a test or the engine has used the one login beyond the budget.
-func (h *heldCredential) exhausted() bool {
-	lastUsed := len(h.charges) > h.budget && (h.charges.has(byEngine) || h.charges.hasTest(failed))
-	return lastUsed && h.charges.has(refused)
+func (cc *cachedCredential) exhausted() bool {
+	lastUsed := len(cc.charges) > cc.budget && (cc.charges.has(byEngine) || cc.charges.hasTest(failed))
+	return lastUsed && cc.charges.has(refused)
 }
 
 // awaitsEngine reports whether the login beyond the budget is a check by the engine that may still get its answer.
-func (h *heldCredential) awaitsEngine(now time.Time) bool {
-	return len(h.charges) > h.budget && now.Sub(h.charges.latest(byEngine)) < testTimeout
+func (cc *cachedCredential) awaitsEngine(now time.Time) bool {
+	return len(cc.charges) > cc.budget && now.Sub(cc.charges.latest(byEngine)) < testTimeout
 }
 
 // testDue reports whether to test the current credential; see wantsTest for path. The caller must hold c.mu.
 func (c *Client) testDue(path string, now time.Time) bool {
-	h := c.held
-	return !c.closed && c.served(now) && !now.Before(h.pause.end) && h.wantsTest(path, now) && h.mayTest(c.lastGood, now)
+	cc := c.cached
+	return !c.closed && c.served(now) && !now.Before(cc.pause.end) && cc.wantsTest(path, now) && cc.mayTest(c.lastGood, now)
 }
 
 // startTest starts a test if one is due and none is running. The caller must hold c.mu.
 //
 //nolint:contextcheck,nolintlint // a test belongs to no request; the first linter reads this line itself
 func (c *Client) startTest(path string, now time.Time) {
-	if h := c.held; !h.testing() && c.testDue(path, now) {
-		h.testBegan = now
-		go c.test(h, path, h.testURL(), h.charges.has(unanswered) || h.spent())
+	if cc := c.cached; !cc.testing() && c.testDue(path, now) {
+		cc.testBegan = now
+		go c.test(cc, path, cc.testURL(), cc.charges.has(unanswered) || cc.spent())
 	}
 }
 
 // test pings the pod if ping is set, reads Vault, and logs in if that is still necessary.
-func (c *Client) test(h *heldCredential, path string, address *url.URL, ping bool) {
+func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping bool) {
 	var err error
 	if ping {
 		err = c.ping(address)
@@ -128,20 +128,20 @@ func (c *Client) test(h *heldCredential, path string, address *url.URL, ping boo
 	defer c.mu.Unlock()
 	defer c.broadcast()
 	if err != nil {
-		c.endTest(h, outcome{err: err}, time.Now())
+		c.endTest(cc, outcome{err: err}, time.Now())
 		return
 	}
 	// Vault may have another credential, or the result of a check that answers the question for every process.
 	c.awaitVault()
-	if h == c.held && (!h.byToken() || c.readBegan.Before(h.refusedAt)) { // one request for a new token is enough
+	if cc == c.cached && (!cc.byToken() || c.readBegan.Before(cc.refusedAt)) { // one request for a new token is enough
 		c.startRead(context.Background(), time.Now())
 		c.awaitVault()
 	}
-	if h != c.held || !c.testDue(path, time.Now()) {
-		h.testBegan = time.Time{}
+	if cc != c.cached || !c.testDue(path, time.Now()) {
+		cc.testBegan = time.Time{}
 		return
 	}
-	go c.logIn(h.begin("", time.Now()), h.testURL())
+	go c.logIn(cc.begin("", time.Now()), cc.testURL())
 }
 
 // awaitVault waits until a running read of Vault has ended or hangs. The caller must hold c.mu, which is released meanwhile.
@@ -155,12 +155,12 @@ func (c *Client) awaitVault() {
 }
 
 // testURL returns the URL of a one-row query. It avoids a resource that has just refused the credential.
-func (h *heldCredential) testURL() *url.URL {
+func (cc *cachedCredential) testURL() *url.URL {
 	resource := "ledgersLOV"
-	if slices.ContainsFunc(h.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
+	if slices.ContainsFunc(cc.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
 		resource = "invoices"
 	}
-	return &url.URL{Scheme: "https", Host: h.host(), Path: "/fscmRestApi/resources/latest/" + resource, RawQuery: "limit=1&onlyData=true"}
+	return &url.URL{Scheme: "https", Host: cc.host(), Path: "/fscmRestApi/resources/latest/" + resource, RawQuery: "limit=1&onlyData=true"}
 }
 
 // ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response is a success.

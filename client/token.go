@@ -11,8 +11,8 @@ const (
 	expiryMargin = 5 * time.Second
 	// longestMinTTL is the largest min_ttl that token/ accepts. Asking for this much remaining lifetime nearly always yields a new token.
 	longestMinTTL = time.Hour
-	// tokenHold is how long the Client stops sending a user's tokens after Oracle has refused two of them in a row.
-	tokenHold = time.Hour
+	// tokenBlock is how long the Client stops sending a user's tokens after Oracle has refused two of them in a row.
+	tokenBlock = time.Hour
 )
 
 // ErrNoPassword is the error of BasicAuth if the credential is a token.

@@ -34,7 +34,7 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil || response.StatusCode != http.StatusUnauthorized || !repeatable(request) {
 		return response, err
 	}
-	second, err := c.nextLogin(request, first.held)
+	second, err := c.nextLogin(request, first.cached)
 	if err != nil {
 		return response, nil //nolint:nilerr // the 401 is the answer
 	}
@@ -50,16 +50,16 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 }
 
 // nextLogin waits until the request may be sent with a credential other than refused, and begins that login.
-func (c *Client) nextLogin(request *http.Request, refused *heldCredential) (*login, error) {
+func (c *Client) nextLogin(request *http.Request, refused *cachedCredential) (*login, error) {
 	for {
-		held, err := c.current(request.Context(), pathOf(request.URL))
+		cached, err := c.current(request.Context(), pathOf(request.URL))
 		if err != nil {
 			return nil, err
 		}
-		if held == refused {
+		if cached == refused {
 			return nil, ErrRefused
 		}
-		if l, err := c.acquireSlot(request.Context(), request.URL, held); !errors.Is(err, errSuperseded) {
+		if l, err := c.acquireSlot(request.Context(), request.URL, cached); !errors.Is(err, errSuperseded) {
 			return l, err
 		}
 	}
@@ -68,7 +68,7 @@ func (c *Client) nextLogin(request *http.Request, refused *heldCredential) (*log
 func pathOf(address *url.URL) string { return cmp.Or(address.Path, "/") }
 
 // acquireSlot waits until one more request may be sent with this credential.
-func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCredential) (*login, error) {
+func (c *Client) acquireSlot(ctx context.Context, address *url.URL, cached *cachedCredential) (*login, error) {
 	arrived := time.Now()
 	select {
 	case c.queue <- struct{}{}:
@@ -77,7 +77,7 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCr
 		return nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
 	}
 	for {
-		l, wait, err := c.tryAcquireSlot(ctx, address, held, arrived)
+		l, wait, err := c.tryAcquireSlot(ctx, address, cached, arrived)
 		if err != nil || wait == nil {
 			return l, err
 		}
@@ -88,40 +88,40 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCr
 }
 
 // tryAcquireSlot begins a login if one may be sent now. arrived is when the request began to wait.
-func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *heldCredential, arrived time.Time) (*login, waitFunc, error) {
+func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *cachedCredential, arrived time.Time) (*login, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now, path := time.Now(), pathOf(address)
 	switch {
 	case ctx.Err() != nil:
 		return nil, nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
-	case c.closed || held != c.held || !c.usable(now) || !c.paths.until(path, now).IsZero():
+	case c.closed || cached != c.cached || !c.usable(now) || !c.paths.until(path, now).IsZero():
 		return nil, nil, errSuperseded
-	case address.Host != "" && !held.serves(address):
+	case address.Host != "" && !cached.serves(address):
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
-			address.Scheme, address.Host, held.ServerURL, c.source())
-	case held.blocked(c.maxInFlight(held, now)):
+			address.Scheme, address.Host, cached.ServerURL, c.source())
+	case cached.blocked(c.maxInFlight(cached, now)):
 		c.refresh(ctx, now)
 		c.startTest(path, now)
 		return nil, c.wait(fastPoll), c.blockedError(arrived, now)
-	case held.charges.count(inFlight) >= held.rampedUp(c.maxInFlight(held, now), now):
-		return nil, c.wait(refusalTime - now.Sub(held.unansweredSince)%refusalTime), nil
+	case cached.charges.count(inFlight) >= cached.rampedUp(c.maxInFlight(cached, now), now):
+		return nil, c.wait(refusalTime - now.Sub(cached.unansweredSince)%refusalTime), nil
 	}
-	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
+	if now.Sub(cached.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
 		c.refresh(ctx, now)
 		if c.awaitsRead(now) {
 			return nil, c.wait(c.readWait.Sub(now)), nil
 		}
 	}
-	return held.begin(path, now), nil, nil
+	return cached.begin(path, now), nil, nil
 }
 
 // maxInFlight returns how many requests may wait for a response. The caller must hold c.mu.
-func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
+func (c *Client) maxInFlight(cached *cachedCredential, now time.Time) int {
 	switch {
 	case c.options.MaxInFlight > 0:
 		return c.options.MaxInFlight
-	case held.byToken():
+	case cached.byToken():
 		return tokensInFlight
 	case c.readErr != nil, c.reading && now.Sub(c.readBegan) >= vaultWait:
 		return loginBudget - 1 // keep one for a test, because the engine cannot be told to omit its next check
@@ -131,24 +131,24 @@ func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 
 // rampedUp returns how many of most requests may wait for a response now. Until a request has succeeded, the limit starts at one, so that a
 // wrong password causes only one failed login. The limit doubles while no response arrives, so that a slow request cannot block the rest.
-func (h *heldCredential) rampedUp(most int, now time.Time) int {
-	if h.succeeded {
+func (cc *cachedCredential) rampedUp(most int, now time.Time) int {
+	if cc.succeeded {
 		return most
 	}
 	const maxDoublings = 16
-	return min(most, 1<<min(now.Sub(h.unansweredSince)/refusalTime, maxDoublings))
+	return min(most, 1<<min(now.Sub(cc.unansweredSince)/refusalTime, maxDoublings))
 }
 
 // blockedError returns why a request that failed logins block should wait no longer, or nil. The caller must hold c.mu.
 func (c *Client) blockedError(arrived, now time.Time) error {
-	h := c.held
+	cc := c.cached
 	switch {
-	case h.phase != phaseSilent && h.charges.has(inFlight):
+	case cc.phase != phaseSilent && cc.charges.has(inFlight):
 		return nil // an answer may make room
-	case h.exhausted() && !h.testing() && (!c.reading || c.vaultHangs(now)):
+	case cc.exhausted() && !cc.testing() && (!c.reading || c.vaultHangs(now)):
 		return c.refusal(now)
-	case h.pause.err != nil && (!arrived.After(h.pause.failsTo) || now.Sub(arrived) >= testWait):
-		return fmt.Errorf("nothing was sent to %s, because %w", h.ServerURL, h.pause.err)
+	case cc.pause.err != nil && (!arrived.After(cc.pause.failsTo) || now.Sub(arrived) >= testWait):
+		return fmt.Errorf("nothing was sent to %s, because %w", cc.ServerURL, cc.pause.err)
 	}
 	return nil
 }

@@ -115,7 +115,7 @@ func TestOutageDoesNotFallBackToThePassword(t *testing.T) {
 	}
 }
 
-// usesPasswordAfter reports whether a client that holds a token sends the password once token/ gives the answer.
+// usesPasswordAfter reports whether a client with a cached token sends the password once token/ gives the answer.
 func usesPasswordAfter(t *testing.T, answer vaultAnswer) (used bool) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
