@@ -131,7 +131,7 @@ type cachedCredential struct {
 	unansweredSince time.Time // when the logins in flight last rose from zero
 	refusedAt       time.Time // when a refusal last stopped the requests
 	noReplacement   bool      // Vault had no replacement for the refused credential
-	fresh           bool      // this token was fetched because Oracle refused the previous token
+	replacesRefused bool      // this token was fetched because Oracle refused the previous token
 	suspects        []string  // paths that have refused the credential; blocked if it proves valid
 
 	phase     phase

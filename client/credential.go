@@ -43,8 +43,9 @@ type Credential struct {
 	state passwordState
 	// engineFailures is the number of logins by the engine and by operators that Oracle may count towards a lock.
 	engineFailures int
-	readerFailures int  // the same for the logins that readers have reported
-	countsTests    bool // the engine counts a reader's test as its own check, which earlier releases do not
+	readerFailures int // the same for the logins that readers have reported
+	// engineCountsTests means that the engine counts a reader's refused test among its own logins, which earlier releases do not.
+	engineCountsTests bool
 }
 
 // passwordState is the password_state field of Vault's creds/ path. It is empty for a token, or if the engine omits the field.
@@ -148,8 +149,8 @@ func (f *fields) passwordInto(c *Credential) {
 	c.StandbyUsername, _ = f.data["standby_username"].(string)
 	state, _ := f.data["password_state"].(string)
 	c.state = passwordState(state)
-	_, c.countsTests = f.data["failed_logins"]
-	if c.countsTests {
+	_, c.engineCountsTests = f.data["failed_logins"]
+	if c.engineCountsTests {
 		c.engineFailures, c.readerFailures = int(f.number("failed_logins")), int(f.number("reported_logins"))
 	}
 	if _, scheduled := f.data["ttl"]; scheduled {

@@ -128,7 +128,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 	if next >= phaseSuspect && !cc.refused() {
 		cc.refusedAt, cc.noReplacement = now, false
 		var blockedUntil time.Time
-		if cc.fresh { // two tokens in a row were refused, so block this user's tokens: a third would fail too
+		if cc.replacesRefused { // two tokens in a row were refused, so block this user's tokens: a third would fail too
 			blockedUntil = now.Add(tokenBlock)
 		}
 		c.refused = c.refused.with(cc.Credential, blockedUntil)
@@ -146,7 +146,7 @@ func (c *Client) accept(cc *cachedCredential, earlier charges, now time.Time) {
 	}
 	c.resume(cc, now)
 	cc.charges.remove(earlier...)
-	cc.succeeded, cc.fresh, cc.pause = true, false, testPause{}
+	cc.succeeded, cc.replacesRefused, cc.pause = true, false, testPause{}
 	switch {
 	case cc.charges.has(lost):
 		cc.phase = phaseSilent
@@ -210,7 +210,7 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 	}
 	if c.refused.contains(next.Credential) || now.Before(c.refused.blockedUntil(next.Credential)) {
 		next.phase, next.refusedAt, next.noReplacement = phaseRefused, c.readBegan, true
-		if next.fresh { // a token goes on where the previous one was, which a path may have refused
+		if next.replacesRefused { // a token goes on where the previous one was, which a path may have refused
 			next.phase, next.suspects = old.phase, old.suspects
 		}
 	}

@@ -231,7 +231,7 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 			c.readErr = ErrRefused
 			return false
 		}
-		c.cached.fresh = c.cached.fresh && !c.cached.succeeded
+		c.cached.replacesRefused = c.cached.replacesRefused && !c.cached.succeeded
 		c.cached.update(got, began, now)
 	default:
 		c.replace(got, began, now)
@@ -241,7 +241,7 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 
 // replace switches to a different credential. The caller must hold c.mu.
 func (c *Client) replace(got Credential, began, now time.Time) {
-	next := &cachedCredential{budget: loginBudget, fresh: c.cached.refused() && got.renews(c.cached.Credential)}
+	next := &cachedCredential{budget: loginBudget, replacesRefused: c.cached.refused() && got.renews(c.cached.Credential)}
 	if c.options.MaxInFlight > 0 && !got.byToken() { // a smaller limit leaves the other logins to other processes
 		next.budget = min(c.options.MaxInFlight, loginBudget)
 	}
@@ -253,7 +253,7 @@ func (c *Client) replace(got Credential, began, now time.Time) {
 // failedAfter reports whether Oracle may have refused logins with cc since Vault stored the same user's next password. Nothing has reset
 // Oracle's count after those. A password that was stored later is the repair of the failures, and may be tried.
 func (cc *cachedCredential) failedAfter(next Credential) bool {
-	if cc == nil || cc.byToken() || cc.Username != next.Username || !next.countsTests {
+	if cc == nil || cc.byToken() || cc.Username != next.Username || !next.engineCountsTests {
 		return false
 	}
 	stored := next.LastVaultRotation

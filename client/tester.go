@@ -30,10 +30,10 @@ const (
 
 // A testPause follows a test that Oracle neither accepted nor refused.
 type testPause struct {
-	err     error         // what went wrong
-	end     time.Time     // when the next test may begin
-	gap     time.Duration // the length of the latest pause after an unanswered login
-	failsTo time.Time     // requests that have waited since this time or longer fail, because the next test is unlikely to do better
+	err           error         // what went wrong
+	end           time.Time     // when the next test may begin
+	gap           time.Duration // the length of the latest pause after an unanswered login
+	failArrivedBy time.Time     // waiting requests that arrived by this time fail, because the next test is unlikely to do better
 }
 
 // after returns the pause that follows a test.
@@ -45,11 +45,11 @@ func (p testPause) after(o outcome, began, now time.Time) testPause {
 		gap := min(max(2*p.gap, firstGap), longestGap)
 		return testPause{err: errSilent(o.err), end: now.Add(gap), gap: gap}
 	case o.status == 0: // no login was spent, so the gap need not grow
-		return testPause{err: errSilent(o.err), end: now.Add(firstGap), gap: p.gap, failsTo: began}
+		return testPause{err: errSilent(o.err), end: now.Add(firstGap), gap: p.gap, failArrivedBy: began}
 	}
 	err := fmt.Errorf("it may have counted the last logins as failed, and its status %d for a test of the password proves nothing: "+
 		"if this lasts, follow the integration's status in Vault, or force a check if checks are paused", o.status)
-	return testPause{err: err, end: now.Add(slowPoll), failsTo: began}
+	return testPause{err: err, end: now.Add(slowPoll), failArrivedBy: began}
 }
 
 func errSilent(cause error) error {
@@ -68,7 +68,7 @@ func (cc *cachedCredential) wantsTest(path string, now time.Time) bool {
 		return true
 	case phaseSuspect:
 		if slices.Contains(cc.suspects, path) { // this path is held even if the credential is valid, so the engine gets time to check
-			return cc.countsTests && len(cc.charges) < loginBudget && now.Sub(cc.refusedAt) >= verdictWait
+			return cc.engineCountsTests && len(cc.charges) < loginBudget && now.Sub(cc.refusedAt) >= verdictWait
 		}
 		return path != ""
 	default:
@@ -88,7 +88,7 @@ func (cc *cachedCredential) mayTest(lastGood string, now time.Time) bool {
 	// worked refuses every request, so that the test would probably fail too.
 	worked := slices.ContainsFunc(cc.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
 	othersPassed := cc.charges.count(failed) < loginBudget && now.Sub(cc.refusedAt) >= refusalTime
-	return cc.countsTests && (!worked || othersPassed)
+	return cc.engineCountsTests && (!worked || othersPassed)
 }
 
 // exhausted reports whether Oracle has refused a login, and a test or the engine has used the one login beyond the budget.

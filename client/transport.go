@@ -147,7 +147,7 @@ func (c *Client) blockedError(arrived, now time.Time) error {
 		return nil // an answer may make room
 	case cc.exhausted() && !cc.testing() && (!c.reading || c.vaultHangs(now)):
 		return c.refusal(now)
-	case cc.pause.err != nil && (!arrived.After(cc.pause.failsTo) || now.Sub(arrived) >= testWait):
+	case cc.pause.err != nil && (!arrived.After(cc.pause.failArrivedBy) || now.Sub(arrived) >= testWait):
 		return fmt.Errorf("nothing was sent to %s, because %w", cc.ServerURL, cc.pause.err)
 	}
 	return nil
