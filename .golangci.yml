@@ -109,6 +109,7 @@ linters:
             - "${base-path}/cmd/vault-plugin-secrets-oracle-financials/*.go"
             - "${base-path}/cmd/oracle-financials-agent/*.go"
             - "${base-path}/cmd/oracle-financials-podtest/*.go"
+            - "${base-path}/internal/podtest/*.go"
             - "${base-path}/agent/**"
             - "${base-path}/plugin/*.go"
             - "${base-path}/backend/*.go"

@@ -38,7 +38,7 @@ run_part() {
     browser) SOAK=1 scripts/tool.sh chromium axe -- go test -C tools/browser -vet=off -count=1 -run 'EveryPage|Pictures' . ;;
     race)
         # shellcheck disable=SC2046 # each package is an argument
-        race_test -tags= $(go list ./backend/tests/... ./cmd/... | awk "NR % 2 == $seed % 2")
+        race_test -tags= $(go list ./backend/tests/... ./cmd/... ./internal/podtest | awk "NR % 2 == $seed % 2")
         ;;
     race-sample)
         # The two skipped tests would exceed the budget. Shorter tests of their packages run the same code.
@@ -59,7 +59,8 @@ go_test() {
 race_test() { scripts/tool.sh cc >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
 
 tagged_packages() {
-    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./oracle | xargs -n 1 dirname | LC_ALL=C sort -u
+    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./internal/podtest ./oracle |
+        xargs -n 1 dirname | LC_ALL=C sort -u
 }
 
 # pick WORD... prints the word that the seed selects. Consecutive seeds select each in turn.

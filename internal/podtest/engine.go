@@ -1,0 +1,144 @@
+package podtest
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// endpoint returns an endpoint for the engine's client that allows one attempt, and only to this host.
+func (s *session) endpoint(address string) oracle.Endpoint {
+	host := ""
+	if parsed, err := url.Parse(address); err == nil {
+		host = parsed.Hostname()
+	}
+	return oracle.Endpoint{ServerURL: address, CACert: s.roots, AllowedHosts: []string{host}, Timeout: requestTimeout}
+}
+
+// byEngine calls ask, which logs in with the engine's client, and accounts for that login. The client causes at most one refusal.
+func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error {
+	if err := s.mayAsk(true); err != nil {
+		return err
+	}
+	login, answer := ask()
+	switch login {
+	case oracle.LoginRefused:
+		s.settle(true)
+		s.over = refusedRight
+	case oracle.LoginUnanswered:
+		s.refused++
+		s.over = underWay
+	case oracle.LoginAccepted, oracle.LoginUnproved:
+		s.settle(false)
+	}
+	if answer.Delivery != oracle.Answered || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Unavailable {
+		s.over, s.detail = "the engine's request failed with "+string(answer.Outcome), s.redactor.printable(answer.Detail)
+	}
+	return nil
+}
+
+// survey reads one row of every module with the engine's client.
+func (s *session) survey(ctx context.Context, by credential) oracle.Findings {
+	var plans []oracle.Plan
+	for _, module := range oracle.Modules() {
+		plans = append(plans, oracle.PlanFor(module, ""))
+	}
+	if !by.token.IsZero() {
+		return s.engine.SurveyByToken(ctx, s.endpoint(s.pod), by.token, plans)
+	}
+	return s.engine.Survey(ctx, s.endpoint(s.pod), oracle.Login{Username: by.username, Password: by.secret}, plans)
+}
+
+func askSurvey(ctx context.Context, s *session) finding {
+	var found oracle.Findings
+	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
+		found = s.survey(ctx, s.user)
+		if found.LastUnanswered {
+			return oracle.LoginUnanswered, found.Cause
+		}
+		return found.Login, found.Cause
+	})
+	if err != nil {
+		return notAsked(err)
+	}
+	s.surveyed = found
+	said := []string{"login " + string(found.Login)}
+	asAssumed := found.Login == oracle.LoginAccepted
+	for _, f := range found.Modules {
+		said = append(said, fmt.Sprintf("%s %s", f.Module, f.Result))
+		asAssumed = asAssumed && f.Result != oracle.ModuleInError
+	}
+	return judge(asAssumed, strings.Join(said, ", "), nil)
+}
+
+func askScimEngine(ctx context.Context, s *session) finding {
+	look, err := s.lookUp(ctx, oracle.FusionDirectory, s.pod, s.admin)
+	if err != nil {
+		return notAsked(err)
+	}
+	view := look.Status
+	said := fmt.Sprintf("%s; active: %s, id: %s, roles: %d", lookUpResult(look), factWord(view.Active), yesNo(view.ID != ""), len(view.Roles))
+	return judge(view.Found == oracle.Yes && view.ID != "" && view.Active != oracle.NotKnown && view.RolesKnown, said, nil)
+}
+
+func (s *session) directory(kind oracle.DirectoryKind, address string, by credential) oracle.Directory {
+	return oracle.Directory{Kind: kind, Endpoint: s.endpoint(address), Login: oracle.Login{Username: by.username, Password: by.secret}}
+}
+
+// lookUp looks the user up in a directory with the engine's client.
+func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address string, by credential) (oracle.LookUp, error) {
+	var look oracle.LookUp
+	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
+		look = s.engine.LookUp(ctx, s.directory(kind, address, by), s.user.username)
+		return look.Login, look.Answer
+	})
+	return look, err
+}
+
+// lookUpResult says whether the directory has the user, or else how the request ended.
+func lookUpResult(look oracle.LookUp) string {
+	if look.Status.Found == oracle.Yes {
+		return "the user was found"
+	}
+	return "the user was not found: " + string(look.Answer.Outcome)
+}
+
+func factWord(fact oracle.Fact) string {
+	if fact == oracle.NotKnown {
+		return "not known"
+	}
+	return string(fact)
+}
+
+func askDomainEngine(ctx context.Context, s *session) finding {
+	look, err := s.lookUp(ctx, oracle.IdentityDomain, s.domain, s.client)
+	if err != nil {
+		return notAsked(err)
+	}
+	view := look.Status
+	var unknownFacts []string
+	for _, fact := range []struct {
+		name  string
+		known bool
+	}{
+		{"id", view.ID != ""},
+		{"active", view.Active != oracle.NotKnown},
+		{"locked", view.Locked != oracle.NotKnown},
+		{"expired", view.Expired != oracle.NotKnown},
+		{"must change", view.MustChange != oracle.NotKnown},
+		{"password set", !view.PasswordSet.IsZero()},
+		{"login attempts", view.LoginAttempts != nil},
+	} {
+		if !fact.known {
+			unknownFacts = append(unknownFacts, fact.name)
+		}
+	}
+	said := lookUpResult(look)
+	if len(unknownFacts) > 0 {
+		said += "; not known: " + strings.Join(unknownFacts, ", ")
+	}
+	return judge(look.Answer.Outcome == oracle.OK && len(unknownFacts) == 0, said, nil)
+}

@@ -1,0 +1,197 @@
+package podtest
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// settings holds the validated values of a Source.
+type settings struct {
+	pod, roots   string     // the pod's address, and optional PEM certificates
+	user         credential // the integration user with its password, or else with the signer's token
+	spendRefused bool       // one login of the user with a wrong password is permitted
+	admin        credential // the user of Fusion SCIM; the name is empty if none was given
+	domain       string     // the identity domain's address; empty when none was given
+	client       credential // the identity domain's client
+	signed       credential // a signer's token for the user, if one was given
+	ended        credential // an expired token of another user, which may be refused
+	newPasswords string     // the file for the passwords that may be set; empty if none may
+	mayLock      bool       // the user may be locked by failed logins, and unlocked
+}
+
+// readSettings reads and validates the settings. Its errors name settings and never repeat a value.
+func readSettings(from Source) (settings, error) {
+	if missing := from.missing(); len(missing) > 0 {
+		return settings{}, fmt.Errorf("give %s; --help has an example", inWords(missing))
+	}
+	pod, errPod := from.address("SERVER_URL")
+	domain, errDomain := from.address("DIRECTORY_DOMAIN_URL")
+	roots, errRoots := from.file("CA_CERT")
+	admin, errAdmin := from.credential("DIRECTORY_USERNAME", "DIRECTORY_PASSWORD")
+	client, errClient := from.credential("DIRECTORY_CLIENT_ID", "DIRECTORY_CLIENT_SECRET")
+	signed, errSigned := from.token("TOKEN")
+	ended, errEnded := from.token("ENDED_TOKEN")
+	if err := cmp.Or(errPod, errRoots, errAdmin, errDomain, errClient, errSigned, errEnded); err != nil {
+		return settings{}, err
+	}
+	set := settings{
+		pod: pod, roots: roots, admin: admin, domain: domain, client: client, signed: signed, ended: ended,
+		spendRefused: from.Value("SPEND_ONE_REFUSED_LOGIN") != "", newPasswords: from.Value("NEW_PASSWORD_FILE"),
+		mayLock: from.Value("LOCK_AND_UNLOCK") != "",
+	}
+	err := cmp.Or(set.validate(from), set.validateChanges(from))
+	if err != nil {
+		return settings{}, err
+	}
+	set.user, err = from.user(signed) // last, so that nobody types a password for a run that cannot start
+	return set, err
+}
+
+// validate returns an error if the settings, apart from the user's password, do not fit together.
+func (s settings) validate(from Source) error {
+	username, userLabel := from.Value("USERNAME"), from.Label("USERNAME")
+	switch {
+	case (s.domain == "") != (s.client.username == ""):
+		return fmt.Errorf("set %s and %s together, or neither", from.Label("DIRECTORY_DOMAIN_URL"), from.Label("DIRECTORY_CLIENT_ID"))
+	case s.spendRefused && from.Value("SPEND_ONE_REFUSED_LOGIN") != username:
+		return fmt.Errorf("%s must repeat the name in %s: it permits one login of that user with a wrong password",
+			from.Label("SPEND_ONE_REFUSED_LOGIN"), userLabel)
+	case !s.signed.token.IsZero() && !strings.EqualFold(s.signed.username, username):
+		return fmt.Errorf("%s must be one of the user in %s", from.secretLabel("TOKEN"), userLabel)
+	case !from.hasSecret("PASSWORD") && !s.signed.ends.IsZero() && s.signed.ends.Before(time.Now()):
+		return fmt.Errorf("%s has ended, and the pod would refuse it: read a new one from token/NAME", from.secretLabel("TOKEN"))
+	case !s.ended.token.IsZero() && strings.EqualFold(s.ended.username, username):
+		return fmt.Errorf("%s must be one of another user than %s, whom nobody needs: it is there to be refused",
+			from.secretLabel("ENDED_TOKEN"), userLabel)
+	case strings.ContainsAny(username+s.ended.username, `"\`):
+		return fmt.Errorf(`%s must hold no " or \: it could not be looked up`, userLabel)
+	}
+	if _, err := oracle.ParseCACert(s.roots); err != nil || from.Value("CA_CERT") != "" && strings.TrimSpace(s.roots) == "" {
+		return fmt.Errorf("%s must name a file of PEM certificates, and of nothing else", from.Label("CA_CERT"))
+	}
+	return nil
+}
+
+// validateChanges returns an error if a permission to change the user is incomplete, or does not fit the other settings.
+func (s settings) validateChanges(from Source) error {
+	username, setLabel := from.Value("USERNAME"), from.Label("SET_PASSWORDS")
+	for _, name := range []string{"SET_PASSWORDS", "LOCK_AND_UNLOCK"} {
+		switch {
+		case from.Value(name) == "":
+		case from.Value(name) != username:
+			return fmt.Errorf("%s must repeat the name in %s, a user that nobody needs", from.Label(name), from.Label("USERNAME"))
+		case s.spendRefused:
+			return fmt.Errorf("set %s or %s, not both: a run changes nothing after a refused login",
+				from.Label(name), from.Label("SPEND_ONE_REFUSED_LOGIN"))
+		case strings.EqualFold(s.admin.username, username):
+			return fmt.Errorf("%s must not name the user in %s", from.Label(name), from.Label("DIRECTORY_USERNAME"))
+		}
+	}
+	switch setting := from.Value("SET_PASSWORDS") != ""; {
+	case setting != (s.newPasswords != ""):
+		return fmt.Errorf("set %s and %s together, or neither", setLabel, from.Label("NEW_PASSWORD_FILE"))
+	case s.newPasswords == standardInput:
+		return fmt.Errorf("%s must name a file", from.Label("NEW_PASSWORD_FILE"))
+	case setting && s.domain == "" && s.admin.username == "":
+		return fmt.Errorf("%s needs a directory: add --directory-domain-url or --directory-username", setLabel)
+	case s.mayLock && s.domain == "":
+		return fmt.Errorf("%s needs an identity domain: add --directory-domain-url", from.Label("LOCK_AND_UNLOCK"))
+	}
+	return nil
+}
+
+// missing returns the labels of the required settings that are not given.
+func (s Source) missing() []string {
+	var missing []string
+	for _, name := range []string{"SERVER_URL", "USERNAME"} {
+		if s.Value(name) == "" {
+			missing = append(missing, s.Label(name))
+		}
+	}
+	if !s.hasSecret("PASSWORD") && !s.hasSecret("TOKEN") && s.Prompt == nil {
+		missing = append(missing, "--password-file (or --token-file, to test without a password)")
+	}
+	return missing
+}
+
+// user returns the integration user with its password or, if there is none, with the signer's token. If neither is given, it asks
+// for the password on the terminal.
+func (s Source) user(signed credential) (credential, error) {
+	if s.hasSecret("PASSWORD") {
+		return s.credential("USERNAME", "PASSWORD")
+	}
+	username, err := s.username("USERNAME")
+	if err != nil {
+		return credential{}, err
+	}
+	if !signed.token.IsZero() {
+		return credential{username: username, token: signed.token, ends: signed.ends, alone: true}, nil
+	}
+	typed, err := s.Prompt("Password of " + username)
+	if err != nil {
+		return credential{}, fmt.Errorf("read the password: %w", err)
+	}
+	password, err := checkedSecret("the password", string(typed))
+	return credential{username: username, secret: secret.New(password)}, err
+}
+
+func (s Source) address(name string) (string, error) {
+	if s.Value(name) == "" {
+		return "", nil
+	}
+	address, _ := oracle.CutPodPath(s.Value(name))
+	address, err := oracle.ParseServerURL(address)
+	if err != nil {
+		return "", fmt.Errorf("%s must be https:// with a host and an optional port, and nothing after it", s.Label(name))
+	}
+	return address, nil
+}
+
+// username reads a name that a Basic header can carry.
+func (s Source) username(name string) (string, error) {
+	username := s.Value(name)
+	if strings.Contains(username, ":") || strings.ContainsFunc(username, isInvisible) || strings.TrimSpace(username) != username {
+		return "", fmt.Errorf("%s must hold no colon, invisible character or surrounding space", s.Label(name))
+	}
+	return username, nil
+}
+
+// credential reads a name and its secret. Both must be set, or neither.
+func (s Source) credential(name, secretName string) (credential, error) {
+	if (s.Value(name) != "") != s.hasSecret(secretName) {
+		return credential{}, fmt.Errorf("set %s and %s together, or neither", s.Label(name), s.secretLabel(secretName))
+	}
+	username, err := s.username(name)
+	if err != nil {
+		return credential{}, err
+	}
+	text, err := s.secret(secretName)
+	return credential{username: username, secret: secret.New(text)}, err
+}
+
+// token reads an access token, and takes the user name from it.
+func (s Source) token(name string) (credential, error) {
+	text, err := s.secret(name)
+	if err != nil || text == "" {
+		return credential{}, err
+	}
+	user, ends := readToken(text)
+	if user == "" || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r >= 0x7f }) {
+		return credential{}, fmt.Errorf("%s must be an access token that names a user, as token/ gives it", s.secretLabel(name))
+	}
+	return credential{username: user, token: secret.New(text), ends: ends}, nil
+}
+
+// inWords joins names as in "a, b and c".
+func inWords(names []string) string {
+	last := len(names) - 1
+	if last < 1 {
+		return strings.Join(names, "")
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
