@@ -57,7 +57,7 @@ func TestControlCommands(t *testing.T) {
 		{line: "user enable INT_GL", want: state("INT_GL") + all},
 		{line: "user expire INT_GL", want: state("INT_GL", "expired", "true") + all},
 		{stdin: "another\n", line: "user password INT_GL", want: state("INT_GL") + all},
-		{before: refused, line: "logins INT_GL", want: instant + `  refused  wrong_password  ` + ledgers + `  Go-http-client/1\.1\n`},
+		{before: refused, line: "logins int_gl", want: instant + `  refused  wrong_password  ` + ledgers + `  Go-http-client/1\.1\n`},
 		{line: "requests", want: instant + `  GET  ` + ledgers + `\?limit=1  401  "INT_GL"  password\n`},
 		{line: "logs reset", want: "the logs are empty\n"},
 		{line: "requests", want: ""},
@@ -67,7 +67,7 @@ func TestControlCommands(t *testing.T) {
 		},
 		{line: "user privilege INT_AP AP denied", want: state("INT_AP", "password_expiry_time", "-") + `access AP +denied\naccess GL +no_data\n`},
 		{
-			stdin: "first", line: "user add --disabled --password-age 91d INT_AR",
+			stdin: "first", line: "user add --disabled --password-age 31d --password-max-age 30d INT_AR",
 			want: state("INT_AR", "disabled", "true", "expired", "true") + all,
 		},
 		{line: "report run", want: "replaced the password of INT_AR\n"},

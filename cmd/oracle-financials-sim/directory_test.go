@@ -39,7 +39,7 @@ func TestDirectoryCommands(t *testing.T) {
 			want: line(`federated +true\nidentity_admin +true\nmust_change +true\n.*\nrole +A A\nrole +B B`),
 		},
 		{stdin: "second", line: "user password ROTATOR", want: line("must_change +false")},
-		{line: "password-changes ROTATOR", want: instant + "  admin\n"},
+		{line: "password-changes rotator", want: instant + "  admin\n"},
 		{line: "password-changes INT_GL", want: ""},
 		{line: "user remove ROTATOR", want: "ROTATOR is removed\n"},
 		{line: "client list", want: "app  " + all + "  0 valid tokens\n"},

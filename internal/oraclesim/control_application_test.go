@@ -1,73 +1,14 @@
 package oraclesim_test
 
 import (
-	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-// The test creates an application and its certificate over the control port, then lists and revokes one of its tokens.
-func TestControlOfTokens(t *testing.T) {
-	t.Parallel()
-	sim := startSCIM(t, oraclesim.Switches{})
-	equal := func(line, body string, want object) {
-		t.Helper()
-		if diff := cmp.Diff(want, mustControl(t, sim, line, body)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", line, diff)
-		}
-	}
-	der := certificateOf(t, signingKey(), 0)
-	application := func(active, secret bool, aliases ...any) object {
-		return object{"applications": []any{object{
-			"id": app, "active": active, "has_secret": secret, "certificates": append([]any{}, aliases...),
-		}}}
-	}
-	known := func(partner bool, applications ...any) object {
-		state := sim.Pod().Domain.Certificates()[0]
-		return object{"certificates": []any{object{
-			"alias": alias, "sha1": thumbprint(der), "sha256": state.SHA256, "not_after": "2027-01-01T12:00:00Z", "partner": partner,
-			"applications": append([]any{}, applications...),
-		}}}
-	}
-	pem, err := json.Marshal(map[string]string{"alias": alias, "certificate": string(asPEM(der))})
-	must(t, err)
-	equal("POST /applications", `{"id": "signer-app", "inactive": true}`, application(false, false))
-	equal("DELETE /applications/signer-app", "", object{"applications": []any{}})
-	equal("POST /applications", `{"id": "signer-app", "secret": "Canary-App-7Zq", "inactive": true}`, application(false, true))
-	equal("POST /applications/signer-app/active", `{"on": true}`, application(true, true))
-	mustControl(t, sim, "POST /certificates", string(pem))
-	equal("GET /certificates", "", known(true))
-	mustControl(t, sim, "POST /applications/signer-app/certificates",
-		fmt.Sprintf(`{"alias": %q, "certificate": %q}`, alias, base64.StdEncoding.EncodeToString(der)))
-	equal("GET /certificates", "", known(true, app))
-	equal("GET /applications", "", application(true, true, alias))
-
-	withToken(ledgers, userToken(t, sim, user)).do(t, sim)
-	issued := sim.Pod().Domain.UserTokens()[0]
-	equal("GET /user-tokens", "", object{"user_tokens": []any{object{
-		"id": issued.ID, "user": user, "application": app, "issued_time": "2026-01-01T12:00:00Z", "expires_time": "2026-01-01T12:05:00Z",
-	}}})
-	equal("GET /users/int_gl/bearer-requests", "", object{"bearer_requests": []any{object{
-		"time": "2026-01-01T12:00:00Z", "method": "GET", "path": ledgers, "accepted": true, "reason": "accepted", "token_id": issued.ID,
-	}}})
-	equal("GET /users/ROTATOR/bearer-requests", "", object{"bearer_requests": []any{}})
-	equal("DELETE /user-tokens", "", object{"revoked": 1.0})
-	equal("GET /user-tokens", "", object{"user_tokens": []any{}})
-
-	mustControl(t, sim, "DELETE /certificates/signer-1", "")
-	equal("GET /certificates", "", known(false, app))
-	equal("DELETE /applications/signer-app/certificates/signer-1", "", object{"certificates": []any{}})
-	if pod := mustControl(t, sim, "GET /pod", ""); pod["fusion_scope"] != scope {
-		t.Errorf("pod = %v", pod)
-	}
-}
 
 func TestControlOfTokensRefusesBadInput(t *testing.T) {
 	t.Parallel()

@@ -7,88 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-func TestControlOfAdministrators(t *testing.T) {
-	t.Parallel()
-	sim := startSCIM(t, oraclesim.Switches{})
-	mustControl(t, sim, "POST /users", `{"name": "NEW", "password": "x", "identity_admin": true, "must_change": true,
-		"roles": [{"code": "A"}, {"code": "B", "name": "Bee"}]}`)
-	s := state(t, sim, "NEW")
-	wantRoles := []oraclesim.Role{{Code: "A", Name: "A"}, {Code: "B", Name: "Bee"}}
-	if diff := cmp.Diff(wantRoles, s.Roles); diff != "" || !s.IdentityAdmin || !s.MustChange {
-		t.Errorf("state = %+v; roles (-want +got):\n%s", s, diff)
-	}
-	for _, step := range []struct {
-		line, body, field string
-		want              any
-	}{
-		{"POST /users/NEW/identity-admin", `{"on": false}`, "identity_admin", false},
-		{"POST /users/NEW/must-change", `{"on": false}`, "must_change", false},
-		{"POST /users/NEW/must-change", `{"on": true}`, "must_change", true},
-		{"POST /users/NEW/federated", `{"on": true}`, "federated", true},
-		{"DELETE /users/NEW/roles/A", "", "roles", []any{map[string]any{"code": "B", "name": "Bee"}}},
-		{"POST /users/NEW/roles", `{"code": "B"}`, "roles", []any{map[string]any{"code": "B", "name": "B"}}},
-	} {
-		if diff := cmp.Diff(step.want, mustControl(t, sim, step.line, step.body)[step.field]); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", step.line, diff)
-		}
-	}
-	mustControl(t, sim, "POST /users/NEW/password", `{"password": "y"}`)
-	want := map[string]any{"password_changes": []any{map[string]any{"time": "2026-01-01T12:00:00Z", "by": "admin"}}}
-	if diff := cmp.Diff(want, mustControl(t, sim, "GET /users/new/password-changes", "")); diff != "" {
-		t.Errorf("changes (-want +got):\n%s", diff)
-	}
-	if users := mustControl(t, sim, "DELETE /users/NEW", "")["users"].([]any); len(users) != 3 {
-		t.Errorf("%d users after one was removed", len(users))
-	}
-	none := map[string]any{"password_changes": []any{}}
-	if diff := cmp.Diff(none, mustControl(t, sim, "GET /users/INT_GL/password-changes", "")); diff != "" {
-		t.Errorf("changes (-want +got):\n%s", diff)
-	}
-}
-
-func TestControlOfDomain(t *testing.T) {
-	t.Parallel()
-	sim := startSCIM(t, oraclesim.Switches{})
-	equal := func(line, body string, want map[string]any) {
-		t.Helper()
-		if diff := cmp.Diff(want, mustControl(t, sim, line, body)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", line, diff)
-		}
-	}
-	app := func(id string, tokens float64, rights ...any) map[string]any {
-		return map[string]any{"id": id, "tokens": tokens, "rights": rights}
-	}
-	every := []any{"read_users", "change_passwords", "change_state", "manage_certificates"}
-	good := call{path: domainUsers, domain: true, token: token(t, sim)}
-	equal("POST /clients", `{"id": "a", "secret": "s", "rights": ["read_users"]}`, map[string]any{"clients": []any{
-		app("a", 0, "read_users"), app(client, 1, every...),
-	}})
-	equal("DELETE /clients/a", "", map[string]any{"clients": []any{app(client, 1, every...)}})
-	equal("DELETE /tokens", "", map[string]any{"revoked": 1.0})
-	wantStatus(t, good.do(t, sim), 401)
-	equal("POST /clients/vault-app/secret", `{"secret": "other"}`, map[string]any{"clients": []any{app(client, 0, every...)}})
-	wantStatus(t, tokenCall(clientSecret, goodGrant).do(t, sim), 401)
-	wantStatus(t, tokenCall("other", goodGrant).do(t, sim), 200)
-	equal("POST /domain/down", "", map[string]any{"url": sim.DomainURL(), "down": true})
-	pod := mustControl(t, sim, "GET /pod", "")
-	if pod["domain_url"] != sim.DomainURL() || pod["domain_down"] != true || pod["down"] != false {
-		t.Errorf("pod = %v", pod)
-	}
-	equal("POST /domain/up", "", map[string]any{"url": sim.DomainURL(), "down": false})
-	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLate, Count: 2}))
-	for range 2 {
-		if _, err := get(ledgers).try(t, sim); err == nil {
-			t.Error("a late request was answered")
-		}
-	}
-	equal("POST /faults/late", "", map[string]any{"carried_out": 2.0})
-	equal("POST /faults/late", "", map[string]any{"carried_out": 0.0})
-}
 
 func TestControlOfDirectoriesRefusesBadInput(t *testing.T) {
 	t.Parallel()

@@ -40,102 +40,43 @@ func mustControl(t *testing.T, sim *oraclesim.Server, line, body string) map[str
 	return decodeJSON(t, answer)
 }
 
-func TestControlOfUsers(t *testing.T) {
+// The commands print what was requested, so their tests do not show that a port was closed.
+func TestControlOfPorts(t *testing.T) {
 	t.Parallel()
-	clock := newFakeClock()
-	sim := start(t, oraclesim.Config{Now: clock.Now})
-	mustControl(t, sim, "POST /users", `{"name": "INT AP/1", "password": "secret", "password_age": "10d",
-		"password_max_age": "30d", "access": {"AP": "granted", "GL": "no_data"}}`)
-	state, err := sim.Pod().State("INT AP/1")
-	must(t, err)
-	want := map[string]any{
-		"name": "INT AP/1", "disabled": false, "locked": false, "expired": false, "failed_in_a_row": 0.0,
-		"id": state.ID, "domain_id": state.DomainID, "identity_admin": false, "must_change": false, "federated": false, "locks": 0.0,
-		"refused_in_a_row_max": 0.0, "roles": []any{map[string]any{
-			"code": oraclesim.RoleFinancialIntegrationSpecialist, "name": "Financial Integration Specialist",
-		}},
-		"password_set_time": "2025-12-22T12:00:00Z", "password_expiry_time": "2026-01-21T12:00:00Z",
-		"access": map[string]any{"AP": "granted", "GL": "no_data"},
-	}
-	const path = "/users/INT%20AP%2F1"
-	check := func(line, body string, changes map[string]any) {
-		t.Helper()
-		for key, value := range changes {
-			want[key] = value
-			if value == nil {
-				delete(want, key)
-			}
+	sim := startSCIM(t, oraclesim.Switches{})
+	for _, step := range []struct {
+		line             string
+		down, domainDown bool
+	}{
+		{"POST /down", true, false},
+		{"POST /domain/down", true, true},
+		{"POST /up", false, true},
+		{"POST /domain/up", false, false},
+	} {
+		mustControl(t, sim, step.line, "")
+		want := map[string]any{
+			"url": sim.URL(), "down": step.down, "domain_url": sim.DomainURL(), "domain_down": step.domainDown,
+			"ca_cert": string(sim.CACertPEM()), "fusion_scope": scope, "now": "2026-01-01T12:00:00Z",
 		}
-		if diff := cmp.Diff(want, mustControl(t, sim, line, body)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", line, diff)
+		if diff := cmp.Diff(want, mustControl(t, sim, "GET /pod", "")); diff != "" {
+			t.Errorf("after %s (-want +got):\n%s", step.line, diff)
 		}
-	}
-	check("GET "+path, "", nil)
-	check("POST "+path+"/lock", "", map[string]any{"locked": true, "locked_until": "2026-01-01T13:00:00Z", "locks": 1.0})
-	check("POST "+path+"/unlock", "{}", map[string]any{"locked": false, "locked_until": nil, "api_locked_until": "2026-01-01T13:00:00Z"})
-	check("POST "+path+"/disable", "", map[string]any{"disabled": true})
-	check("POST "+path+"/enable", "", map[string]any{"disabled": false})
-	check("POST "+path+"/expire", "", map[string]any{"expired": true, "password_expiry_time": "2026-01-01T12:00:00Z"})
-	check("POST "+path+"/password", `{"password": "new"}`, map[string]any{
-		"expired": false, "password_set_time": "2026-01-01T12:00:00Z", "password_expiry_time": "2026-01-31T12:00:00Z",
-	})
-	check("POST "+path+"/privilege", `{"module": "AP", "access": "denied"}`, map[string]any{
-		"access": map[string]any{"AP": "denied", "GL": "no_data"},
-	})
-	mustControl(t, sim, "POST /users", `{"name": "FOREVER", "password": "x", "password_max_age": "never", "disabled": true}`)
-	users := mustControl(t, sim, "GET /users", "")["users"].([]any)
-	var names []any
-	for _, u := range users {
-		names = append(names, u.(map[string]any)["name"])
-	}
-	if diff := cmp.Diff([]any{"FOREVER", "INT AP/1", user}, names); diff != "" {
-		t.Errorf("users (-want +got):\n%s", diff)
-	}
-	if state, err := sim.Pod().State("FOREVER"); err != nil || !state.PasswordExpiry.IsZero() || !state.Disabled {
-		t.Errorf("state = %+v, %v", state, err)
 	}
 }
 
-func TestControlOfPod(t *testing.T) {
+func TestControlListsUsersByName(t *testing.T) {
 	t.Parallel()
-	clock := newFakeClock()
-	sim := start(t, oraclesim.Config{Now: clock.Now})
-	equal := func(line, body string, want map[string]any) {
-		t.Helper()
-		if diff := cmp.Diff(want, mustControl(t, sim, line, body)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", line, diff)
-		}
+	sim := start(t, oraclesim.Config{})
+	mustControl(t, sim, "POST /users", `{"name": "INT AP/1", "password": "x"}`)
+	mustControl(t, sim, "POST /users", `{"name": "REMOVED", "password": "x"}`)
+	mustControl(t, sim, "DELETE /users/REMOVED", "")
+	var names []any
+	for _, u := range mustControl(t, sim, "GET /users", "")["users"].([]any) {
+		names = append(names, u.(map[string]any)["name"])
 	}
-	equal("GET /pod", "", map[string]any{
-		"url": sim.URL(), "ca_cert": string(sim.CACertPEM()), "down": false, "now": "2026-01-01T12:00:00Z",
-	})
-	get(ledgers).do(t, sim)
-	login := map[string]any{
-		"time": "2026-01-01T12:00:00Z", "accepted": true, "reason": "accepted", "path": ledgers,
-		"client_agent": "Go-http-client/1.1",
+	if diff := cmp.Diff([]any{"INT AP/1", user}, names); diff != "" {
+		t.Errorf("users (-want +got):\n%s", diff)
 	}
-	equal("GET /users/int_gl/logins", "", map[string]any{"logins": []any{login}})
-	request := map[string]any{
-		"time": "2026-01-01T12:00:00Z", "method": "GET", "path": ledgers, "query": "", "status": 200.0,
-		"user": user, "had_password": true,
-	}
-	equal("GET /requests", "", map[string]any{"requests": []any{request}})
-	equal("DELETE /logs", "", map[string]any{})
-	equal("GET /requests", "", map[string]any{"requests": []any{}})
-	equal("GET /users/INT_GL/logins", "", map[string]any{"logins": []any{}})
-
-	equal("POST /clock", `{"advance": "80d"}`, map[string]any{"now": "2026-03-22T12:00:00Z"})
-	equal("POST /report", "", map[string]any{"replaced": []any{}})
-	equal("POST /clock", `{"advance": "240h"}`, map[string]any{"now": "2026-04-01T12:00:00Z"})
-	equal("GET /clock", "", map[string]any{"now": "2026-04-01T12:00:00Z"})
-	equal("POST /report", "", map[string]any{"replaced": []any{user}})
-
-	equal("POST /down", "", map[string]any{"url": sim.URL(), "down": true})
-	if _, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL()); err == nil {
-		t.Error("the pod is not down")
-	}
-	equal("POST /up", "", map[string]any{"url": sim.URL(), "down": false})
-	wantStatus(t, get(ledgers).do(t, sim), http.StatusUnauthorized)
 }
 
 func TestControlOfResources(t *testing.T) {
@@ -219,35 +160,6 @@ func TestControlOfSwitches(t *testing.T) {
 	want.PasswordMaxAge = oraclesim.NeverExpires
 	if diff := cmp.Diff(want, sim.Pod().Switches()); diff != "" {
 		t.Errorf("after a patch of one, switches (-want +got):\n%s", diff)
-	}
-}
-
-// The faults together use every field.
-func TestControlOfFaults(t *testing.T) {
-	t.Parallel()
-	sim := start(t, oraclesim.Config{})
-	faults := map[string]oraclesim.Fault{
-		`{"kind":"status","domain":true,"method":"PUT","path":"/a","user":"U","skip":1,"count":2,"after_login":true,` +
-			`"status":503,"body":"html","retry_after":"9"}`: {
-			Kind: oraclesim.FaultStatus, Domain: true, Method: "PUT", Path: "/a", User: "U", Skip: 1, Count: 2, AfterLogin: true,
-			Status: 503, Body: oraclesim.BodyHTML, RetryAfter: "9",
-		},
-		`{"kind":"redirect","location":"/b"}`: {Kind: oraclesim.FaultRedirect, Location: "/b"},
-		`{"kind":"slow","delay":"1m30s"}`:     {Kind: oraclesim.FaultSlow, Delay: 90 * time.Second},
-		`{"kind":"huge","mib":7}`:             {Kind: oraclesim.FaultHuge, MiB: 7},
-	}
-	for body, want := range faults {
-		mustControl(t, sim, "DELETE /faults", "")
-		wantAnswer := map[string]any{"faults": []any{decodeJSON(t, body)}}
-		if diff := cmp.Diff(wantAnswer, mustControl(t, sim, "POST /faults", body)); diff != "" {
-			t.Errorf("answer (-want +got):\n%s", diff)
-		}
-		if diff := cmp.Diff([]oraclesim.Fault{want}, sim.Pod().Faults()); diff != "" {
-			t.Errorf("faults (-want +got):\n%s", diff)
-		}
-	}
-	if diff := cmp.Diff(map[string]any{"faults": []any{}}, mustControl(t, sim, "DELETE /faults", "")); diff != "" {
-		t.Errorf("after clearing (-want +got):\n%s", diff)
 	}
 }
 
