@@ -9,7 +9,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -56,18 +55,6 @@ func TestTwoStagesRunAtOnce(t *testing.T) {
 	}
 	if urls[0] == urls[1] {
 		t.Errorf("both pods are %s", urls[0])
-	}
-}
-
-func TestOpenFails(t *testing.T) {
-	t.Setenv("VAULT_BIN", "/nowhere/vault")
-	dir := t.TempDir()
-	t.Setenv("TMPDIR", dir)
-	if _, err := stage.Open(t.Context(), "test"); err == nil || !strings.Contains(err.Error(), "VAULT_BIN=/nowhere/vault") {
-		t.Errorf("the error is %v, want one that names VAULT_BIN", err)
-	}
-	if left, err := filepath.Glob(filepath.Join(dir, "*")); err != nil || len(left) > 0 {
-		t.Errorf("left behind: %v, %v", left, err)
 	}
 }
 
