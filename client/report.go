@@ -8,6 +8,24 @@ import (
 	"time"
 )
 
+// Oracle counts the failed logins of all Clients and of the engine towards one lock, so a Client reports its own when it reads creds/:
+//
+//	refused_version  the password's version, if Oracle has refused it
+//	doubted_version  the same, if Oracle has not
+//	refused_logins   how many logins the engine should count, including those in flight
+//	refused_age      the seconds since a login last failed
+//	test_result      what the Client has found out itself
+//
+// Unless a check has succeeded since the last failure, the engine acts on the report as the constructors below say. It keeps the highest
+// count, and omits its own logins if they could lock the account. A check that a claim asks for is also omitted if checks are paused, if
+// one has just run, or if the password is rotating, replaced or refused. The engine answers with:
+//
+//	password_state   verified if a check has succeeded since the last failure, which clears the failed logins; see Client.read
+//	failed_logins    the failed and running logins of the engine and of operators; see cachedCredential.update
+//	reported_logins  the highest count, which a Client takes over when it first reads a password; see Client.inherit
+//
+// The engine's side is reportOf in package backend, and Engine.WatchPassword in package rotation.
+
 // The query fields of creds/ that name the reported version, and the values of test_result.
 const (
 	refusedVersion = "refused_version"
@@ -25,30 +43,100 @@ type claim struct {
 	latest        time.Time // when a login last failed
 }
 
-// claim returns what the next read of Vault should say. The engine counts lost answers only together with a refusal.
+// claim returns what the next read of Vault should say. The first case that matches decides.
 func (cc *cachedCredential) claim() claim {
-	if cc == nil || cc.byToken() || cc.charges.hasTest(inFlight) { // a check beside a test could be one login too many
-		return claim{}
-	}
-	failures, latest := cc.charges.count(failed), cc.charges.latest(failed)
-	lastRefused := cc.spent() && cc.charges[cc.budget:].hasTest(refused)
-	isNew := failures != cc.reported.failures || latest.After(cc.reported.latest)
-	checkRefused := cc.state == stateRefused && cc.charges.has(byEngine) && failures > 0
 	switch {
-	case lastRefused && isNew && cc.state.sendable():
-		return claim{refusedVersion, resultRefused, failures, latest} // the engine's check could lock the account
-	case cc.refused(), cc.charges.has(refused), checkRefused:
-		return claim{refusedVersion, "", failures, latest}
-	case cc.charges.has(unclear) && cc.phase == phaseOpen: // a test has proved nothing
-		return claim{doubtedVersion, resultInconclusive, cc.charges.count(unclear), latest}
-	case cc.charges.has(unclear) && cc.spent() && !cc.charges.has(unanswered|byEngine): // the last login is safer as a check
-		return claim{doubtedVersion, resultInconclusive, cc.reported.failures, latest}
-	case cc.reported.failures > 0 && !cc.charges.has(unclear):
-		return claim{doubtedVersion, resultAccepted, 0, latest}
-	case failures > 0:
-		return claim{doubtedVersion, "", 0, latest} // only asks whether a check has succeeded since
+	case cc == nil, cc.byToken(): // the engine takes reports only about passwords
+		return claim{}
+	case cc.charges.hasTest(inFlight): // a check beside a test could be one login too many
+		return claim{}
+	case cc.lastTestRefused() && cc.failedSinceReport() && cc.state.sendable():
+		return cc.refusedTestClaim()
+	case cc.refused(), cc.charges.has(refused), cc.checkRefusedToo():
+		return cc.refusalClaim()
+	case cc.testProvedNothing():
+		return cc.inconclusiveTestClaim()
+	case cc.unclearAnswersSpentBudget():
+		return cc.lastLoginClaim()
+	case cc.reportCleared():
+		return cc.acceptedClaim()
+	case cc.charges.has(failed):
+		return cc.inquiryClaim()
 	}
 	return claim{}
+}
+
+// lastTestRefused reports whether Oracle has refused a test beyond the budget.
+func (cc *cachedCredential) lastTestRefused() bool {
+	return cc.spent() && cc.charges[cc.budget:].hasTest(refused)
+}
+
+// failedSinceReport reports whether the failed logins differ from the latest report, in their number or by a later failure.
+func (cc *cachedCredential) failedSinceReport() bool {
+	return cc.charges.count(failed) != cc.reported.failures || cc.charges.latest(failed).After(cc.reported.latest)
+}
+
+// refusedTestClaim returns the claim that a test has used the last login before a lock, so that a check could lock the account. The engine
+// takes the test from its own budget, and may do so again for a repeat, so the Client repeats the claim only after another failure. The
+// claim is not made for a password that is rotating, replaced or refused: the engine does not check it, and a rotation needs its logins.
+func (cc *cachedCredential) refusedTestClaim() claim {
+	return cc.newClaim(refusedVersion, resultRefused, cc.charges.count(failed))
+}
+
+// checkRefusedToo reports whether logins of the Client and of the engine have failed, and Vault calls the password refused.
+func (cc *cachedCredential) checkRefusedToo() bool {
+	return cc.state == stateRefused && cc.charges.has(byEngine) && cc.charges.has(failed)
+}
+
+// refusalClaim returns the claim that Oracle has refused the password. It includes unclear and unanswered logins, because Oracle probably
+// refused those too. The engine counts them all, and its check shows every Client whether the password or the path is at fault.
+func (cc *cachedCredential) refusalClaim() claim {
+	return cc.newClaim(refusedVersion, "", cc.charges.count(failed))
+}
+
+// testProvedNothing reports whether an unclear answer remains, although no test is due for it any more.
+func (cc *cachedCredential) testProvedNothing() bool {
+	return cc.charges.has(unclear) && cc.phase == phaseOpen
+}
+
+// inconclusiveTestClaim returns the claim that unclear answers may hide refusals, and that the Client cannot find out. The engine counts
+// them and checks the password. Unanswered logins are left out, because pods stall far more often than passwords end.
+func (cc *cachedCredential) inconclusiveTestClaim() claim {
+	return cc.newClaim(doubtedVersion, resultInconclusive, cc.charges.count(unclear))
+}
+
+// unclearAnswersSpentBudget reports whether unclear answers and logins in flight have used up the budget. It returns false after an
+// unanswered login, which must start no check, and after a failed or running login of the engine.
+func (cc *cachedCredential) unclearAnswersSpentBudget() bool {
+	return cc.charges.has(unclear) && cc.spent() && !cc.charges.has(unanswered|byEngine)
+}
+
+// lastLoginClaim returns the claim that asks the engine for a check, because the last login before a lock is safer as a check than as a
+// test. It only repeats the reported count: the answers may be business faults, and counting them could stop the engine's logins.
+func (cc *cachedCredential) lastLoginClaim() claim {
+	return cc.newClaim(doubtedVersion, resultInconclusive, cc.reported.failures)
+}
+
+// reportCleared reports whether the engine has been given a count, and no unclear answer remains. An earlier case excludes refusals.
+func (cc *cachedCredential) reportCleared() bool {
+	return cc.reported.failures > 0 && !cc.charges.has(unclear)
+}
+
+// acceptedClaim returns the claim that Oracle has accepted a login since the report, which resets Oracle's count. The engine forgets the
+// reported logins, so that they limit neither itself nor a Client that starts. It checks nothing.
+func (cc *cachedCredential) acceptedClaim() claim {
+	return cc.newClaim(doubtedVersion, resultAccepted, 0)
+}
+
+// inquiryClaim returns the claim that only asks whether a check has succeeded since the last failure, which would save a test. The engine
+// counts and checks nothing.
+func (cc *cachedCredential) inquiryClaim() claim {
+	return cc.newClaim(doubtedVersion, "", 0)
+}
+
+// newClaim returns a claim with the time of the last failure.
+func (cc *cachedCredential) newClaim(field, result string, failures int) claim {
+	return claim{field: field, result: result, failures: failures, latest: cc.charges.latest(failed)}
 }
 
 // informs reports whether the engine acts on a claim.
