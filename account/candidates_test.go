@@ -1,6 +1,7 @@
 package account_test
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -35,34 +36,32 @@ func TestCandidateLifetime(t *testing.T) {
 	}
 }
 
-func TestCandidatesUntil(t *testing.T) {
+func TestFullUntil(t *testing.T) {
 	t.Parallel()
 	hour := func(n int) time.Time { return accounttest.Start.Add(time.Duration(n) * time.Hour) }
 	var never time.Time
 	tests := map[string]struct {
-		deadlines  []int
-		last, full time.Time
+		deadlines []int
+		want      time.Time
 	}{
-		"none":            {nil, never, never},
-		"one":             {[]int{3}, hour(27), never},
-		"four":            {[]int{1, 2, 3, 4}, hour(28), never},
-		"five":            {[]int{1, 2, 3, 4, 5}, hour(29), hour(25)},
-		"six":             {[]int{1, 2, 3, 4, 5, 6}, hour(30), hour(26)},
-		"unordered":       {[]int{9, 2}, hour(33), never},
-		"five, unordered": {[]int{9, 2, 3, 4, 5}, hour(33), hour(33)},
+		"none":            {nil, never},
+		"four":            {[]int{1, 2, 3, 4}, never},
+		"five":            {[]int{1, 2, 3, 4, 5}, hour(25)},
+		"six":             {[]int{1, 2, 3, 4, 5, 6}, hour(26)},
+		"five, unordered": {[]int{9, 2, 3, 4, 5}, hour(33)},
 	}
 	for name, tt := range tests {
 		var candidates []account.Candidate
 		for _, n := range tt.deadlines {
 			candidates = append(candidates, account.Candidate{Deadline: hour(n)})
 		}
-		if last, full := account.CandidatesUntil(candidates); !last.Equal(tt.last) || !full.Equal(tt.full) {
-			t.Errorf("%s: got %v, %v, want %v, %v", name, last, full, tt.last, tt.full)
+		if got := account.FullUntil(candidates); !got.Equal(tt.want) {
+			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}
-	last, _ := account.CandidatesUntil([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}})
-	if last.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
-		t.Errorf("an acknowledged candidate expires at %v", last)
+	acknowledged := slices.Repeat([]account.Candidate{{Deadline: accounttest.Start, Acknowledged: true}}, 5)
+	if got := account.FullUntil(acknowledged); got.Before(accounttest.Start.Add(50 * 365 * account.Day)) {
+		t.Errorf("an acknowledged candidate expires at %v", got)
 	}
 }
 

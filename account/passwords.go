@@ -168,15 +168,13 @@ func (c Candidate) over(now time.Time) bool {
 // forever is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
 const forever = 100 * 365 * Day
 
-// CandidatesUntil returns when the last candidate expires. If the list is full, the second result is when it will have room again.
-func CandidatesUntil(candidates []Candidate) (last, full time.Time) {
-	for _, c := range candidates {
-		last = clock.Later(last, c.until())
+// FullUntil returns when a full list of candidates has room again, or zero if the list is not full.
+func FullUntil(candidates []Candidate) time.Time {
+	extra := len(candidates) - maxCandidates
+	if extra < 0 {
+		return time.Time{}
 	}
-	if extra := len(candidates) - maxCandidates; extra >= 0 {
-		full = candidates[extra].until() // the oldest come first
-	}
-	return last, full
+	return candidates[extra].until() // the oldest come first
 }
 
 func (c Candidate) until() time.Time {

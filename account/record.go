@@ -58,9 +58,8 @@ type RotationStatus struct {
 	KnownUser, LoggedIn bool
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
-	Standby             bool // this is the standby account of a pair
-	Candidates          int  // the number of candidate passwords, which Oracle may still set until CandidatesUntil
-	CandidatesUntil     time.Time
+	Standby             bool      // this is the standby account of a pair
+	Candidates          int       // the number of candidate passwords, which Oracle may still set
 	FullUntil           time.Time // when there is room for another candidate, or zero if there is room now
 	Previous            bool      // a previous password is stored
 }

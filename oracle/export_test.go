@@ -25,6 +25,14 @@ const (
 
 var ErrTooLate = errTooLate
 
+// Outcomes lists every outcome.
+func Outcomes() []Outcome {
+	return []Outcome{
+		OK, NoRows, Refused, Forbidden, Blocked, Firewall, NotFound, Throttled, Unavailable,
+		UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed,
+	}
+}
+
 func Read(response *http.Response, login Login) Answer {
 	return probe(credential{login: login}, "").read(response)
 }

@@ -49,14 +49,6 @@ const (
 	HostNotAllowed Outcome = "host_not_allowed"
 )
 
-// Outcomes lists every outcome.
-func Outcomes() []Outcome {
-	return []Outcome{
-		OK, NoRows, Refused, Forbidden, Blocked, Firewall, NotFound, Throttled, Unavailable,
-		UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed,
-	}
-}
-
 // ProvesLogin reports whether Oracle authenticated the request. Only data or Oracle's own JSON 403 shows that.
 func (o Outcome) ProvesLogin() bool { return o == OK || o == NoRows || o == Forbidden }
 

@@ -36,9 +36,6 @@ const (
 	Unready Reason = "unready"
 )
 
-// Reasons lists every reason.
-func Reasons() []Reason { return []Reason{Unreachable, Sealed, Standby, Refused, Unready} }
-
 // Failure is the error of a login or another request to Vault.
 type Failure struct { //nolint:errname // the name already says that it is an error
 	Reason Reason

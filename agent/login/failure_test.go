@@ -107,7 +107,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			}
 		})
 	}
-	for _, reason := range login.Reasons() {
+	for _, reason := range []login.Reason{login.Unreachable, login.Sealed, login.Standby, login.Refused, login.Unready} {
 		if !reached[reason] {
 			t.Errorf("no case has the reason %s", reason)
 		}

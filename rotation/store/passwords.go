@@ -77,10 +77,6 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 	return passwords
 }
 
-func (e PasswordsEntry) candidatesUntil() (last, full time.Time) {
-	return account.CandidatesUntil(e.ToAccount().Candidates)
-}
-
 // with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and LoggedIn flag.
 func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	if e.Password != passwords.Stored.Reveal() {
@@ -169,12 +165,11 @@ func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 // state returns the rotation status for the account with these passwords.
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
-	last, full := passwords.candidatesUntil()
 	return account.RotationStatus{
 		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
 		Retry: e.Retry, CandidateWait: e.CandidateWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
 		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: passwords.Previous != "",
-		Candidates: passwords.CandidateCount(), CandidatesUntil: last, FullUntil: full,
+		Candidates: passwords.CandidateCount(), FullUntil: account.FullUntil(passwords.ToAccount().Candidates),
 	}
 }
 

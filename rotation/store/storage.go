@@ -260,10 +260,12 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.LoginRevision = e.Standby.LoginRevision
 	integration.Username = e.Standby.Username
 	integration.PasswordSet = e.Standby.PasswordSetTime
-	integration.BecameCurrent, integration.Disabled = e.Standby.PasswordSetTime, false
-	integration.Rotation.Standby, integration.Rotation.Candidates = true, e.Standby.CandidateCount()
-	integration.Rotation.CandidatesUntil, _ = e.Standby.candidatesUntil()
-	integration.Rotation.LoggedIn, integration.Rotation.Previous = e.Standby.LoggedIn, e.Standby.Previous != ""
+	integration.BecameCurrent = e.Standby.PasswordSetTime
+	integration.Disabled = false
+	integration.Rotation.Standby = true
+	integration.Rotation.Candidates = e.Standby.CandidateCount()
+	integration.Rotation.LoggedIn = e.Standby.LoggedIn
+	integration.Rotation.Previous = e.Standby.Previous != ""
 	return integration
 }
 
@@ -284,9 +286,11 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 		passwords = *e.Standby
 	}
 	state := e.Rotation.state(passwords)
-	state.Method, state.Pair, state.Candidates = e.Method(), e.Standby != nil, e.CandidateCount()
-	state.CandidatesUntil, _ = e.candidatesUntil()
-	state.LoggedIn, state.Previous = e.LoggedIn, e.Previous != ""
+	state.Method = e.Method()
+	state.Pair = e.Standby != nil
+	state.Candidates = e.CandidateCount()
+	state.LoggedIn = e.LoggedIn
+	state.Previous = e.Previous != ""
 	return state
 }
 
