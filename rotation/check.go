@@ -243,14 +243,19 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 	if options.LeastPrivilege {
 		plans = append(plans, s.Integration.ExcessPlans()...)
 	}
+	kind := storedLogin
+	switch {
+	case options.By == account.ByEngine:
+		kind = engineCheck
+	case options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0:
+		kind = holdRelease
+	}
 	return Attempt{
-		Subject: s.Integration.Subject(), IntegrationID: s.Integration.ID, CredentialVersion: s.Integration.CredentialVersion,
+		Kind: kind, Subject: s.Integration.Subject(), IntegrationID: s.Integration.ID, CredentialVersion: s.Integration.CredentialVersion,
 		Endpoint: credential.Endpoint, Fingerprint: credential.Fingerprint, Policy: s.Policy,
 		Login: func(ctx context.Context) oracle.Findings {
 			return c.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0,
-		Permit:   options.Permit, NotIfJustReplaced: options.By == account.ByEngine,
-		Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
+		Permit: options.Permit, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}
 }

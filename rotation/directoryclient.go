@@ -207,7 +207,12 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 			look.at = clock.Now()
 			return oracle.Findings{Login: look.Login, Cause: look.Answer}
 		})
-		attempt.NotIfRejected = by == account.ByPerson
+		switch {
+		case d.Written:
+			attempt.Kind = writtenLogin
+		case by == account.ByPerson:
+			attempt.Kind = confirmedLogin
+		}
 		return attempt, err
 	})
 	if err == nil && verification.Decision.Denial == account.Allowed && look.Answer.Outcome == "" {
@@ -223,8 +228,8 @@ func directoryAttempt(d account.Directory, target oracle.Directory, policy accou
 		subject = account.Subject{}
 	}
 	return Attempt{
-		Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
-		Fingerprint: d.Fingerprint, NotIfReplaced: d.Written, Directory: d.WatchedBy, Login: login,
+		Kind: storedLogin, Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
+		Fingerprint: d.Fingerprint, Directory: d.WatchedBy, Login: login,
 	}
 }
 

@@ -79,7 +79,8 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 
 // planFind is the dry run of find. It tests whether the directory, or the user itself, may log in for the look-up.
 func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcome, error) {
-	user, a := cred.Account(*cred.Rotating()), Attempt{Endpoint: cred.Endpoint, Policy: cred.Policy}
+	user := cred.Account(*cred.Rotating())
+	a := Attempt{Kind: storedLogin, Endpoint: cred.Endpoint, Policy: cred.Policy}
 	of := cred.Integration
 	of.Username = cred.Rotating().Username
 	if cred.Method == account.MethodDirectory {
@@ -87,7 +88,8 @@ func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcom
 		if err != nil {
 			return lookUpFailed(of, err), nil
 		}
-		user, a = d.Account(), Attempt{Owner: d.ID, Endpoint: target.Endpoint, Policy: policy, Directory: d.WatchedBy}
+		user = d.Account()
+		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy, Directory: d.WatchedBy}
 	}
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
 		return Outcome{Error: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil

@@ -230,7 +230,7 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 	}
 	return r.verifier.attempt(limited, user, account.ByPerson, Attempt{
 		IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint, Fingerprint: fingerprint,
-		Policy: cred.Policy, PasswordSet: true, Directory: cred.Watcher(), Look: r.directories.Looker(cred.Integration),
+		Kind: invalidationProof, Policy: cred.Policy, Directory: cred.Watcher(), Look: r.directories.Looker(cred.Integration),
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: cred.Current.Username, Password: password})
 		},

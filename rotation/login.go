@@ -35,43 +35,6 @@ func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 	return &Verifier{pinger: pinger, store: s}
 }
 
-// Attempt describes one login with which a Verifier checks a credential.
-type Attempt struct {
-	Subject           account.Subject // the stored credential being tested; zero if the credential is not stored
-	IntegrationID     string          // identifies the password, together with CredentialVersion
-	CredentialVersion int
-	Endpoint          oracle.Endpoint
-	Fingerprint       account.Fingerprint // the password's fingerprint
-	NotIfRejected     bool                // skip a password that Oracle refused recently
-	NotIfUnable       bool                // skip such a password only while the directory shows a reason for the refusal
-	NotIfReplaced     bool                // skip a password that a rotation has replaced
-	Rotation          bool                // the password may have been set by a rotation
-	Owner             string              // ID of the entry that logs in; set if several entries may share the user
-	Policy            account.Policy
-	Login             func(ctx context.Context) oracle.Findings // sends the login
-	Permit            sweep.Permit                              // optional; held while requests are sent
-	Directory         string                                    // the ID of the directory that Look queries, or empty
-	Look              Look                                      // nil without a directory
-	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
-	DryRun bool
-	// PasswordSet means that the engine may just have changed the password, so the directory's earlier answers are outdated.
-	PasswordSet bool
-	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
-	Stored time.Time
-	// Released means that an operator asked to lift the hold on logins, and only the stored password can be valid. A refusal may then
-	// just mean that Oracle has not finished unlocking the account.
-	Released bool
-	// NotIfJustReplaced is set for a check. The write of a new password ends a hold with its login, and a check that is waiting for that
-	// must not log in with the old password before the write is stored.
-	NotIfJustReplaced bool
-	// Change means that the request changes the password. The request authenticates with the old password, which was just verified.
-	Change bool
-	// BeforeSend, if not nil, is called after the login is recorded in the ledger. An error cancels the login. A rotation uses the hook to
-	// read from storage whether another process has taken over. Because each process writes before it reads, at least one of the two
-	// notices the other.
-	BeforeSend func(ctx context.Context) error
-}
-
 // minLoginTime is the time that must remain before the deadline to start a login. A login that is cut off counts as unanswered.
 const minLoginTime = 20 * time.Second
 
@@ -166,23 +129,24 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 	if now := clock.Now(); stored.InFlightUntil(now).After(now) {
 		return errAnotherLogin
 	}
-	a.Change = true
+	a.Kind = ownPasswordChange
 	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
 }
 
 // allow returns the lockout guard's decision on the login. It also denies the login if the deadline of ctx is too near, or if
-// a.NotIfRejected or a.NotIfReplaced rules out the password.
+// the attempt's kind rules out the password.
 func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.Initiator) account.Decision {
 	now := clock.Now()
+	rules := a.Kind.rules()
 	switch until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); {
-	case known && a.NotIfRejected:
+	case known && rules.skipRejected:
 		return account.Decision{Denial: account.DenyRejected, Until: until}
-	case known && a.NotIfUnable && !a.DryRun && ledger.Unable(): // a dry run cannot ask the directory whether that still holds
+	case known && rules.skipUnable && !a.DryRun && ledger.Unable(): // a dry run cannot ask the directory whether that still holds
 		return account.Decision{Denial: account.DenyUnable}
-	case a.NotIfJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
+	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return account.Decision{Denial: account.DenyInFlight, Until: now.Add(time.Second)}
 	}
-	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && a.NotIfReplaced {
+	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && rules.skipReplaced {
 		return account.Decision{Denial: account.DenyReplaced, Since: at}
 	}
 	if a.Owner != "" {
@@ -200,7 +164,7 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
-		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change,
+		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Kind.rules().passwordChange,
 		Time: clock.Now(), Deadline: deadline.UTC().Round(0),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
@@ -215,7 +179,8 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		a.Permit.Leave()
 	}
 	ledger, err := v.storeOutcome(ctx, user, a, charge, findings, pinged)
-	verification.Findings, verification.Ledger = findings, ledger
+	verification.Findings = findings
+	verification.Ledger = ledger
 	return err
 }
 
@@ -266,9 +231,9 @@ func (v *Verifier) storeOutcome(
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c account.Charge) bool { return c.ID == charge.ID })
 	switch {
 	case f.Login == oracle.LoginRefused:
-		ledger = ledger.Rejected(a.Fingerprint, now).Lagging(stored, a.Policy, a.Released, now)
+		ledger = ledger.Rejected(a.Fingerprint, now).Lagging(stored, a.Policy, a.Kind.rules().released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now).Dated(stored.ObservedBy(a.Directory))
+		ledger = ledger.VerifiedBy(a.Fingerprint, a.Kind.rules().rotated, now).Dated(stored.ObservedBy(a.Directory))
 	}
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)

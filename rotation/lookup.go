@@ -69,7 +69,7 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 func (v *Verifier) secondLook(
 	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
 ) {
-	a.PasswordSet = false // the login has already recorded the password change in the ledger
+	a.Kind = noPassword // the login has already recorded the password change in the ledger
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
 	if err == nil && v.saveObservation(ctx, user, after) == nil {
 		verification.Ledger = after
@@ -113,7 +113,7 @@ func (v *Verifier) look(
 // applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
 // may have changed since, or if the attempt uses a different directory.
 func (a Attempt) applicable(l account.Ledger) account.Ledger {
-	if a.PasswordSet {
+	if a.Kind.rules().passwordSet {
 		l = l.PasswordSet()
 	}
 	return l.ObservedBy(a.Directory)

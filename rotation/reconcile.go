@@ -38,15 +38,14 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 			return Outcome{}, nil
 		}
 		passwords := *cred.Side(o.Side)
-		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
+		p := verification{kind: reconcileKind(cred, o, password), passwords: passwords, password: password, by: account.ByPerson}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// Choosing or entering the stored password counts as releasing a hold.
-			p.released = cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
-		result.Writable = p.fresh && !password.Equal(passwords.Stored) && cred.Progress.InPhase() == account.PhaseIdle
+		result.Writable = o.Statement == account.Adopt && !password.Equal(passwords.Stored) && cred.Progress.InPhase() == account.PhaseIdle
 		verified, err := r.verify(ctx, cred, p)
-		result.Decision, result.Findings = verified.Decision, verified.Findings
+		result.Decision = verified.Decision
+		result.Findings = verified.Findings
 		if err != nil || !verified.Accepted() {
 			return Outcome{}, err
 		}
@@ -57,6 +56,25 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
 	}
 	return result, err
+}
+
+// reconcileKind returns the kind of the login with the password that an operator has chosen or entered.
+func reconcileKind(cred account.Credential, o account.ReconcileOptions, password secret.Value) AttemptKind {
+	passwords := cred.Side(o.Side)
+	entered := o.Statement == account.Adopt
+	stored := cred.Progress.InPhase() == account.PhaseIdle && password.Equal(passwords.Stored)
+	releases := stored && len(passwords.Others()) == 0 // choosing or entering the stored password counts as releasing a hold
+	switch {
+	case entered && releases:
+		return holdRelease
+	case entered && stored: // outside a rotation, the stored password may have been refused only because the account was locked
+		return storedLogin
+	case entered:
+		return confirmedLogin
+	case releases:
+		return rotationRelease
+	}
+	return rotationLogin
 }
 
 // saveReconciled stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.

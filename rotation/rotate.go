@@ -161,7 +161,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 		return Outcome{}, nil, nil
 	}
 	result, err := r.verify(ctx, cred, verification{
-		passwords: passwords, password: passwords.Stored, by: account.ByEngine, subject: cred.Subject(passwords),
+		kind: rotationLogin, passwords: passwords, password: passwords.Stored, by: account.ByEngine, subject: cred.Subject(passwords),
 	})
 	switch {
 	case err != nil || result.Accepted():

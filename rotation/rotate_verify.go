@@ -60,7 +60,9 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 // verifySet logs in with the new password, which Oracle has confirmed as set, and stores the result.
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
 	passwords := *cred.Rotating()
-	p.passwords, p.password, p.set = passwords, cred.Progress.Password, true
+	p.kind = rotationProof
+	p.passwords = passwords
+	p.password = cred.Progress.Password
 	if p.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
 		p.password = passwords.Stored
 	}

@@ -133,14 +133,12 @@ func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step 
 
 // A verification holds the parameters of one login during a rotation.
 type verification struct {
+	kind      AttemptKind
 	passwords account.Passwords
 	password  secret.Value
 	by        account.Initiator
 	subject   account.Subject // the stored credential against which a refusal is recorded, or zero for none
-	set       bool            // the password was just set, or may have been
 	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
-	fresh     bool            // the password is newly supplied by an operator; it is not tried if Oracle refused it recently
-	released  bool            // an operator is releasing a hold; see Attempt.Released
 	twice     bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
@@ -155,10 +153,8 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verific
 	}
 	a := Attempt{
 		Subject: p.subject, IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint,
-		Fingerprint: fingerprint, Policy: cred.Policy, PasswordSet: p.set, Stored: p.stored, Rotation: !p.fresh, Released: p.released,
-		// Outside a rotation, the stored password may have been refused only because the account was locked.
-		NotIfRejected: p.fresh && (cred.Progress.InPhase() != account.PhaseIdle || !p.password.Equal(p.passwords.Stored)),
-		BeforeSend:    func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		Kind: p.kind, Fingerprint: fingerprint, Policy: cred.Policy, Stored: p.stored,
+		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: p.passwords.Username, Password: p.password})
 		},

@@ -75,7 +75,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	var look timedLookUp
 	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
 		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: fingerprint, Policy: cred.Policy,
-		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		Kind: storedLogin, BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			look.LookUp = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
 			look.at = clock.Now()
@@ -155,7 +155,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 		}
 		return Attempt{
 			Subject: account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
-			Fingerprint: d.Fingerprint, Directory: d.WatchedBy,
+			Kind: storedLogin, Fingerprint: d.Fingerprint, Directory: d.WatchedBy,
 			Login: func(ctx context.Context) oracle.Findings {
 				setting = setter.SetPassword(ctx, target, userID, i.Username, password)
 				return oracle.Findings{Login: setting.Login, Cause: setting.Answer}

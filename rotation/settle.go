@@ -150,7 +150,7 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 // tryOne logs in once with a password that may be valid. If Oracle refuses it, next is true and the caller should try the next password.
 func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Rotating()
-	p := verification{passwords: passwords, password: password, by: by}
+	p := verification{kind: rotationLogin, passwords: passwords, password: password, by: by}
 	stored := password.Equal(passwords.Stored)
 	if stored {
 		p.subject = cred.Subject(passwords)
@@ -243,7 +243,8 @@ func (r *Rotator) tryCandidate(
 	if err != nil || refused {
 		return Outcome{}, refused, err
 	}
-	result, err := r.verify(ctx, cred, verification{passwords: passwords, password: candidate.Password, by: account.BySettling})
+	p := verification{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: account.BySettling}
+	result, err := r.verify(ctx, cred, p)
 	if err != nil || result.Decision.Denial != account.Allowed {
 		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
 	}

@@ -180,9 +180,8 @@ func (w *Writer) verifyAccount(
 		endpoint := w.cache.PodEndpoint(m.Entry) // allowed_hosts may have changed during the wait for the lock
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
-			Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
-			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: !req.Retry, NotIfUnable: req.Retry,
-			NotIfReplaced: !req.HasCAS, Policy: policy,
+			Kind: req.attemptKind(), Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
+			Endpoint: endpoint, Fingerprint: fingerprint, Policy: policy,
 			Login: func(ctx context.Context) oracle.Findings {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
@@ -212,6 +211,19 @@ func (w *Writer) verifyAccount(
 	}
 	m.Warnings = append(m.Warnings, moduleWarnings(verification.Findings)...)
 	return &verification, nil
+}
+
+// attemptKind returns the kind of the password logins of a write to an integration.
+func (req Write) attemptKind() AttemptKind {
+	switch {
+	case req.Retry && req.HasCAS:
+		return confirmedRetry
+	case req.Retry:
+		return writtenRetry
+	case req.HasCAS:
+		return confirmedLogin
+	}
+	return writtenLogin
 }
 
 // denied explains why a write to the named integration may not log in to an account.
