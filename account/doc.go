@@ -64,12 +64,12 @@
 //	                                  backend/problems_test.go, which tries it with every other one
 //	a password's date                 DateRequest.Date in password_date.go; backend/password_date.go has the warnings
 //	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
-//	when a login is allowed           guard.go
+//	when a login is allowed           guard.go; rotation/attempt.go adds the rules for each kind of attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.lockEnded in unlock_lag.go
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
-//	what a write must verify          RequireVerifications in rotation/write_verify.go
+//	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions
 //	where a directory sets passwords  Directory.PermitsAddress; rotation/store/directory_pods.go stores the addresses

@@ -5,12 +5,11 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // mergeAccess determines whether the integration uses a password, tokens or both.
-func mergeAccess(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
+func mergeAccess(name string, m *integrationDraft, old store.IntegrationEntry, found bool, f fields) error {
 	removes := found && clearsPassword(f) && !old.NoPassword
 	switch {
 	case m.Entry.Signer == "" && (m.Entry.NoPassword || removes):
@@ -24,18 +23,20 @@ func mergeAccess(name string, m *rotation.IntegrationChange, old store.Integrati
 		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}
 	if removes {
-		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false
+		m.RemovesPassword = true
+		m.NewPassword = false
+		m.Entry.NoPassword = true
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
 	}
 	if old.Retired() && !m.Entry.NoPassword {
-		m.Warnings = append(m.Warnings, "the password of this integration was retired, and this write stores one again: "+
+		m.warnings = append(m.warnings, "the password of this integration was retired, and this write stores one again: "+
 			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/"+name+"`")
 	}
 	if m.Entry.NoPassword {
 		m.Entry.PasswordSetTime = time.Time{}
 		m.Entry.PasswordSetSource = ""
-		m.Date = account.NoRemark
+		m.date = account.NoRemark
 	}
 	return mergeProxy(m, old, f)
 }
@@ -47,7 +48,7 @@ func clearsPassword(f fields) bool {
 }
 
 // mergeFormerUsers remembers the users that leave the integration, and applies forget_former_users.
-func mergeFormerUsers(name string, m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+func mergeFormerUsers(name string, m *integrationDraft, old store.IntegrationEntry, f fields, now time.Time) error {
 	m.Entry = store.WithFormerUsers(old, m.Entry, now)
 	for _, username := range get(f, "forget_former_users", []string{}) {
 		if !m.Entry.Forget(username) {

@@ -6,23 +6,22 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // otherAccount reports whether the write changes the user or the server.
-func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) bool {
+func otherAccount(m *integrationDraft, old store.IntegrationEntry) bool {
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
 // changesLogin reports whether the write changes a password, or who receives it.
-func changesLogin(m *rotation.IntegrationChange, old store.IntegrationEntry) bool {
+func changesLogin(m *integrationDraft, old store.IntegrationEntry) bool {
 	return m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert
 }
 
 // carryPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
 // the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
-func carryPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
+func carryPasswords(m *integrationDraft, old store.IntegrationEntry, now time.Time) {
 	trusted := m.Entry.CACert == old.CACert
 	m.Entry.PasswordsEntry = store.CarryPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry,
 		otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
@@ -47,9 +46,8 @@ func carryPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, n
 	}
 }
 
-// checkPhase applies only while a rotation is unfinished. It refuses changes that could discard the valid password, and lets other changes
-// be stored without a login.
-func checkPhase(name string, m *rotation.IntegrationChange, old store.IntegrationEntry) error {
+// checkPhase applies only while a rotation is unfinished. It refuses changes that could discard the valid password.
+func checkPhase(name string, m *integrationDraft, old store.IntegrationEntry) error {
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil
 	}
@@ -57,10 +55,6 @@ func checkPhase(name string, m *rotation.IntegrationChange, old store.Integratio
 	changesPairing := (m.Entry.Standby == nil) != (old.Standby == nil)
 	if changesLogin(m, old) || changesMethod || changesPairing {
 		return errRotationOpen(name, old.Rotation.Phase())
-	}
-	if m.Verification {
-		m.Verification = false
-		m.Warnings = append(m.Warnings, "stored without a login, because a rotation is running: the next check queries the modules")
 	}
 	return nil
 }
@@ -71,13 +65,14 @@ func errRotationOpen(name string, phase account.Phase) error {
 }
 
 // mergeStandby applies standby_username and standby_password. An entry must have both or neither.
-func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now time.Time) error {
 	name, nameSent := f["standby_username"].(string)
 	password, passwordSent := f["standby_password"].(string)
 	_, nameTold := f["standby_username"]
 	_, passwordTold := f["standby_password"]
-	nameCleared, passwordCleared := nameTold && name == "", passwordTold && password == ""
-	noStandbyUser := nameCleared || !nameTold && old.Standby == nil
+	nameCleared := nameTold && name == ""
+	passwordCleared := passwordTold && password == ""
+	noStandbyUser := nameCleared || (!nameTold && old.Standby == nil)
 	switch {
 	case !nameTold && !passwordTold:
 		return checkStandby(m)
@@ -113,7 +108,7 @@ func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f f
 		before := cmp.Or(old.Standby, &store.PasswordsEntry{})
 		other := account.IDOf(before.Username, old.ServerURL) != account.IDOf(standby.Username, m.Entry.ServerURL)
 		var date account.PasswordDate
-		date, m.StandbyDate = dateRequest(*before, password, other).Date(now)
+		date, m.standbyDate = dateRequest(*before, password, other).Date(now)
 		standby.PasswordSetTime = date.Set
 		standby.PasswordSetSource = date.Source
 		standby.Password = password
@@ -122,7 +117,7 @@ func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f f
 	return checkStandby(m)
 }
 
-func checkStandby(m *rotation.IntegrationChange) error {
+func checkStandby(m *integrationDraft) error {
 	standby := m.Entry.Standby
 	switch {
 	case standby == nil:
@@ -140,7 +135,7 @@ func checkStandby(m *rotation.IntegrationChange) error {
 }
 
 // mergeSelfManaged applies self_managed, which lets the user set its own password without a directory.
-func mergeSelfManaged(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
+func mergeSelfManaged(m *integrationDraft, old store.IntegrationEntry, f fields) error {
 	set(f, "self_managed", &m.Entry.SelfManaged, false)
 	switch {
 	case !m.Entry.SelfManaged:
@@ -152,7 +147,7 @@ func mergeSelfManaged(m *rotation.IntegrationChange, old store.IntegrationEntry,
 			"because the privilege for it lets everybody who reads creds reset any Fusion user: use a directory if you can")
 	}
 	if !old.SelfManaged {
-		m.Warnings = append(m.Warnings, selfManagedWarning)
+		m.warnings = append(m.warnings, selfManagedWarning)
 	}
 	return nil
 }

@@ -34,52 +34,60 @@ const (
 const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) " +
 	"lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
+// An integrationDraft collects the request to the engine while the fields of a write are merged, and the remarks for the response.
+type integrationDraft struct {
+	rotation.IntegrationRequest
+	warnings          []string
+	date, standbyDate account.DateRemark // about the dates that the passwords get
+}
+
 // mergeIntegration validates the request's fields and applies them to a copy of old, or to a new integration if found is false.
-func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
+func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fields, now time.Time) (integrationDraft, error) {
 	if err := required(f, found); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := readOnlyUnchanged(old, found, f); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	// If the write removes the password, abandon a stuck rotation. Such a rotation could never finish after Oracle ends password logins.
 	if phase := old.Rotation.Phase(); clearsPassword(f) && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
 		old.Rotation.Progress = nil
 		old.Rotation.Revision++
 	}
-	m := rotation.IntegrationChange{Entry: old.Clone(), ModulesAssumed: !found && !f.has("modules")}
+	var m integrationDraft
+	m.Entry = old.Clone()
+	m.ModulesAssumed = !found && !f.has("modules")
 	if !found {
 		m.Entry = store.IntegrationEntry{
 			Timeout: defaultTimeout, RetryAttempts: defaultRetries, Modules: []oracle.Module{oracle.GeneralLedger}, Policy: store.DefaultPolicyName,
 		}
 	}
-	m.Entry.NoPassword = m.Entry.NoPassword || !found && f["password"] == nil
-	for _, part := range []func(fields, *rotation.IntegrationChange) error{mergeAddress, mergeUser, mergeLimits, mergeLabels, mergeModules, mergeProbes} {
+	m.Entry.NoPassword = m.Entry.NoPassword || (!found && f["password"] == nil)
+	for _, part := range []func(fields, *integrationDraft) error{mergeAddress, mergeUser, mergeLimits, mergeLabels, mergeModules, mergeProbes} {
 		if err := part(f, &m); err != nil {
-			return rotation.IntegrationChange{}, err
+			return integrationDraft{}, err
 		}
 	}
 	if err := mergePause(&m, f, now); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := mergePasswordTime(&m, old, f, now); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := mergeStandby(&m, old, f, now); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := mergeSelfManaged(&m, old, f); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := mergeAccess(name, &m, old, found, f); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
-	m.RequireVerifications(old)
 	if err := checkPhase(name, &m, old); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	if m.NewPassword || !found || m.Entry.Username != old.Username {
 		m.Entry.BecameCurrent = now
@@ -89,7 +97,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	}
 	if !m.Entry.NoPassword {
 		carryPasswords(&m, old, now)
-		m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, m.Date, f)
+		m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, m.date, f)
 	}
 	err := mergeFormerUsers(name, &m, old, f, now)
 	return m, err
@@ -127,12 +135,12 @@ func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 	return nil
 }
 
-func mergeAddress(f fields, m *rotation.IntegrationChange) error {
+func mergeAddress(f fields, m *integrationDraft) error {
 	e, warnings, err := mergePodEndpoint(m.Entry.Endpoint(), f, "the pod's address")
 	m.Entry.ServerURL = e.URL
 	m.Entry.CACert = e.CACert
 	m.Entry.Timeout = e.Timeout
-	m.Warnings = append(m.Warnings, warnings...)
+	m.warnings = append(m.warnings, warnings...)
 	return err
 }
 
@@ -141,7 +149,7 @@ func validUsername(name string) bool {
 	return isLine(name, maxUsername) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
 }
 
-func mergeUser(f fields, m *rotation.IntegrationChange) error {
+func mergeUser(f fields, m *integrationDraft) error {
 	before := m.Entry.Username
 	set(f, "username", &m.Entry.Username, "")
 	if !validUsername(m.Entry.Username) {
@@ -163,11 +171,12 @@ func mergeUser(f fields, m *rotation.IntegrationChange) error {
 			return err
 		}
 	}
-	m.Entry.Password, m.Entry.NoPassword = text, false
+	m.Entry.Password = text
+	m.Entry.NoPassword = false
 	return nil
 }
 
-func mergeLimits(f fields, m *rotation.IntegrationChange) error {
+func mergeLimits(f fields, m *integrationDraft) error {
 	set(f, "retry_attempts", &m.Entry.RetryAttempts, defaultRetries)
 	set(f, "policy", &m.Entry.Policy, store.DefaultPolicyName)
 	set(f, "directory", &m.Entry.Directory, "")
@@ -185,7 +194,7 @@ func mergeLimits(f fields, m *rotation.IntegrationChange) error {
 	return nil
 }
 
-func mergeLabels(f fields, m *rotation.IntegrationChange) error {
+func mergeLabels(f fields, m *integrationDraft) error {
 	return cmp.Or(mergeLine(f, "owner", &m.Entry.Owner, maxOwner), mergeLine(f, "description", &m.Entry.Description, maxDescription))
 }
 
@@ -199,7 +208,7 @@ func mergeLine(f fields, name string, target *string, limit int) error {
 	return nil
 }
 
-func mergeModules(f fields, m *rotation.IntegrationChange) error {
+func mergeModules(f fields, m *integrationDraft) error {
 	value, sent := f["modules"]
 	if !sent {
 		return nil
@@ -217,7 +226,7 @@ func mergeModules(f fields, m *rotation.IntegrationChange) error {
 }
 
 // mergePause applies paused_until and pause_reason. Clearing either one ends the pause.
-func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
+func mergePause(m *integrationDraft, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
 	if f.has("disabled") && !untilSent && !reasonSent {
@@ -226,17 +235,18 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	until := get(f, "paused_until", time.Time{})
 	meansPause := get(f, "pause_reason", "") != "" || !m.Entry.PausedUntil.After(now) // otherwise a past time is a way to end one
 	if !until.IsZero() && !until.After(now) && meansPause {
-		m.Warnings = append(m.Warnings, "nothing is paused, because paused_until has passed: it is "+clock.Stamp(until)+
+		m.warnings = append(m.warnings, "nothing is paused, because paused_until has passed: it is "+clock.Stamp(until)+
 			", and a date alone means 00:00 UTC, so send the time at which the pause ends")
 	}
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")
 	onlyReason := reasonSent && !untilSent
-	if onlyReason && m.Entry.PauseReason == "" || !m.Entry.PausedUntil.After(now) {
+	if (onlyReason && m.Entry.PauseReason == "") || !m.Entry.PausedUntil.After(now) {
 		if onlyReason && m.Entry.PauseReason != "" {
 			return usererror.BadRequest("pause_reason needs paused_until: send both")
 		}
-		m.Entry.PausedUntil, m.Entry.PauseReason = time.Time{}, ""
+		m.Entry.PausedUntil = time.Time{}
+		m.Entry.PauseReason = ""
 		return nil
 	}
 	m.Entry.PauseReason = strings.TrimSpace(m.Entry.PauseReason)
@@ -246,13 +256,13 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	return nil
 }
 
-func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+func mergePasswordTime(m *integrationDraft, old store.IntegrationEntry, f fields, now time.Time) error {
 	request, err := withStatedDate(dateRequest(old.PasswordsEntry, m.Entry.Password, m.Entry.Account() != old.Account()), f, now)
 	if err != nil {
 		return err
 	}
 	var date account.PasswordDate
-	date, m.Date = request.Date(now)
+	date, m.date = request.Date(now)
 	m.Entry.PasswordSetTime = date.Set
 	m.Entry.PasswordSetSource = date.Source
 	return nil

@@ -52,8 +52,9 @@ func checkRefused(s account.Snapshot, f fields) error {
 }
 
 // mergeRequest applies a write to old, with the rules of dry_run and if_refused.
-func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bool, now time.Time) (rotation.IntegrationChange, error) {
-	options, f := writeOf(req), req.fields
+func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bool, now time.Time) (integrationDraft, error) {
+	options := writeOf(req)
+	f := req.fields
 	if options.DryRun && (f["password"] != nil || f["standby_password"] != nil) {
 		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
 		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
@@ -66,16 +67,18 @@ func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bo
 	}
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if err := checkRefused(snapshot, f); err != nil {
-		return rotation.IntegrationChange{}, err
+		return integrationDraft{}, err
 	}
 	m, err := mergeIntegration(req.name, old, found, f, now)
 	if err != nil || m.NewPassword || m.NewStandby {
 		return m, err
 	}
 	if !options.Retry {
-		return rotation.IntegrationChange{}, rotation.ErrRefusedBefore
+		return integrationDraft{}, rotation.ErrRefusedBefore
 	}
-	m.Verification = m.Verification || f["password"] != nil
-	m.StandbyVerification = m.StandbyVerification || f["standby_password"] != nil
+	m.Retried = account.SideStandby
+	if f["password"] != nil { // checkRefused allows exactly one of the two passwords
+		m.Retried = account.SideCurrent
+	}
 	return m, nil
 }

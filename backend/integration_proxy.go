@@ -4,13 +4,12 @@ import (
 	"crypto/rand"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // mergeProxy applies proxy_url. It also creates, replaces or deletes the password with which applications log in to the proxy. Applications
 // read that password from the connector/ path.
-func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
+func mergeProxy(m *integrationDraft, old store.IntegrationEntry, f fields) error {
 	e := &m.Entry
 	set(f, "proxy_url", &e.ProxyURL, "")
 	replace := get(f, "rotate_proxy_password", false)
@@ -19,10 +18,11 @@ func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fie
 			return usererror.BadRequest("this integration has no proxy password to replace: set proxy_url first")
 		}
 		if old.ProxyURL != "" && !e.NoPassword {
-			m.Warnings = append(m.Warnings, "without proxy_url, connector/ shows the Oracle password: "+
+			m.warnings = append(m.warnings, "without proxy_url, connector/ shows the Oracle password: "+
 				"to replace only the proxy's password, keep proxy_url and send rotate_proxy_password=true")
 		}
-		e.ProxyUsername, e.ProxyPassword = "", ""
+		e.ProxyUsername = ""
+		e.ProxyPassword = ""
 		return nil
 	}
 	if e.ProxyURL != old.ProxyURL || e.ServerURL != old.ServerURL {
@@ -32,7 +32,7 @@ func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fie
 		}
 		e.ProxyURL = address.Scheme + "://" + address.Host
 		if address.Scheme == "http" && !store.IsLoopback(address.Hostname()) {
-			m.Warnings = append(m.Warnings, "proxy_url is plain HTTP to another machine, so connectors send their login and data unencrypted: use https")
+			m.warnings = append(m.warnings, "proxy_url is plain HTTP to another machine, so connectors send their login and data unencrypted: use https")
 		}
 	}
 	if e.Username != old.Username {

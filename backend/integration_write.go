@@ -30,29 +30,42 @@ func writeOf(req request) rotation.Write {
 
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
 	now := time.Now().UTC()
-	m, err := b.writer.WriteIntegration(ctx, writeOf(req), func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
+	var m integrationDraft
+	var losses []string
+	build := func(old store.IntegrationEntry, found bool) (rotation.IntegrationRequest, error) {
 		if !found && req.Operation == logical.PatchOperation {
-			return rotation.IntegrationChange{}, usererror.UnknownIntegration(req.name)
+			return rotation.IntegrationRequest{}, usererror.UnknownIntegration(req.name)
 		}
-		if err := checkCAS(req.name, req.fields, old); err != nil {
-			return rotation.IntegrationChange{}, err
-		}
-		m, err := b.mergeRequest(req, old, found, now)
+		err := checkCAS(req.name, req.fields, old)
 		if err != nil {
-			return rotation.IntegrationChange{}, err
+			return rotation.IntegrationRequest{}, err
+		}
+		if m, err = b.mergeRequest(req, old, found, now); err != nil {
+			return rotation.IntegrationRequest{}, err
 		}
 		m.Unconfirmed = checkSameUsers(old, m.Entry, found, req.fields)
-		m.Warnings = append(m.Warnings, addressWarnings(old, m.Entry)...)
-		if s, _ := b.cache.Snapshot(req.name); old.Signer != "" && m.Entry.Signer == "" && s.TokensInUse(now) {
-			m.Warnings = append(m.Warnings, "applications have read tokens in the last 35 days, and get none without a signer: "+
-				"to give them tokens again, run `vault patch MOUNT/integrations/"+req.name+" signer="+old.Signer+"`")
-		}
-		return m, nil
-	})
+		losses = b.lossWarnings(req.name, old, m.Entry, now)
+		return m.IntegrationRequest, nil
+	}
+	result, err := b.writer.WriteIntegration(ctx, writeOf(req), build)
 	if err != nil {
 		return nil, err
 	}
-	return b.writeResponse(req, m, now), nil
+	if result.Plan.Current == rotation.LoginAfterRotation {
+		m.warnings = append(m.warnings, "stored without a login, because a rotation is running: the next check queries the modules")
+	}
+	m.warnings = slices.Concat(m.warnings, losses, result.Warnings)
+	return b.writeResponse(req, m, result, now), nil
+}
+
+// lossWarnings returns the warnings for a write that gives up an address, or a signer whose tokens applications read.
+func (b *backend) lossWarnings(name string, old, next store.IntegrationEntry, now time.Time) []string {
+	warnings := addressWarnings(old, next)
+	if s, _ := b.cache.Snapshot(name); old.Signer != "" && next.Signer == "" && s.TokensInUse(now) {
+		warnings = append(warnings, "applications have read tokens in the last 35 days, and get none without a signer: "+
+			"to give them tokens again, run `vault patch MOUNT/integrations/"+name+" signer="+old.Signer+"`")
+	}
+	return warnings
 }
 
 // checkCAS returns an error if the request has a cas (check-and-set) field that differs from the stored credential_version.
@@ -73,11 +86,11 @@ func errCASMismatch(name string, version int) error {
 		"to see what changed, run `vault read MOUNT/integrations/%s`", version, name)
 }
 
-func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
+func (b *backend) writeResponse(req request, m integrationDraft, result rotation.IntegrationResult, now time.Time) *logical.Response {
 	dryRun := get(req.fields, "dry_run", false)
 	snapshot, found := b.cache.Snapshot(req.name)
 	if dryRun {
-		snapshot = m.Planned
+		snapshot = result.Snapshot
 	} else if !found {
 		return nil
 	}
@@ -90,52 +103,52 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if dryRun {
 		answer.Data = map[string]any{"dry_run": true}
 	}
-	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": m.NextRotation})
-	if snapshot.Policy.RotationDue(m.NextRotation, time.Now()) {
-		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
+	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": result.NextRotation})
+	if snapshot.Policy.RotationDue(result.NextRotation, time.Now()) {
+		m.warnings = append(m.warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
 	}
-	if m.StartsInPlace {
-		m.Warnings = append(m.Warnings, inPlaceWarning(req.name))
+	if result.StartsInPlace {
+		m.warnings = append(m.warnings, inPlaceWarning(req.name))
 	}
 	if m.RemovesPassword {
-		m.Warnings = append(m.Warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
-		m.Warnings = append(m.Warnings, stillLogsIn(req.name, m.Entry))
+		m.warnings = append(m.warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
+		m.warnings = append(m.warnings, stillLogsIn(req.name, m.Entry))
 	}
-	m.Warnings = append(m.Warnings, accountDateWarnings(m.Date, snapshot)...)
+	m.warnings = append(m.warnings, accountDateWarnings(m.date, snapshot)...)
 	if snapshot.Standby != nil {
-		m.Warnings = append(m.Warnings, accountDateWarnings(m.StandbyDate, *snapshot.Standby)...)
+		m.warnings = append(m.warnings, accountDateWarnings(m.standbyDate, *snapshot.Standby)...)
 	}
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
 		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
-			m.Warnings = append(m.Warnings, "the password has expired by its age: "+
+			m.warnings = append(m.warnings, "the password has expired by its age: "+
 				"replace it as `vault read MOUNT/status/"+req.name+"` says, or correct password_set_time or the policy's password_max_age")
 		}
 	}
-	if req.fields["password"] != nil && !m.NewPassword && m.Date == account.NoRemark && get(req.fields, "password_set_time", time.Time{}).IsZero() {
-		m.Warnings = append(m.Warnings, samePasswordWarnings(snapshot, now)...)
+	if req.fields["password"] != nil && !m.NewPassword && m.date == account.NoRemark && get(req.fields, "password_set_time", time.Time{}).IsZero() {
+		m.warnings = append(m.warnings, samePasswordWarnings(snapshot, now)...)
 	}
-	if _, sent := req.fields["password"]; sent && !m.Verification && snapshot.Refusal().Refused {
-		m.Warnings = append(m.Warnings, "Oracle refused this password before, so no login was sent: "+
+	if _, sent := req.fields["password"]; sent && !result.Plan.Current.NeedsVerification() && snapshot.Refusal().Refused {
+		m.warnings = append(m.warnings, "Oracle refused this password before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" action=release`")
 	}
-	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && standbyRefused(snapshot) {
-		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
+	if _, sent := req.fields["standby_password"]; sent && !result.Plan.Standby.NeedsVerification() && standbyRefused(snapshot) {
+		m.warnings = append(m.warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" account=standby action=release`")
 	}
 	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
-		m.Warnings = append(m.Warnings, warning)
+		m.warnings = append(m.warnings, warning)
 	}
 	if err := snapshot.Integration.NotOwnPod; err != nil {
-		m.Warnings = append(m.Warnings, err.Error())
+		m.warnings = append(m.warnings, err.Error())
 	}
 	for _, warning := range append([]string{snapshot.PolicyWarning(), snapshot.LifetimeWarning(now)}, snapshot.ConfigurationWarnings(now)...) {
-		if warning != "" && !slices.Contains(m.Warnings, warning) {
-			m.Warnings = append(m.Warnings, warning)
+		if warning != "" && !slices.Contains(m.warnings, warning) {
+			m.warnings = append(m.warnings, warning)
 		}
 	}
-	return withWarnings(answer, m.Warnings)
+	return withWarnings(answer, m.warnings)
 }
 
 // firstReminder is how long before an expiry the agent first asks for a new password.

@@ -3,7 +3,6 @@ package backend
 import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
 // mapPatch is a JSON merge patch for a map (RFC 7396). A string sets its key, nil removes it, and other keys are unchanged.
@@ -40,7 +39,7 @@ func wholeMaps(sent fields) error {
 
 // mergeProbes applies the probes field, which names the REST resource that a check reads for each module. The stored map is keyed by module
 // code, such as GL.
-func mergeProbes(f fields, m *rotation.IntegrationChange) error {
+func mergeProbes(f fields, m *integrationDraft) error {
 	value, sent := f["probes"]
 	if !sent {
 		return nil

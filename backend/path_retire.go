@@ -129,10 +129,12 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	return r.answer(req, "retired", resets, warnings), nil
 }
 
-// withoutPasswords returns the change that removes the passwords of the named integration.
-func withoutPasswords(name string) func(store.IntegrationEntry, bool) (rotation.IntegrationChange, error) {
-	return func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
-		return mergeIntegration(name, old, found, fields{"password": nil, "standby_username": nil, "standby_password": nil}, time.Now().UTC())
+// withoutPasswords returns a function that builds the request to remove the passwords of the named integration.
+func withoutPasswords(name string) func(store.IntegrationEntry, bool) (rotation.IntegrationRequest, error) {
+	return func(old store.IntegrationEntry, found bool) (rotation.IntegrationRequest, error) {
+		cleared := fields{"password": nil, "standby_username": nil, "standby_password": nil}
+		m, err := mergeIntegration(name, old, found, cleared, time.Now().UTC())
+		return m.IntegrationRequest, err
 	}
 }
 

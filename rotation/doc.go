@@ -5,7 +5,7 @@
 // scheduler (package sweep) calls back into the Engine:
 //
 //	Engine                      engine.go; schedule.go runs due work, and lookup_schedule.go the rounds of lookups
-//	Checker, Writer, Rotator    check.go, write.go, rotate*.go; settle.go continues an interrupted rotation
+//	Checker, Writer, Rotator    check.go, write*.go, rotate*.go; settle.go continues an interrupted rotation
 //	tokens.Manager              signers, key renewal and the token cache
 //	DirectoryClient, Verifier   directoryclient.go, login.go: every login, under the lockout guard
 //	store.Store                 entries, caches and locks; every change is a Store.Update

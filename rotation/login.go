@@ -116,6 +116,16 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	return verification, nil
 }
 
+// decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
+func (v *Verifier) decide(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+	stored, err := v.store.LoadLedger(ctx, user)
+	if err != nil {
+		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
+	}
+	ledger := a.applicable(stored.Rebased(clock.Now()))
+	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil
+}
+
 // errAnotherLogin prevents a password change while another process is logging in.
 var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
 

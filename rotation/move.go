@@ -91,11 +91,16 @@ func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []st
 		return users
 	}
 	old, _ := w.cache.EntryOf(ref.Name)
-	change, err := w.movedIntegration(move, ref.Name, old)
-	if err == nil && !old.NoPassword && !change.Verification {
+	req, err := movedIntegration(move, old)
+	if err != nil {
+		return nil
+	}
+	stored, _ := w.cache.Snapshot(ref.Name)
+	plan := planWrite(Write{Verify: true}, req, old, stored, time.Now())
+	if !old.NoPassword && plan.Current != LoginRequired {
 		users = append(users, old.Username)
 	}
-	if err == nil && old.Standby != nil && !change.StandbyVerification {
+	if old.Standby != nil && plan.Standby != LoginRequired {
 		users = append(users, old.Standby.Username)
 	}
 	return users
@@ -107,7 +112,9 @@ func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Refer
 }
 
 func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, req Write) error {
-	req.Name, req.Verify, req.Retry = ref.Name, true, true
+	req.Name = ref.Name
+	req.Verify = true
+	req.Retry = true
 	if ref.Kind == store.KindDirectory {
 		change, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
 			return w.movedDirectory(move, ref.Name, old)
@@ -117,27 +124,27 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 		}
 		return err
 	}
-	change, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationChange, error) {
-		change, err := w.movedIntegration(move, ref.Name, old)
+	result, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationRequest, error) {
+		moved, err := movedIntegration(move, old)
 		// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
 		if err == nil && req.DryRun && old.Directory != "" && w.CheckMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
-			change.Entry.Directory = ""
+			moved.Entry.Directory = ""
 		}
-		return change, err
+		return moved, err
 	})
 	if err != nil {
 		return err
 	}
 	if !req.DryRun {
-		w.tokens.MovePod(ctx, change.Entry.Signer, move)
+		w.tokens.MovePod(ctx, result.Entry.Signer, move)
 		return nil
 	}
-	policy, _ := w.cache.Policy(change.Entry.Policy)
-	if change.Verification {
-		err = w.checkBudget(move, ref, change.Entry.Username, policy)
+	policy, _ := w.cache.Policy(result.Entry.Policy)
+	if result.Plan.Current == LoginRequired {
+		err = w.checkBudget(move, ref, result.Entry.Username, policy)
 	}
-	if err == nil && change.StandbyVerification {
-		err = standbyError(w.checkBudget(move, ref, change.Entry.Standby.Username, policy))
+	if err == nil && result.Plan.Standby == LoginRequired {
+		err = standbyError(w.checkBudget(move, ref, result.Entry.Standby.Username, policy))
 	}
 	return err
 }
@@ -165,26 +172,17 @@ func (w *Writer) entryOf(ref store.Reference) store.Entry {
 	return integration
 }
 
-func (w *Writer) movedIntegration(move store.Move, name string, old store.IntegrationEntry) (IntegrationChange, error) {
+// movedIntegration returns the request that gives an integration the move's URL and certificate authority.
+func movedIntegration(move store.Move, old store.IntegrationEntry) (IntegrationRequest, error) {
 	target, changed := move.Target(old)
 	if !changed {
-		return IntegrationChange{}, errNotOnPod
+		return IntegrationRequest{}, errNotOnPod
 	}
-	change := IntegrationChange{Entry: old.Clone(), Moves: true}
-	change.Entry.ServerURL = target.URL
-	change.Entry.CACert = target.CACert
-	change.Entry.Rotation = old.Rotation.Moved()
-	change.RequireVerifications(old)
-
-	s, _ := w.cache.Snapshot(name)
-	rotating := old.Rotation.Phase() != account.PhaseIdle
-	if rotating && old.Standby == nil || s.PasswordUnusable(time.Now()) { // a pair rotates only its standby
-		change.Verification = false
-	}
-	if rotating || s.Standby == nil || s.Standby.PasswordUnusable(time.Now()) {
-		change.StandbyVerification = false
-	}
-	return change, nil
+	req := IntegrationRequest{Entry: old.Clone(), Moves: true}
+	req.Entry.ServerURL = target.URL
+	req.Entry.CACert = target.CACert
+	req.Entry.Rotation = old.Rotation.Moved()
+	return req, nil
 }
 
 func (w *Writer) movedDirectory(move store.Move, name string, old store.DirectoryEntry) (DirectoryChange, error) {

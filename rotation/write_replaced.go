@@ -24,29 +24,29 @@ type passwordChange struct {
 }
 
 // checkNotReplaced returns an error if the write would restore a replaced password of an integration. It sends no login.
-func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
-	if req.HasCAS {
+func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
+	if p.HasCAS {
 		return nil
 	}
-	stored, _ := w.cache.Snapshot(req.Name)
-	if m.NewPassword {
-		decision, err := w.replaced(ctx, req, passwordChange{
-			old: old.PasswordsEntry, oldURL: old.ServerURL, next: m.Entry.PasswordsEntry, nextURL: m.Entry.ServerURL,
+	stored, _ := w.cache.Snapshot(p.Name)
+	if p.NewPassword {
+		decision, err := w.replaced(ctx, p.Write, passwordChange{
+			old: p.old.PasswordsEntry, oldURL: p.old.ServerURL, next: p.Entry.PasswordsEntry, nextURL: p.Entry.ServerURL,
 			storedRefused: stored.Refusal().Refused,
 		})
 		if err != nil || decision.Denial != account.Allowed {
-			return cmp.Or(err, errReplaced(req, decision, "password", req.Name, old))
+			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
 		}
 	}
-	if m.NewStandby {
-		change := passwordChange{oldURL: old.ServerURL, next: *m.Entry.Standby, nextURL: m.Entry.ServerURL}
-		if old.Standby != nil {
-			change.old = *old.Standby
+	if p.NewStandby {
+		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL}
+		if p.old.Standby != nil {
+			change.old = *p.old.Standby
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
 		}
-		decision, err := w.replaced(ctx, req, change)
+		decision, err := w.replaced(ctx, p.Write, change)
 		if err != nil || decision.Denial != account.Allowed {
-			return cmp.Or(err, errReplaced(req, decision, "standby_password", req.Name+" account=standby", old))
+			return cmp.Or(err, errReplaced(p.Write, decision, "standby_password", p.Name+" account=standby", p.old))
 		}
 	}
 	return nil

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -23,117 +21,111 @@ type verifications struct {
 	token            *tokenVerification
 	// untried and untriedStandby identify new passwords that are stored without a login.
 	untried, untriedStandby account.Fingerprint
+	warnings                []string
 }
 
-// RequireVerifications decides what must be verified before m.Entry replaces old, which is zero for a new integration. Callers may then
-// leave out a login that cannot be sent, or add one that an operator asks for.
-func (m *IntegrationChange) RequireVerifications(old store.IntegrationEntry) {
-	next := m.Entry
-	m.newProbes = !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
-	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
-	newRequests := newEndpoint || next.Username != old.Username || m.newProbes
-
-	m.Verification = !next.NoPassword && (m.NewPassword || newRequests)
-	m.StandbyVerification = next.Standby != nil && (m.NewStandby || newEndpoint) // for new probes alone, see probeStandby
-	m.TokenVerification = next.Signer != "" && (next.Signer != old.Signer || newRequests)
-}
-
-// sameModules reports whether a and b contain the same modules in any order.
-func sameModules(a, b []oracle.Module) bool {
-	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
-}
-
-// verifyWrite sends the password logins that a write needs.
-func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verifications, error) {
-	if !m.Verification && !m.StandbyVerification {
-		return verifications{}, nil
+// verifyPasswords carries out the plan for the passwords, and adds the results to made.
+func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, made *verifications) error {
+	if p.plan.Current == LoginDeferred || p.plan.Standby == LoginDeferred {
+		return w.deferLogins(ctx, p, made)
 	}
-	if err := w.checkNotReplaced(ctx, req, old, m); err != nil {
-		return verifications{}, err
-	}
-	if !req.Verify {
-		m.Warnings = append(m.Warnings, "stored without a login: the password is not verified until a check logs in with it")
-		return w.untried(ctx, req, m)
+	if p.plan.Current != LoginRequired && p.plan.Standby != LoginRequired {
+		return nil
 	}
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
-	var made verifications
-	var err error
-	if m.Verification {
-		if made.current, err = w.verifyCurrent(ctx, req, old, m); err != nil {
-			return verifications{}, err
+	if p.plan.Current == LoginRequired {
+		if err := w.verifyCurrent(ctx, p, made); err != nil {
+			return err
 		}
 	}
-	if m.StandbyVerification {
-		if made.standby, err = w.verifyStandby(ctx, req, m, account.Subject{}); err != nil {
-			return verifications{}, err
-		}
-	} else if m.newProbes && m.Entry.Standby != nil {
-		made.standby, err = w.probeStandby(ctx, req, m)
+	switch p.plan.Standby {
+	case LoginRequired:
+		return w.verifyStandby(ctx, p, account.Subject{}, made)
+	case LoginOptional:
+		return w.probeStandby(ctx, p, made)
+	default:
+		return nil
 	}
-	return made, err
 }
 
-// untried returns the result of a write that sends no login.
-func (w *Writer) untried(ctx context.Context, req Write, m *IntegrationChange) (made verifications, err error) {
-	if m.NewPassword {
-		made.untried, err = w.fingerprint(ctx, req, m.Entry.Account(), m.Entry.Password)
+// deferLogins notes the new passwords of a write that sends no login.
+func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, made *verifications) (err error) {
+	made.warnings = append(made.warnings, "stored without a login: the password is not verified until a check logs in with it")
+	if p.NewPassword {
+		made.untried, err = w.fingerprint(ctx, p.Write, p.Entry.Account(), p.Entry.Password)
 	}
-	if m.NewStandby && err == nil {
-		standby := m.Entry.Standby
-		made.untriedStandby, err = w.fingerprint(ctx, req, account.IDOf(standby.Username, m.Entry.ServerURL), standby.Password)
+	if p.NewStandby && err == nil {
+		standby := p.Entry.Standby
+		made.untriedStandby, err = w.fingerprint(ctx, p.Write, account.IDOf(standby.Username, p.Entry.ServerURL), standby.Password)
 	}
-	return made, err
+	return err
+}
+
+// fingerprint returns the fingerprint of a password in a write. A dry run does not create the mount's key for fingerprints.
+func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password string) (account.Fingerprint, error) {
+	if req.DryRun {
+		if found, err := w.store.HasFingerprints(ctx); !found {
+			return "", err
+		}
+	}
+	return w.store.Fingerprint(ctx, user, secret.New(password))
 }
 
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
 var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
 	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")
 
-func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (*account.Verification, error) {
-	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration
+// verifyCurrent logs in as the account that applications use.
+func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, made *verifications) (err error) {
+	integration := w.cache.SnapshotWith(p.Name, w.withFormerDirectory(p.old, p.Entry)).Integration
 	subject := account.Subject{}
-	if stored := old.ToAccount(req.Name); !m.NewPassword && stored.Account() == integration.Account() {
+	if stored := p.old.ToAccount(p.Name); !p.NewPassword && stored.Account() == integration.Account() {
 		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
-	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
-	storedWorks := subject != (account.Subject{}) && verification != nil && verification.Accepted()
-	if err != nil && storedWorks {
-		w.checkSoon(ctx, req.Name, verification.Ledger)
+	made.current, err = w.verifyAccount(ctx, p, integration, subject, p.Entry.PasswordsEntry)
+	if err != nil {
+		if storedWorks := subject != (account.Subject{}) && made.current != nil && made.current.Accepted(); storedWorks {
+			w.checkSoon(ctx, p.Name, made.current.Ledger)
+		}
+		return err
 	}
-	return verification, err
+	made.warnings = append(made.warnings, moduleWarnings(made.current.Findings)...)
+	return nil
 }
 
-func (w *Writer) verifyStandby(ctx context.Context, req Write, m *IntegrationChange, subject account.Subject) (*account.Verification, error) {
-	standby, earlier := w.cache.SnapshotWith(req.Name, m.Entry).Standby, len(m.Warnings)
-	verification, err := w.verifyAccount(ctx, req, m, standby.Integration, subject, *m.Entry.Standby)
-	for i := earlier; i < len(m.Warnings); i++ {
-		m.Warnings[i] = standbyPrefix + m.Warnings[i]
+// verifyStandby logs in as the standby account. A refusal is recorded as a failure of subject, unless that is zero.
+func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject account.Subject, made *verifications) (err error) {
+	standby := w.cache.SnapshotWith(p.Name, p.Entry).Standby
+	made.standby, err = w.verifyAccount(ctx, p, standby.Integration, subject, *p.Entry.Standby)
+	if err != nil {
+		return standbyError(err)
 	}
-	return verification, standbyError(err)
+	for _, warning := range moduleWarnings(made.standby.Findings) {
+		made.warnings = append(made.warnings, standbyPrefix+warning)
+	}
+	return nil
 }
 
-// probeStandby verifies an unchanged standby account for new modules or probes. What it finds is a warning, because applications do not
-// use that account, and no schedule makes it current while it lacks something. The result is nil if no login was sent.
-func (w *Writer) probeStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
-	var verification *account.Verification
-	if s, _ := w.cache.Snapshot(req.Name); s.Standby != nil && !s.Standby.PasswordUnusable(time.Now()) {
-		var err error
-		if verification, err = w.verifyStandby(ctx, req, m, s.Standby.Integration.Subject()); !usererror.Is(err) {
-			return verification, err
+// probeStandby verifies an unchanged standby account for new modules or probes, and turns a failure into a warning. It reads the standby's
+// state again, because a check may have found the password refused while the current account logged in.
+func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, made *verifications) error {
+	if s, _ := w.cache.Snapshot(p.Name); s.Standby != nil && !s.Standby.PasswordUnusable(time.Now()) {
+		if err := w.verifyStandby(ctx, p, s.Standby.Integration.Subject(), made); !usererror.Is(err) {
+			return err
 		}
 	}
 	problem := "it could not log in, so it is not verified for these modules"
-	if verification != nil && verification.Accepted() {
-		problem = "it has no privilege for " + account.MissingPrivileges(verification.Findings.Modules)
+	if made.standby != nil && made.standby.Accepted() {
+		problem = "it has no privilege for " + account.MissingPrivileges(made.standby.Findings.Modules)
 	}
-	m.Warnings = append(m.Warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+req.Name+"`")
-	return verification, nil
+	made.warnings = append(made.warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+p.Name+"`")
+	return nil
 }
 
 // askDirectory looks up the accounts that a write has not logged in with in their new directory, which may know an earlier expiry or a
 // lock. If that fails, the next check asks again.
-func (w *Writer) askDirectory(ctx context.Context, name string, entry store.IntegrationEntry, made verifications) {
+func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, made verifications) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	observe := func(s *account.Snapshot, verification *account.Verification) {
@@ -141,10 +133,10 @@ func (w *Writer) askDirectory(ctx context.Context, name string, entry store.Inte
 			return
 		}
 		if err := w.verifier.Observe(ctx, s.Integration.Account(), w.tokenChecker.attempt(*s)); err != nil {
-			w.vault.Logger().Warn("the new directory of an integration could not be asked", "integration", name, "error", err)
+			w.vault.Logger().Warn("the new directory of an integration could not be asked", "integration", p.Name, "error", err)
 		}
 	}
-	s := w.cache.SnapshotWith(name, entry)
+	s := w.cache.SnapshotWith(p.Name, p.Entry)
 	observe(&s, made.current)
 	observe(s.Standby, made.standby)
 }
@@ -162,31 +154,32 @@ func standbyError(err error) error {
 	return &marked
 }
 
-// verifyAccount checks an account with one login. It returns an error if the write must be rejected.
+// verifyAccount checks an account with one login. It returns an error if the write must be rejected. The verification is nil if the login
+// was not allowed.
 func (w *Writer) verifyAccount(
-	ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
+	ctx context.Context, p plannedWrite, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
 ) (*account.Verification, error) {
 	var policy account.Policy
-	fingerprint, err := w.fingerprint(ctx, req, integration.Account(), passwords.Password)
+	fingerprint, err := w.fingerprint(ctx, p.Write, integration.Account(), passwords.Password)
 	if err != nil {
 		return nil, err
 	}
-	if req.Import && !req.Retry && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
+	if p.Import && !p.Retry && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
 		return nil, ErrRefusedBefore
 	}
 	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
-		stored, _ := w.cache.EntryOf(req.Name)
-		policy, _ = w.cache.Policy(m.Entry.Policy)
-		endpoint := w.cache.PodEndpoint(m.Entry) // allowed_hosts may have changed during the wait for the lock
+		stored, _ := w.cache.EntryOf(p.Name)
+		policy, _ = w.cache.Policy(p.Entry.Policy)
+		endpoint := w.cache.PodEndpoint(p.Entry) // allowed_hosts may have changed during the wait for the lock
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
-			Kind: req.attemptKind(), Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
+			Kind: p.attemptKind(), Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
 			Endpoint: endpoint, Fingerprint: fingerprint, Policy: policy,
 			Login: func(ctx context.Context) oracle.Findings {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
-			Directory: integration.DirectoryID, Look: w.directories.Looker(integration), DryRun: req.DryRun,
-		}, store.CheckIntegration(w.cache, req.Name, stored, m.Entry)
+			Directory: integration.DirectoryID, Look: w.directories.Looker(integration), DryRun: p.DryRun,
+		}, store.CheckIntegration(w.cache, p.Name, stored, p.Entry)
 	})
 	if err != nil {
 		return nil, err
@@ -194,23 +187,20 @@ func (w *Writer) verifyAccount(
 	if verification.Decision.Denial != account.Allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
-			w.denied(req.Name, integration, verification.Decision, subject == account.Subject{}))
+			w.denied(p.Name, integration, verification.Decision, subject == account.Subject{}))
 	}
-	if req.DryRun {
-		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
+	if p.DryRun {
+		verification.Ledger = verification.Ledger.Accepted()
+		verification.Findings.Login = oracle.LoginAccepted
 		return &verification, nil
 	}
 	if verification.Refused() && subject == (account.Subject{}) {
 		w.noteRefusal(ctx, integration.Account(), passwords, fingerprint)
 	}
-	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
+	if err := refusal(verification, policy, p.Entry.ServerURL); err != nil {
 		return &verification, err
 	}
-	if err := m.checkPrivileges("login", verification.Findings); err != nil {
-		return &verification, err
-	}
-	m.Warnings = append(m.Warnings, moduleWarnings(verification.Findings)...)
-	return &verification, nil
+	return &verification, checkPrivileges("login", verification.Findings, p.ModulesAssumed)
 }
 
 // attemptKind returns the kind of the password logins of a write to an integration.
@@ -305,7 +295,7 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 }
 
 // checkPrivileges returns an error if a module answered 403 to a valid login or token, which proof names.
-func (m *IntegrationChange) checkPrivileges(proof string, f oracle.Findings) error {
+func checkPrivileges(proof string, f oracle.Findings, modulesAssumed bool) error {
 	forbidden := modulesWith(f, oracle.NoPrivilege)
 	if len(forbidden) == 0 {
 		return nil
@@ -315,7 +305,7 @@ func (m *IntegrationChange) checkPrivileges(proof string, f oracle.Findings) err
 		tried = append(tried, string(finding.Module))
 	}
 	selection := "The engine tried modules=" + strings.Join(tried, ",")
-	if m.ModulesAssumed {
+	if modulesAssumed {
 		selection += ", which is only the default: if the user works with other modules, send those, as in modules=AP,AR"
 	}
 	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",

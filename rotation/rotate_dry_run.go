@@ -2,58 +2,11 @@ package rotation
 
 import (
 	"context"
-	"fmt"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
-
-// decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
-func (v *Verifier) decide(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
-	stored, err := v.store.LoadLedger(ctx, user)
-	if err != nil {
-		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
-	}
-	ledger := a.applicable(stored.Rebased(clock.Now()))
-	return account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}, nil
-}
-
-// fingerprint returns the fingerprint of a password in a write. A dry run does not create the mount's key for fingerprints.
-func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password string) (account.Fingerprint, error) {
-	if req.DryRun {
-		if found, err := w.store.HasFingerprints(ctx); !found {
-			return "", err
-		}
-	}
-	return w.store.Fingerprint(ctx, user, secret.New(password))
-}
-
-// planToken is the dry run of verifyToken.
-func (w *Writer) planToken(ctx context.Context, req Write, m *IntegrationChange) error {
-	if err := w.tokens.CheckConfigured(ctx, req.Name, m.Entry); err != nil {
-		return err
-	}
-	decision := account.AllowToken(w.cache.SnapshotWith(req.Name, m.Entry).Ledger, clock.Now())
-	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
-	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight || m.Verification {
-		return nil
-	}
-	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",
-		w.denied(req.Name, m.Entry.ToAccount(req.Name), decision, false))
-}
-
-// planCommit is the dry run of commit. It sets m.Planned and the schedule of m as if Oracle had accepted the logins.
-func (w *Writer) planCommit(name string, m *IntegrationChange, verifications verifications) {
-	now := time.Now().UTC()
-	m.assignRevisions(verifications)
-	before, _ := w.cache.Snapshot(name)
-	m.Planned = w.after(name, before, m, verifications, now)
-	m.noteSchedule(before, m.Planned, now)
-}
 
 // PlanRotation is the dry run of an operator's RotateNow. The outcome has an error if the rotation would be refused before a request
 // is sent to Oracle.

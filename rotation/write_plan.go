@@ -1,0 +1,107 @@
+package rotation
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// A WritePlan says which logins a write sends as the integration's users, in the order of the fields. It sends no others.
+//
+// A write sends fewer logins than planned in these cases:
+//   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.checkNotReplaced
+//     refuses it before the first login. A password that a person has replaced gets one try, and is then refused in the same way.
+//   - A required login fails, or the lockout guard denies it. The write ends there, and stores nothing. Write.attemptKind selects the
+//     guard's rules, such as not to send a password that Oracle has just refused.
+//   - It is a dry run. That asks the guard about each planned login, and sends none.
+type WritePlan struct {
+	Current      LoginStep // the password of the account that applications use
+	Standby      LoginStep // the password of a pair's other account
+	Token        LoginStep // a token for the current account
+	StandbyToken LoginStep // a token for the standby account
+	// AskDirectory means that the write names a new directory, and looks up there each account that it has not logged in with. For that,
+	// the directory may log in as its own user.
+	AskDirectory bool
+}
+
+// A LoginStep says what a write does about one password or token.
+type LoginStep int
+
+const (
+	// NoLogin sends nothing, and keeps the results of earlier checks.
+	NoLogin LoginStep = iota
+	// LoginAfterRotation is like NoLogin, for new modules or probes that are left to the first check after an unfinished rotation.
+	LoginAfterRotation
+	// LoginDeferred sends nothing, because the operator asked for no verification. The account is unverified until a check logs in.
+	LoginDeferred
+	// LoginRequired sends one login, and the write fails unless Oracle accepts it.
+	LoginRequired
+	// LoginOptional sends one login, unless the password is by then known not to work. A failure is only a warning.
+	LoginOptional
+)
+
+// NeedsVerification reports whether the step replaces the results of earlier checks, by a login that is required or deferred.
+func (s LoginStep) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
+
+// planWrite returns the plan for replacing old with req.Entry. The snapshot is that of old. For a new integration, both are zero.
+func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry, stored account.Snapshot, now time.Time) WritePlan {
+	next := req.Entry
+	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
+	newProbes := !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
+	newRequests := newEndpoint || newProbes || next.Username != old.Username
+	rotating := next.Rotation.Phase() != account.PhaseIdle
+	verify := LoginRequired
+	if !options.Verify {
+		verify = LoginDeferred
+	}
+
+	var plan WritePlan
+	switch {
+	case req.Retried == account.SideCurrent:
+		plan.Current = verify
+	case next.NoPassword:
+	case !req.NewPassword && !newRequests: // for example another description, or the stored password again
+	case req.Moves && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
+	case req.Moves && rotating && next.Standby == nil: // a pair rotates only its standby
+	case !req.Moves && rotating: // only modules and probes can differ, because package backend refuses the other changes
+		plan.Current = LoginAfterRotation
+	default:
+		plan.Current = verify
+	}
+
+	switch {
+	case req.Retried == account.SideStandby:
+		plan.Standby = verify
+	case next.Standby == nil:
+	case req.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)):
+	case req.NewStandby || newEndpoint:
+		plan.Standby = verify
+	case newProbes && plan.Current == LoginRequired:
+		// Applications do not use the standby, and no schedule makes it current while it lacks a module.
+		plan.Standby = LoginOptional
+	}
+
+	switch {
+	case next.Signer == "":
+	case next.Signer != old.Signer || newRequests:
+		plan.Token = verify
+	case req.RemovesPassword && options.Verify && stored.OpenedModule():
+		// Removing a password cannot be undone, so a token that worked before is verified again.
+		plan.Token = LoginRequired
+	}
+
+	if options.Verify && next.Standby != nil && store.AddsSignedUser(old, next, next.Standby.Username) {
+		plan.StandbyToken = LoginRequired
+	}
+	plan.AskDirectory = options.Verify && next.Directory != "" && next.Directory != old.Directory
+	return plan
+}
+
+// sameModules reports whether a and b contain the same modules in any order.
+func sameModules(a, b []oracle.Module) bool {
+	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+}

@@ -1,0 +1,108 @@
+package rotation
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+func TestPlanWrite(t *testing.T) {
+	t.Parallel()
+	// An entry is a list of JSON fields, of which a later one replaces an earlier one.
+	const (
+		single    = `"server_url": "https://pod.example", "username": "API_GL", "modules": ["GL", "AP"],`
+		standby   = `"standby": {"username": "API_GL_2"},`
+		signer    = `"signer": "fin",`
+		tokenOnly = `"signer": "fin", "no_password": true,`
+		rotating  = `"rotation": {"turn": {"phase": "sent"}},`
+		url       = `"server_url": "https://new.example",`
+		modules   = `"modules": ["AR"],`
+		directory = `"directory": "idm",`
+	)
+	const none, later, deferred, required, optional = NoLogin, LoginAfterRotation, LoginDeferred, LoginRequired, LoginOptional
+	type request = IntegrationRequest
+	locked := accounttest.WithView(accounttest.LockedView())
+	tests := map[string]struct {
+		old, change string
+		req         request
+		state       accounttest.Change // how the stored integration differs from a healthy one
+		want        WritePlan          // for a write with verification
+	}{
+		"new integration":                  {change: single, req: request{NewPassword: true}, want: WritePlan{Current: required}},
+		"new integration with only tokens": {change: single + tokenOnly, want: WritePlan{Token: required}},
+		"description or same password":     {old: single + standby + signer + directory, change: `"description": "x",`},
+		"modules in another order":         {old: single + standby + signer, change: `"modules": ["AP", "GL"],`},
+		"new password":                     {old: single + standby + signer, req: request{NewPassword: true}, want: WritePlan{Current: required}},
+		"new standby password":             {old: single + standby + signer, req: request{NewStandby: true}, want: WritePlan{Standby: required}},
+		"new user":                         {old: single + standby + signer, change: `"username": "B",`, want: WritePlan{Current: required, Token: required}},
+		"new probe":                        {old: single, change: `"probes": {"GL": "x"},`, want: WritePlan{Current: required}},
+		"new directory":                    {old: single, change: directory, want: WritePlan{AskDirectory: true}},
+		"directory removed":                {old: single + directory, change: `"directory": "",`},
+		"new signer of a pair":             {old: single + standby, change: signer, want: WritePlan{Token: required, StandbyToken: required}},
+		"signer removed":                   {old: single + standby + signer, change: `"signer": "",`},
+
+		"new URL":     {old: single + standby + signer, change: url, want: WritePlan{required, required, required, required, false}},
+		"new CA":      {old: single + standby + signer, change: `"ca_cert": "x",`, want: WritePlan{required, required, required, none, false}},
+		"new modules": {old: single + standby + signer, change: modules, want: WritePlan{required, optional, required, none, false}},
+		"new modules in a rotation": {
+			old: single + standby + signer + rotating, change: modules, want: WritePlan{Current: later, Token: required},
+		},
+		"new URL of a locked pair": {
+			old: single + standby, change: url, state: func(s *account.Snapshot) { locked(s); locked(s.Standby) },
+			want: WritePlan{Current: required, Standby: required},
+		},
+
+		"refused password retried": {old: single + standby, req: request{Retried: account.SideCurrent}, want: WritePlan{Current: required}},
+		"refused standby retried":  {old: single + standby, req: request{Retried: account.SideStandby}, want: WritePlan{Standby: required}},
+
+		"password removed, no token has worked": {old: single + signer, change: tokenOnly, req: request{RemovesPassword: true}},
+		"password removed, a token has worked": {
+			old: single + signer, change: tokenOnly, req: request{RemovesPassword: true}, state: accounttest.WithToken(),
+			want: WritePlan{Token: required},
+		},
+		"password kept, a token has worked": {old: single + signer, state: accounttest.WithToken()},
+
+		"move":                 {old: single + standby, change: url, req: request{Moves: true}, want: WritePlan{Current: required, Standby: required}},
+		"move, rotating":       {old: single + rotating, change: url, req: request{Moves: true}},
+		"move, rotating pair":  {old: single + standby + rotating, change: url, req: request{Moves: true}, want: WritePlan{Current: required}},
+		"move, current locked": {old: single + standby, change: url, req: request{Moves: true}, state: locked, want: WritePlan{Standby: required}},
+		"move, standby locked": {
+			old: single + standby, change: url, req: request{Moves: true}, state: accounttest.BesideStandby(locked), want: WritePlan{Current: required},
+		},
+	}
+	for name, tt := range tests {
+		old := decodeEntry(t, tt.old)
+		tt.req.Entry = decodeEntry(t, tt.old+tt.change)
+		stored := accounttest.Snapshot()
+		if old.Standby != nil {
+			accounttest.BesideStandby()(&stored)
+		}
+		if tt.state != nil {
+			tt.state(&stored)
+		}
+
+		// Without verification, a write defers the logins that its changes require, and omits the others.
+		without := map[LoginStep]LoginStep{later: later, required: deferred}
+		unverified := WritePlan{Current: without[tt.want.Current], Standby: without[tt.want.Standby]}
+		if !tt.req.RemovesPassword {
+			unverified.Token = without[tt.want.Token]
+		}
+		for options, want := range map[Write]WritePlan{{Verify: true}: tt.want, {Verify: true, DryRun: true}: tt.want, {}: unverified} {
+			if got := planWrite(options, tt.req, old, stored, accounttest.Start.Add(accounttest.Shortly)); got != want {
+				t.Errorf("%s, with %+v: got %+v, want %+v", name, options, got, want)
+			}
+		}
+	}
+}
+
+func decodeEntry(t *testing.T, fields string) (entry store.IntegrationEntry) {
+	t.Helper()
+	if err := json.Unmarshal([]byte("{"+strings.TrimSuffix(fields, ",")+"}"), &entry); err != nil {
+		t.Fatal(err)
+	}
+	return entry
+}
