@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -32,7 +33,7 @@ func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields,
 	}
 	_, secretField := store.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
-	m.Changed = !found || moved || m.Entry.Secret != old.Secret
+	m.Changed = !found || moved || !m.Entry.Secret.Equal(old.Secret)
 	remark, err := mergeDirectoryAge(&m, old, f, now)
 	if err != nil {
 		return rotation.DirectoryChange{}, err
@@ -137,9 +138,9 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 		return err
 	}
 	m.Entry.User = get(f, userField, old.User)
-	m.Entry.Secret = get(f, secretField, old.Secret)
+	m.Entry.Secret = secret.NewStored(get(f, secretField, old.Secret.Reveal()))
 	switch {
-	case m.Entry.User == "" || m.Entry.Secret == "":
+	case m.Entry.User == "" || m.Entry.Secret.IsZero():
 		return usererror.BadRequest("a directory of type %s needs %s and %s", m.Entry.Kind, userField, secretField)
 	case !validUsername(m.Entry.User):
 		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, maxUsername)
@@ -151,8 +152,8 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 			return err
 		}
 	}
-	if m.Entry.Secret != old.Secret {
-		return checkSecret(secretField, m.Entry.Secret)
+	if !m.Entry.Secret.Equal(old.Secret) {
+		return checkSecret(secretField, m.Entry.Secret.Reveal())
 	}
 	return nil
 }

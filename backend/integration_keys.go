@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -99,19 +100,20 @@ func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now
 		return usererror.BadRequest("standby_password needs standby_username: send both")
 	}
 	if passwordSent {
-		if old.Standby == nil || password != old.Standby.Password {
+		standby.Password = secret.NewStored(password)
+		otherPassword := old.Standby == nil || !standby.Password.Equal(old.Standby.Password)
+		if otherPassword {
 			if err := checkSecret("standby_password", password); err != nil {
 				return err
 			}
 		}
-		m.NewStandby = old.Standby == nil || password != old.Standby.Password || standby.Username != old.Standby.Username
+		m.NewStandby = otherPassword || standby.Username != old.Standby.Username
 		before := cmp.Or(old.Standby, &store.PasswordsEntry{})
 		other := account.IDOf(before.Username, old.ServerURL) != account.IDOf(standby.Username, m.Entry.ServerURL)
 		var date account.PasswordDate
-		date, m.standbyDate = dateRequest(*before, password, other).Date(now)
+		date, m.standbyDate = dateRequest(*before, standby.Password, other).Date(now)
 		standby.PasswordSetTime = date.Set
 		standby.PasswordSetSource = date.Source
-		standby.Password = password
 	}
 	m.Entry.Standby = &standby
 	return checkStandby(m)

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -165,13 +166,14 @@ func mergeUser(f fields, m *integrationDraft) error {
 	if !sent {
 		return nil
 	}
-	m.NewPassword = text != m.Entry.Password
+	password := secret.NewStored(text)
+	m.NewPassword = !password.Equal(m.Entry.Password)
 	if m.NewPassword {
 		if err := checkSecret("password", text); err != nil {
 			return err
 		}
 	}
-	m.Entry.Password = text
+	m.Entry.Password = password
 	m.Entry.NoPassword = false
 	return nil
 }

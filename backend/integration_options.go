@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -15,22 +16,22 @@ import (
 func hidePasswords(old store.IntegrationEntry, f fields) store.IntegrationEntry {
 	old = old.Clone()
 	if f["password"] != nil && !old.NoPassword {
-		old.Password = rand.Text()
+		old.Password = secret.NewStored(rand.Text())
 		old.Previous = hidden(old.Previous)
 	}
 	if f["standby_password"] != nil && old.Standby != nil {
-		old.Standby.Password = rand.Text()
+		old.Standby.Password = secret.NewStored(rand.Text())
 		old.Standby.Previous = hidden(old.Standby.Previous)
 	}
 	return old
 }
 
 // hidden returns a random value in place of a password that is not empty.
-func hidden(password string) string {
-	if password == "" {
-		return ""
+func hidden(password secret.Stored) secret.Stored {
+	if password.IsZero() {
+		return password
 	}
-	return rand.Text()
+	return secret.NewStored(rand.Text())
 }
 
 // standbyRefused reports whether the integration is a pair whose standby password Oracle refuses.

@@ -3,6 +3,7 @@ package backend
 import (
 	"crypto/rand"
 
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -22,7 +23,7 @@ func mergeProxy(m *integrationDraft, old store.IntegrationEntry, f fields) error
 				"to replace only the proxy's password, keep proxy_url and send rotate_proxy_password=true")
 		}
 		e.ProxyUsername = ""
-		e.ProxyPassword = ""
+		e.ProxyPassword = secret.Stored{}
 		return nil
 	}
 	if e.ProxyURL != old.ProxyURL || e.ServerURL != old.ServerURL {
@@ -38,8 +39,8 @@ func mergeProxy(m *integrationDraft, old store.IntegrationEntry, f fields) error
 	if e.Username != old.Username {
 		e.ProxyUsername = ""
 	}
-	if e.ProxyPassword == "" || replace {
-		e.ProxyPassword = rand.Text()
+	if e.ProxyPassword.IsZero() || replace {
+		e.ProxyPassword = secret.NewStored(rand.Text())
 	}
 	return nil
 }

@@ -14,10 +14,10 @@ import (
 const clockSkew = 5 * time.Minute
 
 // dateRequest returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.
-func dateRequest(old store.PasswordsEntry, password string, otherAccount bool) account.DateRequest {
-	r := old.ToAccount().DateRequestFor(secret.New(password))
+func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount bool) account.DateRequest {
+	r := old.ToAccount().DateRequestFor(password.Value)
 	r.Stored = account.PasswordDate{Set: old.PasswordSetTime, Source: old.PasswordSetSource}
-	if otherAccount || old.Password == "" {
+	if otherAccount || old.Password.IsZero() {
 		r.OtherAccount = true
 		r.Known = time.Time{}
 	}

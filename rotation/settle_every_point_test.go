@@ -162,6 +162,6 @@ func (f *tracer) assertRecovers() {
 // isSettled reports whether no rotation is open, and Oracle has the stored passwords.
 func (f *tracer) isSettled() bool {
 	entry := f.entry()
-	return entry.Rotation.Phase() == account.PhaseIdle && f.pod.HasPassword(entry.Username, entry.Password) &&
-		(entry.Standby == nil || f.pod.HasPassword(entry.Standby.Username, entry.Standby.Password))
+	return entry.Rotation.Phase() == account.PhaseIdle && f.pod.HasPassword(entry.Username, entry.Password.Reveal()) &&
+		(entry.Standby == nil || f.pod.HasPassword(entry.Standby.Username, entry.Standby.Password.Reveal()))
 }

@@ -71,8 +71,8 @@ func (f *tracer) reset() {
 	defer f.mu.Unlock()
 	f.user = rotating.Username
 	f.drawn = 0
-	f.names[entry.Password] = "other"
-	f.names[rotating.Password] = "old"
+	f.names[entry.Password.Reveal()] = "other"
+	f.names[rotating.Password.Reveal()] = "old"
 }
 
 // scheduleRotation makes a scheduled rotation due.
@@ -122,12 +122,12 @@ func (f *tracer) assertLivePasswordStored() {
 	if entry.Standby != nil && entry.Standby.Username == f.user {
 		passwords = *entry.Standby
 	}
-	known := []string{foreignPassword, passwords.Password, passwords.Previous}
+	known := []string{foreignPassword, passwords.Password.Reveal(), passwords.Previous.Reveal()}
 	for _, candidate := range passwords.Candidates {
-		known = append(known, candidate.Password)
+		known = append(known, candidate.Password.Reveal())
 	}
 	if progress := entry.Rotation.Progress; progress != nil {
-		known = append(known, progress.Password)
+		known = append(known, progress.Password.Reveal())
 	}
 	if !slices.ContainsFunc(known, func(password string) bool { return f.pod.HasPassword(f.user, password) }) {
 		f.t.Errorf("the password of %s in Oracle is not stored: %s", f.user, f.state())

@@ -67,8 +67,8 @@ func (p *process) useStorage(op *mounttest.Op) error {
 	err := op.Do()
 	if op.Key == p.f.key && op.IsWrite() {
 		rotation := p.f.entry().Rotation
-		if rotation.Progress != nil && rotation.Progress.Password != "" {
-			p.f.name(rotation.Progress.Password) // also a password that is never sent gets a number
+		if rotation.Progress != nil && !rotation.Progress.Password.IsZero() {
+			p.f.name(rotation.Progress.Password.Reveal()) // also a password that is never sent gets a number
 		}
 		p.pass("stored " + string(rotation.Phase()))
 	}
@@ -154,7 +154,7 @@ func (f *tracer) sendChange(call *mounttest.Call) {
 	}
 	password := call.Password.Reveal()
 	f.record("set %s %s", f.name(password), call.Setting.Result)
-	if progress == nil || progress.Phase != account.PhaseSent || progress.Password != password || started.After(progress.Deadline) {
+	if progress == nil || progress.Phase != account.PhaseSent || progress.Password.Reveal() != password || started.After(progress.Deadline) {
 		f.t.Errorf("a password was sent too late, or without being stored as sent: %s", f.state())
 	}
 }

@@ -21,7 +21,7 @@ func TestUnansweredChangeInFusion(t *testing.T) {
 	)
 	lostTwice := failChanges(lostRequest, lostRequest)
 	appliedButHangs := at("before set", 1, func(f *tracer) {
-		mounttest.Must(f.t, f.pod.SetPassword(f.user, f.entry().Rotation.Progress.Password))
+		mounttest.Must(f.t, f.pod.SetPassword(f.user, f.entry().Rotation.Progress.Password.Reveal()))
 	})
 	runScenarios(t, []scenario{
 		{

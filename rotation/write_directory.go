@@ -90,7 +90,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {
 			return nil, err
 		}
-		directory.Written = m.Entry.Secret != old.Secret || m.Entry.Account() != old.Account()
+		directory.Written = !m.Entry.Secret.Equal(old.Secret) || m.Entry.Account() != old.Account()
 		if req.Retry && w.cache.LedgerOf(m.Entry.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""
 		}
@@ -108,7 +108,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	default:
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: directory.Name}
 		text := owner.DeniedNew(decision, account.SideCurrent)
-		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User && stored.Entry.Secret == m.Entry.Secret {
+		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User && stored.Entry.Secret.Equal(m.Entry.Secret) {
 			text = owner.Denied(decision, account.SideCurrent)
 		}
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)

@@ -54,7 +54,7 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 
 // checkSecretNotReplaced is like checkNotReplaced, for a directory.
 func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
-	if m.Entry.Secret == old.Secret {
+	if m.Entry.Secret.Equal(old.Secret) {
 		return nil
 	}
 	change := passwordChange{
@@ -96,10 +96,10 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 		return account.Decision{}, err
 	}
 	at, replaced := ledger.ReplacedOn(fingerprint)
-	previous := c.next.Password == c.old.Previous
+	previous := c.next.Password.Equal(c.old.Previous)
 	rotated := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
 	// The address does not count here, because a playbook may still have the one from before a move.
-	sameUser := c.old.Password != "" && account.IDOf(c.old.Username, c.nextURL) == user
+	sameUser := !c.old.Password.IsZero() && account.IDOf(c.old.Username, c.nextURL) == user
 	denied := account.Decision{Denial: account.DenyReplaced}
 	switch {
 	case replaced:

@@ -63,13 +63,13 @@ func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, made *verifica
 }
 
 // fingerprint returns the fingerprint of a password in a write. A dry run does not create the mount's key for fingerprints.
-func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password string) (account.Fingerprint, error) {
+func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password secret.Stored) (account.Fingerprint, error) {
 	if req.DryRun {
 		if found, err := w.store.HasFingerprints(ctx); !found {
 			return "", err
 		}
 	}
-	return w.store.Fingerprint(ctx, user, secret.New(password))
+	return w.store.Fingerprint(ctx, user, password.Value)
 }
 
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
@@ -171,7 +171,7 @@ func (w *Writer) verifyAccount(
 		stored, _ := w.cache.EntryOf(p.Name)
 		policy, _ = w.cache.Policy(p.Entry.Policy)
 		endpoint := w.cache.PodEndpoint(p.Entry) // allowed_hosts may have changed during the wait for the lock
-		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
+		login := oracle.Login{Username: passwords.Username, Password: passwords.Password.Value}
 		return Attempt{
 			Kind: p.attemptKind(), Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
 			Endpoint: endpoint, Fingerprint: fingerprint, Policy: policy,

@@ -1,7 +1,7 @@
 // Package secret holds a value that cannot be printed.
 //
-// A Value carries a password between storage, requests and responses. Even JSON encoding redacts it, so code that stores or sends a
-// secret must call Reveal. Search for Reveal to find every such place.
+// A Value carries a password between storage, requests and responses. Even JSON encoding redacts it, so code that sends a secret must
+// call Reveal, and code that stores one must use Stored. Search for those two names to find every such place.
 //
 // Invariant: package fmt, encoders and loggers never see the content of a Value.
 package secret

@@ -119,12 +119,12 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 		rename("connector_password", "proxy_password")
 		add(json.Marshal(map[string][]string{"former_usernames": e.FormerUsernames()}))
 		if e.Standby != nil {
-			add(json.Marshal(map[string]string{"standby_username": e.Standby.Username, "standby_password": e.Standby.Password}))
+			add(json.Marshal(map[string]string{"standby_username": e.Standby.Username, "standby_password": e.Standby.Password.Reveal()}))
 		}
 	case *DirectoryEntry:
-		user, secret := SecretOf(e.Kind)
-		rename("user", user)
-		rename("secret", secret)
+		userField, secretField := SecretOf(e.Kind)
+		rename("user", userField)
+		rename("secret", secretField)
 	case *SignerEntry:
 		add(json.Marshal(e.Signer))
 		delete(values, "signer")

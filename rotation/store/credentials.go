@@ -117,7 +117,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 		*next.Standby = next.Standby.with(*cred.Standby)
 	}
 	next.Rotation = next.Rotation.with(cred)
-	if next.Username != e.Username || next.Password != e.Password {
+	if next.Username != e.Username || !next.Password.Equal(e.Password) {
 		next.CredentialVersion++
 		next.BecameCurrent = e.Rotation.progress().CurrentSince(now)
 	}

@@ -103,7 +103,8 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 // onlyServed returns the entry with only the passwords that applications read.
 func (e IntegrationEntry) onlyServed() IntegrationEntry {
 	served := e.withoutPassword()
-	served.Password, served.ProxyPassword = e.Password, e.ProxyPassword
+	served.Password = e.Password
+	served.ProxyPassword = e.ProxyPassword
 	if e.Rotation.progress().Propagating() {
 		served.Rotation.Progress = e.Rotation.Progress
 	}
@@ -114,7 +115,7 @@ func (e IntegrationEntry) onlyServed() IntegrationEntry {
 // password, the result has that password, with the version and the time that it will be stored with.
 func (e IntegrationEntry) WithConfirmedPassword() IntegrationEntry {
 	if progress := e.Rotation.progress(); progress.Propagating() {
-		e.Password = progress.Password.Reveal()
+		e.Password = e.Rotation.Progress.Password
 		e.CredentialVersion++
 		e.BecameCurrent = progress.CurrentSince(time.Now())
 	}

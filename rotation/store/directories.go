@@ -27,10 +27,10 @@ type DirectoryEntry struct {
 	Kind               oracle.DirectoryKind `json:"type"`
 	URL                string               `json:"url"`
 	User               string               `json:"user"`   // user name, or client ID
-	Secret             string               `json:"secret"` // password, or client secret
+	Secret             secret.Stored        `json:"secret"` // password, or client secret
 	LoggedIn           bool                 `json:"logged_in,omitempty"`
 	KnownUser          bool                 `json:"known_user,omitempty"`
-	Previous           string               `json:"previous,omitempty"`
+	Previous           secret.Stored        `json:"previous,omitzero"`
 	PreviousSet        time.Time            `json:"previous_set,omitzero"`
 	Own                bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
 	Candidates         []candidateEntry     `json:"candidates,omitempty"`
@@ -52,7 +52,7 @@ type DirectoryEntry struct {
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
 	passwords := e.Passwords().withoutSecrets()
-	e.Secret = ""
+	e.Secret = secret.Stored{}
 	e.Previous = passwords.Previous
 	e.Candidates = passwords.Candidates
 	e.Rotation = e.Rotation.withoutSecrets()
@@ -78,7 +78,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 // withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	passwords := e.Passwords().with(cred.Current)
-	if passwords.Password != e.Secret {
+	if !passwords.Password.Equal(e.Secret) {
 		e.PasswordSetTime = cred.Current.Set
 	}
 	e.Secret = passwords.Password
@@ -122,7 +122,7 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 			ServerURL: d.URL, CACert: d.CACert, AllowedHosts: c.Settings().AllowedHosts,
 			Timeout: d.Timeout, RetryAttempts: directoryRetries,
 		},
-		Login: oracle.Login{Username: d.User, Password: secret.New(d.Secret)},
+		Login: oracle.Login{Username: d.User, Password: d.Secret.Value},
 	}
 }
 
@@ -191,7 +191,7 @@ func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directo
 func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
 	directory := entry.ToAccount(name)
 	directory.WatchedBy = s.cache.watcherOf(directory.Account())
-	fingerprint, err := s.fingerprints.of(ctx, directory.Account(), entry.Secret)
+	fingerprint, err := s.fingerprints.of(ctx, directory.Account(), entry.Secret.Value)
 	directory.Fingerprint = fingerprint
 	return directory, err
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/helper/salt"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // fingerprinter hashes passwords for the login ledger. It uses a secret key, so that a leaked ledger does not help to guess a password.
@@ -17,17 +18,20 @@ type fingerprinter struct {
 	reading chan struct{} // a lock, held while the key is read or created
 
 	mu    sync.Mutex
-	key   *salt.Salt // nil until loaded from storage
+	key   keyedHash // nil until loaded from storage
 	drops int
 }
 
+// A keyedHash returns the HMAC of text. As a function, it hides its key from package fmt, which would print that of a salt.Salt.
+type keyedHash func(text string) string
+
 // of returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
-func (f *fingerprinter) of(ctx context.Context, user account.ID, password string) (account.Fingerprint, error) {
+func (f *fingerprinter) of(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
 	key, err := f.loadSalt(ctx)
 	if err != nil {
 		return "", err
 	}
-	return account.Fingerprint(key.GetHMAC(string(user) + "\x00" + password)), nil
+	return account.Fingerprint(key(string(user) + "\x00" + password.Reveal())), nil
 }
 
 // HasFingerprints reports whether the key for fingerprints exists. Until it does, no ledger has a fingerprint.
@@ -43,7 +47,7 @@ func (s *Store) HasFingerprints(ctx context.Context) (bool, error) {
 }
 
 // loadSalt returns the key, which it reads or creates on first use.
-func (f *fingerprinter) loadSalt(ctx context.Context) (*salt.Salt, error) {
+func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 	if key, _ := f.known(); key != nil {
 		return key, nil
 	}
@@ -57,7 +61,7 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (*salt.Salt, error) {
 	if key != nil {
 		return key, nil
 	}
-	key, err := salt.NewSalt(ctx, f.disk.storage, &salt.Config{
+	loaded, err := salt.NewSalt(ctx, f.disk.storage, &salt.Config{
 		Location: fingerprintKey, HashFunc: salt.SHA256Hash, HMAC: sha256.New, HMACType: "hmac-sha256",
 	})
 	if err != nil {
@@ -66,12 +70,12 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (*salt.Salt, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.drops == drops {
-		f.key = key
+		f.key = loaded.GetHMAC
 	}
-	return key, nil
+	return loaded.GetHMAC, nil
 }
 
-func (f *fingerprinter) known() (key *salt.Salt, drops int) {
+func (f *fingerprinter) known() (key keyedHash, drops int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.key, f.drops

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // hungStorage answers reads once it is released.
@@ -31,18 +32,18 @@ func TestWaitForSaltEndsWithContext(t *testing.T) {
 		f := &fingerprinter{disk: disk{storage: storage}, reading: make(chan struct{}, 1)}
 		first := make(chan account.Fingerprint, 1)
 		go func() {
-			mark, _ := f.of(t.Context(), "A@pod", "Some-Horse-1")
+			mark, _ := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))
 			first <- mark
 		}()
 		synctest.Wait()
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		if _, err := f.of(ctx, "B@pod", "Some-Horse-1"); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := f.of(ctx, "B@pod", secret.New("Some-Horse-1")); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("it ended with %v", err)
 		}
 		f.drop() // what the first reads now may be old
 		close(storage.released)
-		again, err := f.of(t.Context(), "A@pod", "Some-Horse-1")
+		again, err := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))
 		if mark := <-first; err != nil || mark == "" || mark != again {
 			t.Errorf("%q and %q, %v: two keys were made", mark, again, err)
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -54,11 +53,12 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: seen.checkResults})
 	passwords := entry.PasswordsEntry
 	if side == account.SideStandby && entry.Standby != nil {
-		snapshot, passwords = *snapshot.Standby, *entry.Standby
+		snapshot = *snapshot.Standby
+		passwords = *entry.Standby
 	}
 	credential := StoredLogin{Endpoint: s.cache.PodEndpoint(entry)}
-	credential.Login = oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
-	credential.Fingerprint, err = s.fingerprints.of(ctx, snapshot.Integration.Account(), passwords.Password)
+	credential.Login = oracle.Login{Username: passwords.Username, Password: passwords.Password.Value}
+	credential.Fingerprint, err = s.fingerprints.of(ctx, snapshot.Integration.Account(), passwords.Password.Value)
 	return snapshot, credential, err
 }
 

@@ -61,7 +61,7 @@ func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 func (e PasswordsEntry) anyPod() account.ID { return account.IDOf(e.Username, "") }
 
 func (e PasswordsEntry) samePassword(other *PasswordsEntry) bool {
-	return e.Password != "" && e.Password == other.Password && e.anyPod() == other.anyPod()
+	return !e.Password.IsZero() && e.Password.Equal(other.Password) && e.anyPod() == other.anyPod()
 }
 
 // currentAges returns the age of each of the entry's passwords, with the date that the directory last showed. If a password has never
@@ -97,10 +97,10 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 		next.Standby = new(*next.Standby) // the caller may share it with old
 	}
 	for i, p := range old.passwords() {
-		if p.Password == "" || slices.ContainsFunc(next.passwords(), p.samePassword) {
+		if p.Password.IsZero() || slices.ContainsFunc(next.passwords(), p.samePassword) {
 			continue
 		}
-		fingerprint, err := k.store.fingerprints.of(ctx, p.anyPod(), p.Password)
+		fingerprint, err := k.store.fingerprints.of(ctx, p.anyPod(), p.Password.Value)
 		if err != nil {
 			return nil, err
 		}
@@ -109,7 +109,7 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 	now := clock.Now().UTC()
 	for _, p := range next.passwords() {
 		p.Age = account.AuditAge{}
-		if p.Password == "" {
+		if p.Password.IsZero() {
 			if i := slices.IndexFunc(old.passwords(), func(o *PasswordsEntry) bool { return o.anyPod() == p.anyPod() }); i >= 0 {
 				p.Age = ages[i] // a retired password keeps ageing in Oracle
 			} else {
@@ -135,7 +135,7 @@ func (k ageKeeper) verifiedDate(ctx context.Context, serverURL string, p *Passwo
 	if ledger.AcceptedPasswordSet.IsZero() {
 		return time.Time{}
 	}
-	if fingerprint, err := k.store.fingerprints.of(ctx, user, p.Password); err != nil || fingerprint != ledger.AcceptedPassword {
+	if fingerprint, err := k.store.fingerprints.of(ctx, user, p.Password.Value); err != nil || fingerprint != ledger.AcceptedPassword {
 		return time.Time{}
 	}
 	return ledger.AcceptedPasswordSet
@@ -151,7 +151,7 @@ func (k ageKeeper) lacksDirectoryDate(entry *IntegrationEntry, p *PasswordsEntry
 // earlierAge returns the age of a password that Vault has held before, or holds for the same user name at another address. It is zero for
 // any other password.
 func (k ageKeeper) earlierAge(ctx context.Context, name string, old *IntegrationEntry, p *PasswordsEntry) (account.AuditAge, error) {
-	if p.Own && old.Rotation.Progress != nil && old.Rotation.Progress.Password == p.Password { // the running rotation generated it
+	if p.Own && old.Rotation.Progress != nil && old.Rotation.Progress.Password.Equal(p.Password) { // the running rotation generated it
 		return account.AuditAge{}, nil
 	}
 	for _, owner := range ownersOnAnyPod(k.store.cache, p.anyPod(), name) {
@@ -163,7 +163,7 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 			return other.ageOf(other.passwords()[i]), nil
 		}
 	}
-	fingerprint, err := k.store.fingerprints.of(ctx, p.anyPod(), p.Password)
+	fingerprint, err := k.store.fingerprints.of(ctx, p.anyPod(), p.Password.Value)
 	if err != nil {
 		return account.AuditAge{}, err
 	}
@@ -183,7 +183,7 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 
 // WasStored reports whether the password has left an integration of a user of this name, within the audit record's retention.
 func (s *Store) WasStored(ctx context.Context, p PasswordsEntry) (bool, error) {
-	fingerprint, err := s.fingerprints.of(ctx, p.anyPod(), p.Password)
+	fingerprint, err := s.fingerprints.of(ctx, p.anyPod(), p.Password.Value)
 	if err != nil {
 		return false, err
 	}

@@ -11,11 +11,11 @@ import (
 // PasswordsEntry holds all passwords of a user that may be valid.
 type PasswordsEntry struct {
 	Username          string           `json:"username"`
-	Password          string           `json:"password"`
+	Password          secret.Stored    `json:"password"`
 	LoggedIn          bool             `json:"logged_in,omitempty"`
 	KnownUser         bool             `json:"known_user,omitempty"`
 	Own               bool             `json:"own,omitempty"` // the password is the engine's own: it was generated, not supplied
-	Previous          string           `json:"previous,omitempty"`
+	Previous          secret.Stored    `json:"previous,omitzero"`
 	PreviousSet       time.Time        `json:"previous_set,omitzero"`
 	Candidates        []candidateEntry `json:"candidates,omitempty"`
 	LoginRevision     int64            `json:"basis"` // increases when a field that affects the login changes
@@ -26,29 +26,29 @@ type PasswordsEntry struct {
 }
 
 type candidateEntry struct {
-	Password     string    `json:"password"`
-	Deadline     time.Time `json:"deadline"`
-	Own          bool      `json:"own,omitempty"`
-	Acknowledged bool      `json:"acknowledged,omitempty"`
+	Password     secret.Stored `json:"password"`
+	Deadline     time.Time     `json:"deadline"`
+	Own          bool          `json:"own,omitempty"`
+	Acknowledged bool          `json:"acknowledged,omitempty"`
 }
 
 // redacted replaces a password in the cache, where only its presence matters.
 const redacted = "*"
 
 func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
-	if e.Previous != "" {
-		e.Previous = redacted
+	if !e.Previous.IsZero() {
+		e.Previous = secret.NewStored(redacted)
 	}
 	candidates := e.Candidates
 	e.Candidates = make([]candidateEntry, len(candidates))
 	for i, c := range candidates {
-		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
-		if c.Password == e.Password {
+		e.Candidates[i] = candidateEntry{secret.NewStored(redacted), c.Deadline, c.Own, c.Acknowledged}
+		if c.Password.Equal(e.Password) {
 			// Clear this candidate like e.Password below, so that CandidateCount still sees the two as equal.
-			e.Candidates[i].Password = ""
+			e.Candidates[i].Password = secret.Stored{}
 		}
 	}
-	e.Password = ""
+	e.Password = secret.Stored{}
 	return e
 }
 
@@ -56,7 +56,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 func (e PasswordsEntry) CandidateCount() int {
 	n := 0
 	for _, c := range e.Candidates {
-		if c.Password != e.Password {
+		if !c.Password.Equal(e.Password) {
 			n++
 		}
 	}
@@ -66,12 +66,12 @@ func (e PasswordsEntry) CandidateCount() int {
 // ToAccount converts the entry to an account.Passwords.
 func (e PasswordsEntry) ToAccount() account.Passwords {
 	passwords := account.Passwords{
-		Username: e.Username, LoginRevision: e.LoginRevision, Stored: secret.New(e.Password), LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,
-		Previous: secret.New(e.Previous), PreviousSet: e.PreviousSet, Set: e.PasswordSetTime, SetByUs: e.PasswordSetSource == setByEngine,
+		Username: e.Username, LoginRevision: e.LoginRevision, Stored: e.Password.Value, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,
+		Previous: e.Previous.Value, PreviousSet: e.PreviousSet, Set: e.PasswordSetTime, SetByUs: e.PasswordSetSource == setByEngine,
 	}
 	for _, c := range e.Candidates {
 		passwords.Candidates = append(passwords.Candidates, account.Candidate{
-			Password: secret.New(c.Password), Deadline: c.Deadline, Own: c.Own, Acknowledged: c.Acknowledged,
+			Password: c.Password.Value, Deadline: c.Deadline, Own: c.Own, Acknowledged: c.Acknowledged,
 		})
 	}
 	return passwords
@@ -79,7 +79,7 @@ func (e PasswordsEntry) ToAccount() account.Passwords {
 
 // with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and LoggedIn flag.
 func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
-	if e.Password != passwords.Stored.Reveal() {
+	if !passwords.Stored.Equal(e.Password.Value) {
 		e.PasswordSetTime = passwords.Set
 		e.PasswordSetSource = SetAssumed
 		e.LoggedIn = false
@@ -90,11 +90,14 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	}
 	e.Username = passwords.Username
 	e.LoginRevision = passwords.LoginRevision
-	e.Password = passwords.Stored.Reveal()
-	e.LoggedIn, e.KnownUser = e.LoggedIn || passwords.LoggedIn, e.KnownUser || passwords.KnownUser
-	e.Previous, e.PreviousSet, e.Candidates = passwords.Previous.Reveal(), passwords.PreviousSet, nil
+	e.Password = secret.Stored{Value: passwords.Stored}
+	e.LoggedIn = e.LoggedIn || passwords.LoggedIn
+	e.KnownUser = e.KnownUser || passwords.KnownUser
+	e.Previous = secret.Stored{Value: passwords.Previous}
+	e.PreviousSet = passwords.PreviousSet
+	e.Candidates = nil
 	for _, c := range passwords.Candidates {
-		e.Candidates = append(e.Candidates, candidateEntry{c.Password.Reveal(), c.Deadline, c.Own, c.Acknowledged})
+		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.Deadline, c.Own, c.Acknowledged})
 	}
 	return e
 }
@@ -119,7 +122,7 @@ type rotationEntry struct {
 
 type progressEntry struct {
 	account.Progress
-	Password string `json:"password,omitempty"`
+	Password secret.Stored `json:"password,omitzero"`
 }
 
 func (e rotationEntry) withoutSecrets() rotationEntry {
@@ -134,7 +137,7 @@ func (e rotationEntry) progress() account.Progress {
 		return account.Progress{}
 	}
 	progress := e.Progress.Progress
-	progress.Password = secret.New(e.Progress.Password)
+	progress.Password = e.Progress.Password.Value
 	return progress
 }
 
@@ -142,7 +145,7 @@ func progressOf(progress account.Progress) *progressEntry {
 	if progress.InPhase() == account.PhaseIdle {
 		return nil
 	}
-	password := progress.Password.Reveal()
+	password := secret.Stored{Value: progress.Password}
 	progress.Password = secret.Value{}
 	return &progressEntry{progress, password}
 }
@@ -168,7 +171,7 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	return account.RotationStatus{
 		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
 		Retry: e.Retry, CandidateWait: e.CandidateWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
-		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: passwords.Previous != "",
+		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: !passwords.Previous.IsZero(),
 		Candidates: passwords.CandidateCount(), FullUntil: account.FullUntil(passwords.ToAccount().Candidates),
 	}
 }
@@ -193,26 +196,29 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 // if the write only spells the same account differently.
 func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
-		next.LoggedIn, next.KnownUser = false, false
+		next.LoggedIn = false
+		next.KnownUser = false
 	}
 	if !same {
-		next.Previous = ""
+		next.Previous = secret.Stored{}
 		next.PreviousSet = time.Time{}
 		next.Candidates = nil
 		next.Own = false
 		return next
 	}
-	if next.Password == old.Password {
+	if next.Password.Equal(old.Password) {
 		return next
 	}
-	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool { return c.Password == next.Password })
+	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool { return c.Password.Equal(next.Password) })
 	switch {
 	case old.LoggedIn:
-		next.Previous, next.PreviousSet = old.Password, old.PasswordSetTime
+		next.Previous = old.Password
+		next.PreviousSet = old.PasswordSetTime
 	case old.Own: // the engine set this password in Oracle, and nobody else has a copy
 		next.Candidates = append(next.Candidates, candidateEntry{Password: old.Password, Deadline: now, Own: true, Acknowledged: true})
 	}
-	next.LoggedIn, next.Own = false, false
+	next.LoggedIn = false
+	next.Own = false
 	return next
 }
 

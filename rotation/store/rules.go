@@ -34,11 +34,12 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 // That happens if the user changes, or if the URL changes and the engine generated the password. Client secrets are exempt,
 // because Oracle's console shows them.
 func LostLogin(old, next Entry) (Login, bool) {
-	from, to := old.Endpoint().URL, next.Endpoint().URL
+	from := old.Endpoint().URL
+	to := next.Endpoint().URL
 	for before, after := range matchedLogins(old, next) {
 		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
-		generated := before.Own && before.Password != after.Password || before.CandidateCount() > 0
-		lost := otherUser || from != to && generated
+		generated := (before.Own && !before.Password.Equal(after.Password)) || before.CandidateCount() > 0
+		lost := otherUser || (from != to && generated)
 		if lost && before.SecretField != "client_secret" {
 			return before, true
 		}
@@ -49,9 +50,10 @@ func LostLogin(old, next Entry) (Login, bool) {
 // matchedLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.
 func matchedLogins(old, next Entry) iter.Seq2[Login, Login] {
 	return func(yield func(Login, Login) bool) {
-		before, after := old.Logins(), next.Logins()
+		before := old.Logins()
+		after := next.Logins()
 		for i := range min(len(before), len(after)) {
-			if before[i].Password != "" && !yield(before[i], after[i]) {
+			if !before[i].Password.IsZero() && !yield(before[i], after[i]) {
 				return
 			}
 		}

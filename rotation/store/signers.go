@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // SignerEntry is the stored form of a signer and its keys, under signer/NAME:
@@ -29,11 +30,11 @@ type SignerEntry struct {
 	Writes   int64          `json:"writes"`
 }
 
-// SigningKey is the stored form of a key and its certificate. Only this type holds the private key as a plain string.
+// SigningKey is the stored form of a key and its certificate.
 type SigningKey struct {
 	account.SigningKey
-	Certificate string `json:"certificate"`       // DER in Base64
-	Private     string `json:"private,omitempty"` // PKCS #8 in Base64
+	Certificate string        `json:"certificate"`      // DER in Base64
+	Private     secret.Stored `json:"private,omitzero"` // PKCS #8 in Base64
 }
 
 func (e *SignerEntry) minVersion() int {
@@ -69,20 +70,21 @@ func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 		if at := slices.IndexFunc(s.Keys, func(d account.SigningKey) bool { return d.Alias == k.Alias }); at >= 0 {
 			k.SigningKey = s.Keys[at]
 			if k.Destroyed {
-				k.Private = ""
+				k.Private = secret.Stored{}
 			}
 			keys = append(keys, k)
 		}
 	}
 	s.Keys = nil
-	e.Signer, e.Keys = s, keys
+	e.Signer = s
+	e.Keys = keys
 	return e
 }
 
 func (e SignerEntry) withoutSecrets() SignerEntry {
 	e.Keys = slices.Clone(e.Keys)
 	for i := range e.Keys {
-		e.Keys[i].Private = ""
+		e.Keys[i].Private = secret.Stored{}
 	}
 	return e
 }

@@ -105,7 +105,7 @@ type IntegrationEntry struct {
 	Signer            string            `json:"signer,omitempty"` // empty without token access
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
-	ProxyPassword     string            `json:"connector_password,omitempty"` // accepted only by the proxy, not by Oracle
+	ProxyPassword     secret.Stored     `json:"connector_password,omitzero"`  // accepted only by the proxy, not by Oracle
 	ProxyUsername     string            `json:"connector_username,omitempty"` // the proxy's login name, unchanged by rotations; empty means Username
 	SelfManaged       bool              `json:"self_managed,omitempty"`
 	CACert            string            `json:"ca_cert,omitempty"`
@@ -200,7 +200,9 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 		standby := e.Standby.withoutSecrets()
 		e.Standby = &standby
 	}
-	e.Rotation, e.ProxyPassword, e.Audit = e.Rotation.withoutSecrets(), "", nil
+	e.Rotation = e.Rotation.withoutSecrets()
+	e.ProxyPassword = secret.Stored{}
+	e.Audit = nil
 	return e
 }
 
@@ -217,12 +219,12 @@ func (e *IntegrationEntry) minVersion() int {
 
 // Login returns the stored user name and password.
 func (e IntegrationEntry) Login() oracle.Login {
-	return oracle.Login{Username: e.Username, Password: secret.New(e.Password)}
+	return oracle.Login{Username: e.Username, Password: e.Password.Value}
 }
 
 // ProxyLogin returns the login that the integration's proxy accepts. Rotations do not change it.
 func (e IntegrationEntry) ProxyLogin() oracle.Login {
-	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: secret.New(e.ProxyPassword)}
+	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: e.ProxyPassword.Value}
 }
 
 // Account returns the ID of the account that applications use.
@@ -265,7 +267,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.Rotation.Standby = true
 	integration.Rotation.Candidates = e.Standby.CandidateCount()
 	integration.Rotation.LoggedIn = e.Standby.LoggedIn
-	integration.Rotation.Previous = e.Standby.Previous != ""
+	integration.Rotation.Previous = !e.Standby.Previous.IsZero()
 	return integration
 }
 
@@ -290,7 +292,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	state.Pair = e.Standby != nil
 	state.Candidates = e.CandidateCount()
 	state.LoggedIn = e.LoggedIn
-	state.Previous = e.Previous != ""
+	state.Previous = !e.Previous.IsZero()
 	return state
 }
 

@@ -101,5 +101,5 @@ func Optional[T Entry](entry T, err error) (T, bool, error) {
 
 // Fingerprint returns the keyed hash that identifies a user's password in the login ledger.
 func (s *Store) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
-	return s.fingerprints.of(ctx, user, password.Reveal())
+	return s.fingerprints.of(ctx, user, password)
 }

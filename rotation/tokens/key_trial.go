@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -165,7 +164,7 @@ func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
 func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
 	return oracle.TokenRequest{
 		Endpoint: m.signerEndpoint(s), ClientID: s.Signer.ClientID, Scope: s.Signer.Scope, Audience: s.Signer.Audience,
-		Key: oracle.SigningKey{Alias: key.Alias, Private: secret.New(key.Private)}, Username: username, Life: s.Signer.TokenTTL,
+		Key: oracle.SigningKey{Alias: key.Alias, Private: key.Private.Value}, Username: username, Life: s.Signer.TokenTTL,
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -73,6 +74,6 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 	sum := sha256.Sum256(der)
 	return store.SigningKey{
 		SigningKey:  account.SigningKey{Alias: alias, Phase: account.KeyNext, SHA256: hex.EncodeToString(sum[:]), NotAfter: ends},
-		Certificate: base64.StdEncoding.EncodeToString(der), Private: base64.StdEncoding.EncodeToString(sealed),
+		Certificate: base64.StdEncoding.EncodeToString(der), Private: secret.NewStored(base64.StdEncoding.EncodeToString(sealed)),
 	}, nil
 }

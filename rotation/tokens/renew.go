@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -106,7 +107,9 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
-				s.Keys[i].Private, s.Keys[i].Destroyed, s.Keys[i].ImportTried = "", true, time.Time{}
+				s.Keys[i].Private = secret.Stored{}
+				s.Keys[i].Destroyed = true
+				s.Keys[i].ImportTried = time.Time{}
 			}
 		}
 		return s, nil

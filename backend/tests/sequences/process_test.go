@@ -39,7 +39,7 @@ func (w *world) boot() {
 	w.process = p
 	config := logical.TestBackendConfig()
 	config.StorageView = p.injector
-	config.Logger = log.New(&log.LoggerOptions{Level: log.Trace, Output: leakFinder{w.checker}})
+	config.Logger = log.New(&log.LoggerOptions{Level: log.Trace, JSONFormat: true, Output: leakFinder{w.checker}})
 	b, err := backend.New(backend.Options{Oracle: mounttest.NewClient(w.sim, p.spy.observe), Jitter: func() float64 { return 1 }})(context.Background(), config)
 	must(w.rt, err)
 	w.trackPendingLogins()
