@@ -39,9 +39,10 @@ func standbyRefused(s account.Snapshot) bool { return s.Standby != nil && s.Stan
 
 // checkRefused returns an error unless a write with if_refused sends one password, for an account whose stored password Oracle refuses.
 func checkRefused(s account.Snapshot, f fields) error {
-	current, standby := f["password"] != nil, f["standby_password"] != nil
+	current := f["password"] != nil
+	standby := f["standby_password"] != nil
 	switch {
-	case current == standby:
+	case current == standby, f["standby_password"] == "":
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
 	case current && !s.Refusal().Refused, standby && !standbyRefused(s):
 		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: "+

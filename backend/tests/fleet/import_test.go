@@ -126,3 +126,13 @@ func TestReleaseDryRunObeysBudget(t *testing.T) {
 		}
 	})
 }
+
+func TestIfRefusedDoesNotRemoveStandby(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, "Somebody-Elses-1"))
+	m.Check()
+	m.RefusedAs(usererror.Invalid, patch, "integrations/gl",
+		fields{"if_refused": true, "retry_refused": true, "standby_username": "", "standby_password": ""}, "standby_password")
+	mounttest.AssertFields(t, "afterwards", m.Read("integrations/gl"), fields{"standby_username": mounttest.StandbyUser})
+}
