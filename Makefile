@@ -83,7 +83,7 @@ test-browser: ## Test the status page in Chromium
 chart-check: ## Validate the Helm chart and the image against Kubernetes' types
 	go test -C tools/chart -timeout 20m ./...
 
-# The packages that start goroutines or share state between them. make soak-race adds tests of whole mounts and commands.
+# The packages that start goroutines or share state between them. make soak-race adds tests of the whole product and of commands.
 CONCURRENT = ./backend ./rotation/... ./oracle ./client ./internal/memnet ./internal/ports \
 	./agent ./agent/engine ./agent/fleet ./agent/heartbeat ./agent/importer ./agent/login \
 	./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web

@@ -33,6 +33,8 @@ func isPair(mode mounttest.RotationMode) bool { return mode == pair || mode == d
 
 // A fixture is a mount in fake time with one entry under test: the integration gl, or the directory idm. Tests refer to passwords by
 // name: "old" is the initial one ("old2" for a standby), and "new1", "new2", … are generated.
+//
+// Tests of checks get a fixture from runCheck, those of rotations from runRotation, and those of settling from runTraced.
 type fixture struct {
 	*mounttest.Mount
 	t       *testing.T // unlike Mount.T, it may be read while another process starts

@@ -59,7 +59,7 @@ go_test() {
 race_test() { scripts/tool.sh cc >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
 
 tagged_packages() {
-    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./internal/podtest ./oracle |
+    grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./internal/podtest ./oracle ./rotation |
         xargs -n 1 dirname | LC_ALL=C sort -u
 }
 
