@@ -191,6 +191,7 @@ linters:
           deny:
             - { pkg: vault-plugin-secrets-oracle-financials/, desc: "with shared code, the simulator would repeat the mistakes of the product" }
           allow:
+            - vault-plugin-secrets-oracle-financials/internal/memnet
             - vault-plugin-secrets-oracle-financials/internal/oraclesim
             - vault-plugin-secrets-oracle-financials/internal/ports
 

@@ -38,11 +38,6 @@ func (f *fixture) forceCheck() fields {
 	return f.Ok(logical.UpdateOperation, "check/gl", fields{"force": true}).Data
 }
 
-func (f *fixture) assertStatus(when string, want fields) {
-	f.T.Helper()
-	mounttest.AssertFields(f.T, when, f.Read("status/gl"), want)
-}
-
 // assertErrorsLogged waits for background work, and checks the number of errors in the engine's log.
 func (f *fixture) assertErrorsLogged(want int) {
 	f.T.Helper()

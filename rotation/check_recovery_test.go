@@ -29,9 +29,9 @@ func TestTwoCrashesDuringLoginsAreReported(t *testing.T) {
 			crash()
 			f.Advance(time.Hour)
 			crash()
-			f.assertStatus("while the second login may be running", fields{"state": "ok"})
+			wantStatus(f.Mount, "while the second login may be running", fields{"state": "ok"})
 			f.Advance(time.Minute)
-			f.assertStatus("after its deadline", fields{"state": "unreachable", "reason": "login_unanswered"})
+			wantStatus(f.Mount, "after its deadline", fields{"state": "unreachable", "reason": "login_unanswered"})
 			if action := fmt.Sprint(f.Read("status/gl")["action"]); action != "vault write oracle-financials/reconcile/gl action=release" {
 				t.Errorf("the action is %s", action)
 			}
@@ -58,13 +58,13 @@ func TestPasswordWrittenDuringLockWaitsForUnlockDelay(t *testing.T) {
 		f.Advance(2 * time.Hour)
 		f.Ok(logical.PatchOperation, "integrations/gl", fields{"password": "Another-Horse-4", "verify_connection": false})
 		f.Advance(2 * time.Hour)
-		f.assertStatus("during the lock", fields{"state": "locked"})
+		wantStatus(f.Mount, "during the lock", fields{"state": "locked"})
 		f.must(f.pod.Unlock(mounttest.User))
 		f.Advance(59 * time.Minute)
-		f.assertStatus("after the unlock", fields{"state": "rejected", "reason": "unlocked_waiting"})
+		wantStatus(f.Mount, "after the unlock", fields{"state": "rejected", "reason": "unlocked_waiting"})
 		f.AssertLogins(1)
 		f.Advance(2 * time.Hour)
-		f.assertStatus("after unlock_delay", fields{"state": "ok", "refused_logins": 0})
+		wantStatus(f.Mount, "after unlock_delay", fields{"state": "ok", "refused_logins": 0})
 	})
 }
 
@@ -87,7 +87,7 @@ func TestOutageAfterUnlockIsRetriedWithBackoff(t *testing.T) {
 			}
 			f.pod.ClearFaults()
 			f.Advance(2 * time.Hour)
-			f.assertStatus("after the outage", fields{"state": "ok"})
+			wantStatus(f.Mount, "after the outage", fields{"state": "ok"})
 		})
 	})
 }
@@ -110,7 +110,7 @@ func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
 			f.enableSweep()
 			for _, wait := range []time.Duration{3 * time.Hour, 24 * time.Hour} {
 				f.Advance(wait)
-				f.assertStatus(fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
+				wantStatus(f.Mount, fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
 			}
 			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not answer") {
 				t.Errorf("the message does not mention the directory: %s", message)

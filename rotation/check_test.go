@@ -71,7 +71,7 @@ func TestOutageCostsOneLogin(t *testing.T) {
 			f.Check()
 			f.Advance(time.Hour)
 		}
-		f.assertStatus("during the outage", fields{"state": "unreachable"})
+		wantStatus(f.Mount, "during the outage", fields{"state": "unreachable"})
 		f.assertCharges(mounttest.User, account.ChargeUnanswered)
 		if n := f.passwordsSent(mounttest.User); n != 1 {
 			t.Errorf("the password was sent %d times, want 1", n)

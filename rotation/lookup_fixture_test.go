@@ -1,10 +1,6 @@
 package rotation_test
 
 import (
-	"fmt"
-	"strings"
-	"testing"
-
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -31,11 +27,4 @@ func wantStatus(m *mounttest.Mount, when string, want fields) fields {
 	status := m.Read("status/gl")
 	mounttest.AssertFields(m.T, when, status, want)
 	return status
-}
-
-func wantText(t *testing.T, status fields, field, part string) {
-	t.Helper()
-	if text := fmt.Sprint(status[field]); !strings.Contains(text, part) {
-		t.Errorf("%s = %q, want it to contain %q", field, text, part)
-	}
 }

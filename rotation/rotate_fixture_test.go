@@ -87,8 +87,6 @@ func (f *fixture) setInOracle(name string) {
 	mounttest.Must(f.T, f.pod.SetPassword(f.user, f.password(name)))
 }
 
-func (f *fixture) setSwitches(s oraclesim.Switches) { mounttest.Must(f.T, f.pod.SetSwitches(s)) }
-
 // lockAndCheck locks the user, and lets a check find out.
 func (f *fixture) lockAndCheck() {
 	mounttest.Must(f.T, f.pod.Lock(f.user))
@@ -99,11 +97,13 @@ func (f *fixture) unlock() { mounttest.Must(f.T, f.pod.Unlock(f.user)) }
 
 // ignoreChanges makes Oracle confirm password changes without applying them.
 func (f *fixture) ignoreChanges() {
-	f.setSwitches(oraclesim.Switches{ScimPasswordIgnored: true, DomainNotLoginStore: true})
+	setSwitches(f.Mount, oraclesim.Switches{ScimPasswordIgnored: true, DomainNotLoginStore: true})
 }
 
 // delayChanges makes the pod accept a new password only after d.
-func (f *fixture) delayChanges(d time.Duration) { f.setSwitches(oraclesim.Switches{PasswordDelay: d}) }
+func (f *fixture) delayChanges(d time.Duration) {
+	setSwitches(f.Mount, oraclesim.Switches{PasswordDelay: d})
+}
 
 // failLogin injects a fault into the nth check or verification of the user from now on.
 func (f *fixture) failLogin(n int, fault oraclesim.Fault) {
@@ -169,7 +169,7 @@ func (f *fixture) reach(state string) {
 	case served:
 		f.ignoreChanges()
 		f.rotateOnSchedule()
-		f.setSwitches(oraclesim.Switches{})
+		setSwitches(f.Mount, oraclesim.Switches{})
 	case sent, unresolved:
 		f.failChanges(lostRequest)
 		f.rotateOnSchedule()

@@ -175,7 +175,7 @@ func TestWiderAlphabetOnlyAfterRefusal(t *testing.T) {
 			return regexp.MustCompile(`^[\w.-]+$`).MatchString(f.stored().Password)
 		}
 		for _, forbidden := range []string{"", "-_.", ""} {
-			f.setSwitches(oraclesim.Switches{ForbiddenCharacters: forbidden})
+			setSwitches(f.Mount, oraclesim.Switches{ForbiddenCharacters: forbidden})
 			if plain := rotatesToPlain(); plain != (forbidden == "") {
 				f.T.Errorf("Oracle forbids %q, and the password is plain: %t", forbidden, plain)
 			}

@@ -33,7 +33,7 @@ func TestRestoredCopyDoesNotRotateNewerPassword(t *testing.T) {
 						if state, _ := m.Sim.Pod().State(user); !m.Sim.Pod().HasPassword(user, otherPassword) || state.Locks > 0 {
 							t.Fatalf("the copy replaced the password or locked the account (%d locks)", state.Locks)
 						}
-						wantText(t, m.Read("status/gl"), "warnings", "rotate/gl")
+						mentions(t, fmt.Sprint(m.Read("status/gl")["warnings"]), "rotate/gl")
 						if answer := m.Ok(write, "rotate/gl", nil); answer.Data["credential_version"] != 2 {
 							t.Errorf("the advised rotation answered %v", answer.Data["message"])
 						}

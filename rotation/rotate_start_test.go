@@ -71,7 +71,7 @@ func TestScheduledRotationSkipsBlockedUser(t *testing.T) {
 		"disabled": func(f *fixture) error { return f.pod.Disable(f.user) },
 	} {
 		runRotation(t, name, domain, func(f *fixture) {
-			f.setSwitches(oraclesim.Switches{LockDuration: 24 * time.Hour})
+			setSwitches(f.Mount, oraclesim.Switches{LockDuration: 24 * time.Hour})
 			mounttest.Must(f.T, block(f))
 			f.rotateOnSchedule()
 			f.expect("", "idle | old | login_held_back")

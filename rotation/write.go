@@ -41,7 +41,7 @@ type IntegrationRequest struct {
 	Retried         account.Side // the account whose stored and refused password the operator wants tried again, or empty
 	RemovesPassword bool         // the integration keeps only token access
 	ModulesAssumed  bool         // the request creates the integration, and names no modules
-	Moves           bool         // the write carries out a move that an administrator has permitted
+	Moves           bool         // the write comes from move.go, and has the new address without the passwords being sent again
 }
 
 // An IntegrationResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.

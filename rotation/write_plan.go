@@ -10,21 +10,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A WritePlan says which logins a write sends as the integration's users, in the order of the fields. It sends no others.
+// A WritePlan says which logins a write sends as the integration's users, in the order of the fields. It sends no others. If the
+// integration has a directory, as every pair does, each login with a password follows a lookup of its user there. A login with a token uses
+// the cached token or requests one, and a signer whose key is not trusted yet first requests one more, to test the key.
 //
 // A write sends fewer logins than planned in these cases:
 //   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.checkNotReplaced
 //     refuses it before the first login. A password that a person has replaced gets one try, and is then refused in the same way.
-//   - A required login fails, or the lockout guard denies it. The write ends there, and stores nothing. Write.attemptKind selects the
-//     guard's rules, such as not to send a password that Oracle has just refused.
+//   - A required login fails, or the lockout guard denies it. The write ends there, and leaves the integration as it was.
+//     Write.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
 //   - It is a dry run. That asks the guard about each planned login, and sends none.
 type WritePlan struct {
 	Current      LoginStep // the password of the account that applications use
 	Standby      LoginStep // the password of a pair's other account
 	Token        LoginStep // a token for the current account
 	StandbyToken LoginStep // a token for the standby account
-	// AskDirectory means that the write names a new directory, and looks up there each account that it has not logged in with. For that,
-	// the directory may log in as its own user.
+	// AskDirectory means that the write names a new directory, and looks up there each account whose password it has not sent. For
+	// any lookup, the directory may log in as its own user.
 	AskDirectory bool
 }
 
@@ -47,39 +49,40 @@ const (
 // NeedsVerification reports whether the step replaces the results of earlier checks, by a login that is required or deferred.
 func (s LoginStep) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
 
-// planWrite returns the plan for replacing old with req.Entry. The snapshot is that of old. For a new integration, both are zero.
+// planWrite returns the plan for replacing old with req.Entry. The snapshot is that of old. For a new integration, both are zero. In each
+// switch the first case that matches decides, and an empty case leaves NoLogin.
 func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry, stored account.Snapshot, now time.Time) WritePlan {
 	next := req.Entry
 	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
 	newProbes := !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
-	newRequests := newEndpoint || newProbes || next.Username != old.Username
+	newTarget := newEndpoint || newProbes || next.Username != old.Username // earlier checks say nothing about it
 	rotating := next.Rotation.Phase() != account.PhaseIdle
-	verify := LoginRequired
+	requiredOrDeferred := LoginRequired
 	if !options.Verify {
-		verify = LoginDeferred
+		requiredOrDeferred = LoginDeferred
 	}
 
 	var plan WritePlan
 	switch {
 	case req.Retried == account.SideCurrent:
-		plan.Current = verify
+		plan.Current = requiredOrDeferred
 	case next.NoPassword:
-	case !req.NewPassword && !newRequests: // for example another description, or the stored password again
+	case !req.NewPassword && !newTarget: // for example another description, or the stored password again
 	case req.Moves && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
 	case req.Moves && rotating && next.Standby == nil: // a pair rotates only its standby
 	case !req.Moves && rotating: // only modules and probes can differ, because package backend refuses the other changes
 		plan.Current = LoginAfterRotation
 	default:
-		plan.Current = verify
+		plan.Current = requiredOrDeferred
 	}
 
 	switch {
 	case req.Retried == account.SideStandby:
-		plan.Standby = verify
+		plan.Standby = requiredOrDeferred
 	case next.Standby == nil:
-	case req.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)):
+	case req.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
 	case req.NewStandby || newEndpoint:
-		plan.Standby = verify
+		plan.Standby = requiredOrDeferred
 	case newProbes && plan.Current == LoginRequired:
 		// Applications do not use the standby, and no schedule makes it current while it lacks a module.
 		plan.Standby = LoginOptional
@@ -87,8 +90,8 @@ func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry
 
 	switch {
 	case next.Signer == "":
-	case next.Signer != old.Signer || newRequests:
-		plan.Token = verify
+	case next.Signer != old.Signer || newTarget:
+		plan.Token = requiredOrDeferred
 	case req.RemovesPassword && options.Verify && stored.OpenedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.
 		plan.Token = LoginRequired

@@ -99,7 +99,8 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 	pod := strings.TrimPrefix(mounttest.Alias(m.Sim.URL()), "https://")
 	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
-	for field, value := range (fields{k.urlField: mounttest.Alias(fmt.Sprint(m.Read(k.path)[k.urlField])), "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
+	alias := mounttest.Alias(fmt.Sprint(m.Read(k.path)[k.urlField]))
+	for field, value := range (fields{k.urlField: alias, "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
 		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
 		sent[field] = value
 		for omitted := range k.secrets {
@@ -117,7 +118,8 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 
 func endpointIsChecked(m *mounttest.Mount, k kind) {
 	m.Ok(write, "config", fields{"allowed_hosts": "localhost"})
-	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: mounttest.Alias(m.Sim.URL())}, {"timeout": 61}, {"ca_cert": "text"}} {
+	alias := mounttest.Alias(m.Sim.URL())
+	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: alias}, {"timeout": 61}, {"ca_cert": "text"}} {
 		m.Refused(400, patch, k.path, mounttest.Merge(sent, k.secrets))
 	}
 	broken := string(m.Sim.CACertPEM()) + "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"

@@ -53,7 +53,8 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	t.Parallel()
 	m := newMountWithEachKind(t)
-	entry := mounttest.Merge(m.Entry("integration/keyless"), fields{"id": "old", "server_url": mounttest.Alias(m.Sim.URL()), "proxy_url": mounttest.Alias(m.Sim.URL())})
+	alias := mounttest.Alias(m.Sim.URL())
+	entry := mounttest.Merge(m.Entry("integration/keyless"), fields{"id": "old", "server_url": alias, "proxy_url": alias})
 	delete(entry, "strict_address")
 	m.PutEntry("integration/old", entry)
 	m.Restart()

@@ -78,8 +78,7 @@ func Start(c Config) (*Server, error) {
 
 func (s *Server) open(c Config) error {
 	if c.InMemory {
-		s.pod.OpenInMemory()
-		return nil
+		return s.pod.OpenInMemory()
 	}
 	if err := s.pod.Open(c.Listen); err != nil {
 		return err

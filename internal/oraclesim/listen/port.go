@@ -26,6 +26,9 @@ const anyPort = "127.0.0.1:0"
 
 // A Port is a TLS port that can be closed and reopened at the same address.
 type Port struct {
+	// InMemory makes the port use no socket and no TLS, so that only Dial reaches it. Set it before the port opens.
+	InMemory bool
+
 	name     string // used in error messages
 	identity Identity
 	// handler builds the HTTP handler each time the port opens. Its argument is closed when the port goes down.
@@ -38,18 +41,12 @@ type Port struct {
 	reserved *ports.Reservation // reserves the port number while the port is down; nil if the caller chose the address
 	closed   bool
 	open     *Service         // nil while the port is down
-	memory   *memnet.Listener // the latest listener of a port in memory; nil for a socket
+	memory   *memnet.Listener // the latest listener of a port in memory
 }
 
 // NewPort returns a port that is initially down. An empty address selects a free port on 127.0.0.1.
 func NewPort(name, address string, id Identity, drops func() bool, handler func(closing <-chan struct{}) http.Handler) *Port {
 	return &Port{name: name, address: address, identity: id, drops: drops, handler: handler}
-}
-
-// OpenInMemory opens a new port without a socket and without TLS. Only Dial reaches it.
-func (p *Port) OpenInMemory() {
-	p.memory = memnet.Listen()
-	p.open = Serve(p.memory, p.handler)
 }
 
 // Dial connects to a port in memory. It fails if the port is down or drops the connection.
@@ -83,8 +80,6 @@ func (p *Port) SetDown(down bool) error {
 	case down && p.open != nil:
 		p.open.Close()
 		p.open = nil
-	case !down && p.open == nil && p.memory != nil:
-		p.OpenInMemory()
 	case !down && p.open == nil:
 		return p.listen()
 	}
@@ -115,6 +110,11 @@ func (p *Port) Close() {
 
 // listen opens the port. The caller must hold p.mu.
 func (p *Port) listen() error {
+	if p.InMemory {
+		p.memory = memnet.Listen()
+		p.open = Serve(p.memory, p.handler)
+		return nil
+	}
 	if p.address == "" || p.address == anyPort {
 		reserved, err := ports.Reserve()
 		if err != nil {

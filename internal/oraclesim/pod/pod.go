@@ -67,11 +67,12 @@ func (p *Pod) OpenDomain(address string) error {
 }
 
 // OpenInMemory serves the pod and its identity domain without sockets and without TLS. Only Dial reaches them.
-func (p *Pod) OpenInMemory() {
+func (p *Pod) OpenInMemory() error {
 	p.port = p.newPort("pod", "localhost:7443", p.handler(false))
-	p.port.OpenInMemory()
+	p.port.InMemory = true
 	p.domain = p.newPort("domain", "localhost:7445", p.handler(true))
-	p.domain.OpenInMemory()
+	p.domain.InMemory = true
+	return errors.Join(p.port.SetDown(false), p.domain.SetDown(false))
 }
 
 // Dial connects to a pod in memory, or to its domain, by the port in address. Every host name leads to them.
