@@ -19,7 +19,7 @@ func TestPeriodicCallStartsAnUninitializedEngine(t *testing.T) {
 		m.Write()
 		m.Stop()
 
-		m.FakeTime = false // the next engine is not initialized
+		m.Sweeps = false // the next engine is not initialized
 		m.Restart()
 		before := m.Logins()
 		for range 3 * 60 {

@@ -29,7 +29,7 @@ type process struct {
 func (f *tracer) startProcess() *process {
 	p := &process{f: f, ledgerSeen: map[string]int{}}
 	p.Mount = &mounttest.Mount{
-		T: f.t, Sim: f.Sim, Storage: mounttest.NewStorage(f.storage.Inner, p.useStorage), FakeTime: true,
+		T: f.t, Sim: f.Sim, Storage: mounttest.NewStorage(f.storage.Inner, p.useStorage), Sweeps: true,
 		Bus: f.events, Jitter: func() float64 { return 1 }, Hook: p.useOracle,
 	}
 	p.Restart()

@@ -83,11 +83,11 @@ func (m *Mount) StoredWithoutLedgers() map[string]string {
 
 var storedTime = regexp.MustCompile(`"2\d\d\d-\d\d-\d\dT[0-9:.]+Z"`)
 
-// SkipTime lets d pass for the pod and the engine. In fake time it is Advance. Otherwise it moves every stored time back by d, and
+// SkipTime lets d pass for the pod and the engine. For a mount that sweeps it is Advance. Otherwise it moves every stored time back by d, and
 // restarts the engine.
 func (m *Mount) SkipTime(d time.Duration) {
 	m.T.Helper()
-	if m.FakeTime {
+	if m.Sweeps {
 		m.Advance(d)
 		return
 	}

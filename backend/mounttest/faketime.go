@@ -24,11 +24,16 @@ func InFakeTime(t *testing.T, switches oraclesim.Switches, body func(*Mount)) {
 }
 
 // NewRunningMount returns a mount without entries whose sweep is running. Its pod has User, StandbyUser and AdminUser. The caller must
-// be in a synctest bubble.
+// be in a new synctest bubble, whose clock it sets with StartClock.
 func NewRunningMount(t *testing.T, switches oraclesim.Switches, storage logical.Storage) *Mount {
 	t.Helper()
-	return start(&Mount{T: t, Sim: NewPod(t, switches, Users()...), Storage: storage, FakeTime: true})
+	StartClock()
+	return start(&Mount{T: t, Sim: NewPod(t, switches, Users()...), Storage: storage, Sweeps: true})
 }
+
+// StartClock moves the clock of a new synctest bubble to four months before the expected end of password logins. A bubble starts on the
+// first day of 2000, and the engine ignores a directory's dates before that.
+func StartClock() { time.Sleep(time.Until(time.Date(2026, 12, 1, 9, 30, 0, 0, time.UTC))) }
 
 // Advance lets fake time pass, and waits until the engine has done what became due.
 func (m *Mount) Advance(d time.Duration) {

@@ -31,8 +31,8 @@ type Mount struct {
 	T       *testing.T
 	Sim     *oraclesim.Server
 	Storage logical.Storage
-	// FakeTime reports whether the mount is in a synctest bubble. Only then does Restart stop the previous engine and start the sweep.
-	FakeTime bool
+	// Sweeps makes Restart stop the previous engine, and start the new one's sweep. It needs a synctest bubble.
+	Sweeps bool
 
 	// Each of these may be nil. Restart passes them to the new engine.
 	Log    io.Writer
@@ -68,7 +68,7 @@ func start(m *Mount) *Mount {
 // OtherProcess starts another engine for the same pod. Neither engine is told about the other's writes.
 func (m *Mount) OtherProcess(storage logical.Storage) *Mount {
 	m.T.Helper()
-	other := &Mount{T: m.T, Sim: m.Sim, Storage: storage, FakeTime: m.FakeTime}
+	other := &Mount{T: m.T, Sim: m.Sim, Storage: storage, Sweeps: m.Sweeps}
 	other.Restart()
 	return other
 }
@@ -76,7 +76,7 @@ func (m *Mount) OtherProcess(storage logical.Storage) *Mount {
 // Restart starts a new engine on the same storage, as after a crash.
 func (m *Mount) Restart() {
 	m.T.Helper()
-	if m.FakeTime {
+	if m.Sweeps {
 		m.Stop()
 	}
 	client := NewClient(m.Sim, m.Hook)
@@ -89,7 +89,7 @@ func (m *Mount) Restart() {
 	m.Client = client
 	m.stop = sync.OnceFunc(func() { b.Cleanup(context.Background()) })
 	m.T.Cleanup(m.stop)
-	if m.FakeTime {
+	if m.Sweeps {
 		Must(m.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: m.Storage}))
 	}
 }

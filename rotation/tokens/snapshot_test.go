@@ -64,7 +64,7 @@ func (s *snapshot) play(t *testing.T, act func(*mounttest.Mount)) {
 			mounttest.Must(t, domain.ImportCertificate(k.Alias, der))
 			mounttest.Must(t, domain.AssignCertificate(mounttest.Application, k.Alias, der))
 		}
-		m := &mounttest.Mount{T: t, Sim: sim, Storage: mounttest.NewProcessStorage(mounttest.NewStorageWith(t, s.entries), nil), FakeTime: true}
+		m := &mounttest.Mount{T: t, Sim: sim, Storage: mounttest.NewProcessStorage(mounttest.NewStorageWith(t, s.entries), nil), Sweeps: true}
 		m.Restart()
 		act(m)
 	})

@@ -26,6 +26,7 @@ func newSnapshot(t *testing.T, w mounttest.RotationMode, switches oraclesim.Swit
 	t.Helper()
 	made := &snapshot{way: w, switches: switches}
 	synctest.Test(t, func(t *testing.T) {
+		mounttest.StartClock()
 		tr := newTrial(t, w, switches)
 		tr.addUser(oraclesim.User{Name: mounttest.User, Password: mounttest.Password, IdentityAdmin: w == mounttest.SelfManaged})
 		tr.addUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword})

@@ -55,7 +55,7 @@ func (tr *trial) restart() {
 	tr.T.Helper()
 	disk := mounttest.NewProcessStorage(tr.base, func(string) { tr.checkInvariants("after a write") })
 	tr.disk = disk
-	tr.Mount = &mounttest.Mount{T: tr.T, Sim: tr.Sim, Storage: disk, FakeTime: true, Hook: func(call *mounttest.Call) { tr.send(disk, call) }}
+	tr.Mount = &mounttest.Mount{T: tr.T, Sim: tr.Sim, Storage: disk, Sweeps: true, Hook: func(call *mounttest.Call) { tr.send(disk, call) }}
 	tr.Restart()
 	synctest.Wait()
 }

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -45,6 +46,7 @@ type world struct {
 
 // newWorld returns the world for a new sequence.
 func newWorld(rt *rapid.T, kind string, counted *counters) *world {
+	mounttest.StartClock()
 	w := &world{
 		kind: kind, counters: counted, rt: rt, directory: noDirectory, checker: newChecker(counted), began: time.Now(),
 		storage: &logical.InmemStorage{}, failedAtDomain: map[string]bool{}, followed: map[string]int{}, model: newModel(),
