@@ -110,7 +110,7 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	})
 }
 
-func TestRefusedPasswordDoesNotMoveToWrongCA(t *testing.T) {
+func TestRefusedPasswordMovesOnlyToRightCA(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTLSMount(t)
 	m.Write()
@@ -118,6 +118,8 @@ func TestRefusedPasswordDoesNotMoveToWrongCA(t *testing.T) {
 	m.Check()
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
+	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)})
+	wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
 }
 
 func TestRewrittenMoveRequiresItsID(t *testing.T) {
