@@ -2,6 +2,7 @@ package rotation_test
 
 import (
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -208,5 +209,21 @@ func TestCheckBehindSlowLoginHasNoResult(t *testing.T) {
 			t.Errorf("the second check answered %v", status)
 		}
 		f.AssertLogins(1)
+	})
+}
+
+// Between the login of a write and its storage, the stored password is the one that Oracle no longer accepts.
+func TestCheckDoesNotOvertakeWriteOfNewPassword(t *testing.T) {
+	t.Parallel()
+	runCheck(t, none, func(t *testing.T, f *fixture) {
+		f.ChangePassword(otherPassword)
+		f.storage.SetHook(mounttest.On(mounttest.Put, "integration/", delay(2*time.Second)))
+		var waiting sync.WaitGroup
+		f.Client.BeforeNext(mounttest.CallLogin, func() { waiting.Go(func() { f.Check() }) })
+		f.Ok(patch, "integrations/gl", fields{"password": otherPassword})
+		waiting.Wait()
+		if logins := f.pod.Logins(mounttest.User); slices.ContainsFunc(logins, func(l oraclesim.Login) bool { return !l.Accepted }) {
+			t.Errorf("the logins were %v", logins)
+		}
 	})
 }
