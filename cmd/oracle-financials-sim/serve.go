@@ -74,7 +74,6 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	if err := o.removeReady(); err != nil { // a killed process may have left a stale file
 		return err
 	}
-	//nolint:contextcheck,nolintlint // the simulator runs until Close; the first linter does not always see the call
 	sim, err := oraclesim.Start(oraclesim.Config{
 		Listen: o.listen, Control: o.control, Users: users,
 		Domain: o.domain != "", DomainListen: o.domain, Clients: clients, Applications: applications,

@@ -48,6 +48,8 @@ type Server struct {
 }
 
 // Start creates a pod and serves it until Close is called.
+//
+//nolint:contextcheck,nolintlint // the server belongs to no request; the first linter reads this line itself
 func Start(c Config) (*Server, error) {
 	pod, err := pod.New(c.Now, c.Switches)
 	if err != nil {
