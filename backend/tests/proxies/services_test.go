@@ -1,4 +1,4 @@
-package tokens_test
+package proxies_test
 
 import (
 	"context"
