@@ -31,7 +31,7 @@ const (
 type Call struct {
 	Ctx       context.Context
 	Kind      CallKind
-	Directory oracle.Directory // of a lookup or a change
+	Directory oracle.Directory // of a lookup, a change, an import or a removal
 	Username  string           // the user who logs in, is looked up, gets a password or gets a token
 	Password  secret.Value     // the password that the user logs in with, or gets
 
@@ -41,7 +41,7 @@ type Call struct {
 	LookUp   oracle.LookUp
 	Setting  oracle.Setting
 	Token    oracle.UserToken
-	Done     bool // false if a call by token found no token, so that the engine has to log in
+	Done     bool // the boolean result of a call by token, an import or a removal
 
 	// Do sends the call, unless the process is dead.
 	Do func()

@@ -3,7 +3,7 @@
 // A Value carries a password between storage, requests and responses. Even JSON encoding redacts it, so code that sends a secret must
 // call Reveal, and code that stores one must use Stored. Search for those two names to find every such place.
 //
-// Invariant: package fmt, encoders and loggers never see the content of a Value.
+// Invariant: package fmt, encoders and loggers never see the content of a Value. The only exception is the JSON of a Stored.
 package secret
 
 import (
