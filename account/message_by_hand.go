@@ -100,13 +100,6 @@ func (t messageInput) storeCommand() string {
 	return t.target().store()
 }
 
-// replacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that
-// would confirm it.
-func (s Snapshot) replacedInOracle() bool {
-	status, _ := s.Ledger.Evidence()
-	return s.setElsewhere() || s.Ledger.dateChanged(status) && s.Integration.Rotation.LoggedIn
-}
-
 // howPasswordEnded returns a clause that says why no unlock or release can make the stored password work, or "" if one may.
 func (t messageInput) howPasswordEnded() string {
 	status, _ := t.Ledger.Evidence()
@@ -117,7 +110,7 @@ func (t messageInput) howPasswordEnded() string {
 		return "the password must be changed"
 	case status.Expired == oracle.Yes:
 		return "the password has expired"
-	case t.replacedInOracle():
+	case t.ReplacedInOracle():
 		return "somebody has set another password"
 	case status.Expired != oracle.No && t.expired(t.now) && t.record.Login != LoginAccepted:
 		return "by its age the password has expired"
@@ -132,7 +125,7 @@ func (t messageInput) replaced(d diagnosis) diagnosis {
 	switch status, _ := t.Ledger.Evidence(); {
 	case status.MustChange == oracle.Yes:
 		return t.changedAtSignIn(d)
-	case status.Expired != oracle.Yes && t.replacedInOracle():
+	case status.Expired != oracle.Yes && t.ReplacedInOracle():
 		return t.changedElsewhere(d)
 	}
 	return t.renewedNow(d)

@@ -69,3 +69,10 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 	}
 	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword) + " with `" + s.rotateCommand() + "`"
 }
+
+// ReplacedInOracle reports whether the directory shows a newer password than the stored one. A lock may have prevented the login that
+// would confirm it.
+func (s Snapshot) ReplacedInOracle() bool {
+	status, _ := s.Ledger.Evidence()
+	return s.setElsewhere() || (s.Ledger.dateChanged(status) && s.Integration.Rotation.LoggedIn)
+}

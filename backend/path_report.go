@@ -136,7 +136,7 @@ func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now t
 	snapshot := b.cache.SnapshotOfCached(name, k).At(mount)
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
-	row["name"], row["username"] = name, integration.Username
+	row["name"] = name
 	row["modules_selected"], row["policy"] = moduleCodes(integration.Modules), k.Entry.Policy
 	return row
 }

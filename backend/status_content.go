@@ -44,7 +44,9 @@ func statusContent() map[string]*framework.FieldSchema {
 		"held_since":       timeField("Start of the hold."),
 		"held_until":       timeField("End of the hold. Absent while the engine waits for a person."),
 		"password_refused": boolField("True if Oracle refused the last login with the stored password, whatever the state. Absent otherwise."),
-		"refused_logins":   int64Field("Failed logins of the engine in a row since the last successful one. Oracle locks an account after about five."),
+		"password_replaced": boolField("True if the directory shows that somebody has set a newer password than the stored one. " +
+			"Absent if no password is stored."),
+		"refused_logins": int64Field("Failed logins of the engine in a row since the last successful one. Oracle locks an account after about five."),
 		"directory_view": mapField("Last report of the directory: " +
 			"observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
 		"attempts_left":         int64Field("Failed logins that remain before the account locks. Only if a directory counts them."),
@@ -60,12 +62,14 @@ func statusContent() map[string]*framework.FieldSchema {
 		"warnings":            {Type: framework.TypeStringSlice, Description: "Warnings about the settings, and advice that is not in message."},
 		"usage": mapField("Reads of this credential in the last 24 hours, counted by this process, and the last readers of " +
 			"the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
-		"server_url":  textField("Address of the pod."),
-		"owner":       textField("Person or team that is responsible for the integration."),
-		"description": textField("Purpose of the integration."),
-		"directory":   textField("Name of the integration's directory."),
-		"disabled":    boolField("True while the integration is disabled, and otherwise absent."),
-		"auto_rotate": boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
+		"username":     textField("Oracle user that applications get. For a pair, it is the current one."),
+		"server_url":   textField("Address of the pod."),
+		"owner":        textField("Person or team that is responsible for the integration."),
+		"description":  textField("Purpose of the integration."),
+		"directory":    textField("Name of the integration's directory."),
+		"disabled":     boolField("True while the integration is disabled, and otherwise absent."),
+		"paused_until": timeField("End of the pause of checks and rotations, whatever the state. Absent if they are not paused."),
+		"auto_rotate":  boolField("False while the policy's schedule does not rotate the password, and otherwise absent."),
 		"roles_change": mapField("Last change of the user's roles in the past 35 days, as a fusion directory shows it: " +
 			"time, account, added and removed."),
 		"password_invalidated": boolField("True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."),
@@ -109,6 +113,12 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if entry.Disabled {
 		data["disabled"] = true
 	}
+	if until := snapshot.Integration.PausedUntil; now.Before(until) {
+		data["paused_until"] = clock.Stamp(until)
+	}
+	if !snapshot.Integration.NoPassword {
+		data["password_replaced"] = snapshot.ReplacedInOracle()
+	}
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
@@ -117,9 +127,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	addRotation(data, snapshot, now)
 	if snapshot.Standby != nil && entry.Standby != nil {
 		other := *snapshot.Standby
-		standby := accountStatus(other, account.Judge(other, now), entry.Standby.PasswordSetSource, now)
-		standby["username"] = other.Integration.Username
-		data["standby"] = standby
+		data["standby"] = accountStatus(other, account.Judge(other, now), entry.Standby.PasswordSetSource, now)
 	}
 	return data
 }
@@ -149,6 +157,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	data := map[string]any{
 		"state": string(verdict.State), "severity": string(verdict.Severity),
 		"reason": string(verdict.Reason), "confidence": string(verdict.Confidence),
+		"username":             snapshot.Integration.Username,
 		"password_set_source":  source,
 		"consecutive_failures": record.Failures, "modules": modulesAnswer(record.Modules),
 		"checklist": checklistAnswer(account.ChecklistOf(snapshot)),

@@ -65,12 +65,21 @@ func (s Status) ChangeByHand() account.Advice {
 }
 
 // PasswordEnded reports whether the password has expired or was replaced, even if the reason is a lock or the wait after one.
-func (s Status) PasswordEnded() bool {
+func (s Status) PasswordEnded(now time.Time) bool {
 	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
 	case account.ReasonExpired, account.ReasonMustChange, account.ReasonSetElsewhere:
 		return true
-	case account.ReasonLocked, account.ReasonUnlockedWaiting: // no field says that it was replaced, but the action then asks for it
-		return s.View.Expired || s.View.MustChange || strings.Contains(s.Action, " password=-")
+	case account.ReasonLocked, account.ReasonUnlockedWaiting:
+		pastExpiry := s.Expiry != nil && !now.Before(*s.Expiry) && !s.OutlivesMaxAge()
+		return s.View.Expired || s.View.MustChange || pastExpiry || s.replaced()
 	}
 	return false
+}
+
+// replaced reports whether somebody has set a newer password. An older engine shows that only by an action that asks for it.
+func (s Status) replaced() bool {
+	if s.PasswordReplaced == nil {
+		return strings.Contains(s.Action, " password=-")
+	}
+	return *s.PasswordReplaced
 }

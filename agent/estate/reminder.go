@@ -26,6 +26,14 @@ func (s Status) NeedsReminder(now time.Time) bool {
 	return !prevented && !s.ExpiryMisleads(now)
 }
 
+// ExpiryUrgent is like Status.ExpiryUrgent, for the directory's own password.
+func (d Directory) ExpiryUrgent(now time.Time) bool { return endsWithin(d.Expiry, UrgentDays, now) }
+
+// NeedsReminder is like Status.NeedsReminder, for the directory's own password.
+func (d Directory) NeedsReminder(now time.Time) bool {
+	return !d.RotatesInTime(now) || endsWithin(d.Expiry, 1, now)
+}
+
 // CertificateUrgent reports whether the signer's certificate is overdue for renewal, and expires within UrgentDays.
 func (s Signer) CertificateUrgent(now time.Time) bool {
 	return endsWithin(s.CertificateEnds(), UrgentDays, now) && !now.Before(*s.CertificateDue())
@@ -34,7 +42,7 @@ func (s Signer) CertificateUrgent(now time.Time) bool {
 // A Reminder is a password or a signer's certificate for whose expiry a critical reminder is due.
 type Reminder struct {
 	Mount   string
-	Name    string // of an integration, or signers/NAME
+	Name    string // of an integration, directories/NAME or signers/NAME
 	Expires time.Time
 }
 
@@ -43,6 +51,11 @@ func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
 	for _, s := range m.Statuses {
 		if s.ExpiryUrgent(now) && s.NeedsReminder(now) {
 			due = append(due, Reminder{m.Path, s.Name, *s.Expiry})
+		}
+	}
+	for _, d := range m.Directories {
+		if d.ExpiryUrgent(now) && d.NeedsReminder(now) {
+			due = append(due, Reminder{m.Path, "directories/" + d.Name, *d.Expiry})
 		}
 	}
 	for _, s := range m.Signers {

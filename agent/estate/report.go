@@ -3,6 +3,7 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -49,27 +50,31 @@ type Directory struct {
 	RotationError string                 `json:"last_rotation_error"`
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	HeldSince     *time.Time             `json:"held_since"`
+	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
+	NextRotation  *time.Time             `json:"next_rotation_time"`
 
 	Raw json.RawMessage `json:"-"`
 }
 
-// States that the agent derives from the rotation of a directory's own secret.
+// States that the agent derives from the age and the rotation of a directory's own secret.
 const (
 	// DirectoryUnresolved means that it is unknown after a rotation whether the old or new secret is valid. It overrides other states.
 	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
 	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
 	DirectoryRotationFailed account.DirectoryState = "rotation_failed"
+	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its date, and no rotation precedes that.
+	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
 )
 
 // DirectoryStates returns the possible results of Directory.Standing.
 func DirectoryStates() []account.DirectoryState {
 	return []account.DirectoryState{
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
-		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed,
+		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed, DirectoryExpiring,
 	}
 }
 
-// Standing returns the state to display: d.State, unless a rotation of the directory's secret failed or is unresolved.
+// Standing returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
 func (d Directory) Standing() account.DirectoryState {
 	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
 	failure, _ := ParseRotationError(d.RotationError)
@@ -78,8 +83,26 @@ func (d Directory) Standing() account.DirectoryState {
 		return DirectoryUnresolved
 	case healthy && failure != account.NoFailure && failure != account.StoppedByPerson: // a rotation that an operator stopped needs no alert
 		return DirectoryRotationFailed
+	case d.State == account.DirectoryOK && d.warnsOfExpiry() && CompareTimes(d.NextRotation, d.Expiry) >= 0:
+		return DirectoryExpiring
 	}
 	return d.State
+}
+
+// warnsOfExpiry reports whether the engine may warn of the expiry of the directory's own password, as it does within the policy's
+// expiry_warning. Only then does a directory that works have an action. Other trouble hides whether that time has begun.
+func (d Directory) warnsOfExpiry() bool {
+	return d.Expiry != nil && (d.Action != "" || d.State != account.DirectoryOK)
+}
+
+// ExpiringDirectory returns the name of the integration's directory if the expiry of that directory's own password explains the
+// integration's problem. Otherwise it returns "".
+func (m Mount) ExpiringDirectory(s Status) string {
+	explains := func(d Directory) bool { return d.Name == s.Directory && d.warnsOfExpiry() }
+	if s.Reason != account.ReasonConfiguration || !slices.ContainsFunc(m.Directories, explains) {
+		return ""
+	}
+	return s.Directory
 }
 
 // Severity returns the severity of Standing. Applications keep working without the directory, so its trouble is a warning. Only an

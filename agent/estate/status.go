@@ -33,6 +33,7 @@ type Status struct {
 	Description string       `json:"description"`
 	Directory   string       `json:"directory"`
 	Disabled    bool         `json:"disabled"`     // disabled in Vault, as opposed to in Oracle
+	PausedUntil *time.Time   `json:"paused_until"` // see PausedAt
 	AutoRotate  *bool        `json:"auto_rotate"`  // nil means true; see RotationOff
 	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
 
@@ -58,9 +59,10 @@ type Status struct {
 	Modules       map[string]Module `json:"modules"`
 	Warnings      []string          `json:"warnings"`
 
-	PasswordRefused bool                `json:"password_refused"` // Oracle refused the last login with the stored password, whatever the state
-	View            View                `json:"directory_view"`
-	Users           []account.UserFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
+	PasswordRefused  bool                `json:"password_refused"`  // Oracle refused the last login with the stored password, whatever the state
+	PasswordReplaced *bool               `json:"password_replaced"` // nil with older engines; see PasswordEnded
+	View             View                `json:"directory_view"`
+	Users            []account.UserFacts `json:"audit_users"` // the current user, then the standby; nil with older engines
 
 	Access account.Access `json:"access"` // empty if the engine does not support tokens
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
@@ -92,10 +94,19 @@ func (s Status) RotationOpen() bool {
 	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
 }
 
-// Managed reports whether applications are known to follow rotations, because those are scheduled or have happened before.
+// Managed reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
 func (s Status) Managed() bool {
-	return !s.RotationOff() && (s.NextRotation != nil || s.LastRotation != nil)
+	return !s.RotationOff() && (s.Standby != nil || s.NextRotation != nil || s.LastRotation != nil)
 }
+
+// PausedAt reports whether the integration's checks are paused at the given time, whatever its state.
+func (s Status) PausedAt(at time.Time) bool { return s.PausedUntil != nil && at.Before(*s.PausedUntil) }
+
+// PlannedFor is how long a planned change may take before people are alerted. The Prometheus rules use the same value.
+const PlannedFor = 15 * time.Minute
+
+// InPlannedChange reports whether the integration is both disabled and paused, as it is during change-password.
+func (s Status) InPlannedChange(now time.Time) bool { return s.Disabled && s.PausedAt(now) }
 
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {

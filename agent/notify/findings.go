@@ -162,7 +162,7 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
 		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
-		Text: status.Message, Action: status.Action, PasswordEnded: status.PasswordEnded(),
+		Text: status.Message, Action: status.Action, PasswordEnded: status.PasswordEnded(now),
 		ExpiryMisleads: status.ExpiryMisleads(now) || status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge,
 		Mount:          status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
 	}

@@ -1,8 +1,9 @@
 package page
 
 import (
-	"regexp"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // diagnosis is the engine's advice about an account, a token, a directory or a signer.
@@ -29,15 +30,12 @@ type phrase struct {
 	Command string
 }
 
-// timeOrCommand matches the RFC 3339 times in engine messages, and the commands, which stand in backticks.
-var timeOrCommand = regexp.MustCompile(`\b\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z|` + "`[^`]+`")
-
 // splitMessage splits a message into phrases, so that the page can format all times alike and make commands easy to copy. A time
 // inside a command stays as it is.
 func splitMessage(message string) []phrase {
 	var phrases []phrase
 	from := 0
-	for _, place := range timeOrCommand.FindAllStringIndex(message, -1) {
+	for _, place := range clock.StampOrCommand.FindAllStringIndex(message, -1) {
 		var p phrase
 		if match := message[place[0]:place[1]]; match[0] == '`' {
 			p.Command = match[1 : len(match)-1]

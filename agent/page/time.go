@@ -5,6 +5,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // moment holds a time in all the formats that templates use.
@@ -25,7 +26,7 @@ func momentOf(at *time.Time, now time.Time) moment {
 	}
 	utc := at.UTC()
 	return moment{
-		Known: true, Machine: utc.Format(time.RFC3339), Text: utc.Format("2 Jan 2006, 15:04"), Short: short(utc, now.UTC()),
+		Known: true, Machine: utc.Format(time.RFC3339), Text: utc.Format(clock.Layout), Short: short(utc, now.UTC()),
 		Relative: relative(utc, now), Span: span(utc.Sub(now).Abs()), Past: !utc.After(now),
 	}
 }

@@ -504,7 +504,7 @@ groups:
       # An unreachable directory is ignored while integrations of its mount are unreachable too, because their alert covers the outage.
       - alert: OracleFinancialsDirectoryTrouble
         expr: |-
-          max without (state, instance, pod) (oracle_financials_directory_state{state=~"held|rejected|forbidden"}) == 1
+          max without (state, instance, pod) (oracle_financials_directory_state{state=~"expiring|held|rejected|forbidden"}) == 1
           or
           (
             max without (state, instance, pod) (oracle_financials_directory_state{state="unreachable"}) == 1

@@ -3,6 +3,7 @@ package clock
 
 import (
 	"fmt"
+	"regexp"
 	"time"
 )
 
@@ -30,6 +31,26 @@ func Later(a, b time.Time) time.Time {
 
 // Stamp formats t as RFC 3339 in UTC, for responses and messages.
 func Stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+
+// Layout is the format of a time in UTC for people.
+const Layout = "2 Jan 2006, 15:04"
+
+// Readable formats t for people.
+func Readable(t time.Time) string { return t.UTC().Format(Layout) + " UTC" }
+
+// StampOrCommand matches the times that Stamp has written into a message, and the commands, which stand in backticks.
+var StampOrCommand = regexp.MustCompile(`\b\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}Z|` + "`[^`]+`")
+
+// ReadableIn returns a message with its times formatted for people. A time inside a command stays as it is.
+func ReadableIn(message string) string {
+	return StampOrCommand.ReplaceAllStringFunc(message, func(match string) string {
+		at, err := time.Parse(time.RFC3339, match)
+		if err != nil {
+			return match
+		}
+		return Readable(at)
+	})
+}
 
 // Span formats d for people, in the largest unit that divides it evenly: 90s, 15m, 36h or 14d. It drops fractions of a second.
 func Span(d time.Duration) string {

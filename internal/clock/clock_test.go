@@ -17,3 +17,12 @@ func TestSpanUsesTheLargestWholeUnit(t *testing.T) {
 		}
 	}
 }
+
+func TestReadableInLeavesCommandsAlone(t *testing.T) {
+	t.Parallel()
+	const command = "`vault patch m/integrations/gl password_set_time=2027-01-09T06:05:00Z`"
+	got := clock.ReadableIn("It expires on 2027-01-09T06:05:00Z, so run " + command + ".")
+	if want := "It expires on 9 Jan 2027, 06:05 UTC, so run " + command + "."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
