@@ -14,7 +14,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7"} {
+	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			openRelease(t, "testdata/storage-"+commit+".json")
@@ -83,10 +83,20 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 	}
 }
 
-// TestReleasedSettingsAndLockSurviveUpgrade checks what the mount of d24cafb7 stores beyond those of earlier releases.
+// TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	m, _ := openGolden(t, "testdata/storage-d24cafb7.json")
+	for _, commit := range []string{"d24cafb7", "26a7c401"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			checkSettingsAndLock(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func checkSettingsAndLock(t *testing.T, file string) {
+	t.Helper()
+	m, _ := openGolden(t, file)
 	mounttest.AssertFields(t, "the configuration", m.Read("config"), map[string]any{"lookup_period": 17 * 60})
 
 	// Patterns admit both addresses, but only that of gl is stored as the directory's own pod.
@@ -100,4 +110,23 @@ func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	// The new simulator has no lock, so a check sees an unlock.
 	checked := m.Ok(logical.UpdateOperation, "check/locked", nil).Data
 	mounttest.AssertFields(t, "the unlock", checked, map[string]any{"reason": "unlocked_waiting", "held": true})
+}
+
+// TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with 26a7c401.
+func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, written := openGolden(t, "testdata/storage-26a7c401.json")
+
+	// Somebody has stored a new password with change-password, which no login has verified yet.
+	status := m.Read("status/changing")
+	mounttest.AssertFields(t, "the change", status, map[string]any{"reason": "disabled_in_vault", "credential_version": 2})
+	if status["paused_until"] == nil {
+		t.Error("the change has lost its pause")
+	}
+	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/changing", nil)
+
+	m.Ok(logical.PatchOperation, "integrations/changing", map[string]any{"disabled": false, "paused_until": nil, "cas": 2})
+	checked := m.Ok(logical.UpdateOperation, "check/changing", nil).Data
+	mounttest.AssertFields(t, "the finished change", checked, map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "its password", m.Read("creds/changing"), map[string]any{"password": written.Live["API_CHANGING"]})
 }
