@@ -32,13 +32,12 @@ const (
 	aWeek      = 7 * account.Day
 )
 
-// expiriesOf returns the histogram, or nil if no password has an expiry date.
+// expiriesOf returns the histogram, or nil if it would have no bar.
 func expiriesOf(all []row, q query, now time.Time) *expiries {
 	h := expiries{Weeks: make([]week, weeksAhead), ByDate: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.link()}
-	highest, dated := 1, false
+	highest := 0
 	for _, r := range all {
 		end := passwordEnd(r, now)
-		dated = dated || end != nil && !end.IsZero() && !r.OutlivesMaxAge()
 		switch {
 		case r.Access == account.AccessToken: // no password
 		case r.OutlivesMaxAge():
@@ -55,9 +54,10 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 			highest = max(highest, h.Weeks[at].Count)
 		}
 	}
-	if !dated {
+	if highest == 0 {
 		return nil
 	}
+
 	for i := range h.Weeks {
 		w := &h.Weeks[i]
 		w.From = momentAt(now.Add(time.Duration(i)*aWeek), now)

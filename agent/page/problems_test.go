@@ -62,7 +62,8 @@ func TestBadgeSaysWhereIntegrationIsDisabled(t *testing.T) {
 }
 
 func TestPasswordThatMustChangeIsNotCountedAsExpired(t *testing.T) {
-	if h := indexViewOf(snapshotOf(alike(t, 1, account.ReasonMustChange))).Expiries; h.Past != 0 || h.NoDate != 1 {
+	withBar := pagetest.Mount(t, "other", nil, pagetest.OK("gl"))
+	if h := indexViewOf(snapshotOf(alike(t, 1, account.ReasonMustChange), withBar)).Expiries; h.Past != 0 || h.NoDate != 1 {
 		t.Errorf("got %+v", h)
 	}
 }
