@@ -106,17 +106,27 @@ func (s scrape) mount(label string, mount estate.Mount) {
 	for _, status := range mount.Statuses {
 		if name := status.Name; names.add(name) {
 			s.credential(label, name, status)
+			if mount.ExpiringDirectory(status) != "" {
+				s.gauge(s.descs.directoryExpiring, 1, label, name)
+			}
 		}
 	}
 	directories := labels{}
 	for _, directory := range mount.Directories {
 		if name := directory.Name; directories.add(name) {
-			for _, state := range estate.DirectoryStates() {
-				s.gauge(s.descs.directory, boolValue(directory.Standing() == state), label, name, string(state))
-			}
+			s.directory(label, name, directory)
 		}
 	}
 	s.tokenMigration(label, mount)
+}
+
+func (s scrape) directory(mount, name string, directory estate.Directory) {
+	for _, state := range estate.DirectoryStates() {
+		s.gauge(s.descs.directory, boolValue(directory.Standing() == state), mount, name, string(state))
+	}
+	if directory.NeedsReminder(s.now) {
+		s.timestamp(s.descs.directoryExpiry, directory.Expiry, mount, name)
+	}
 }
 
 // tokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
@@ -164,6 +174,9 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	s.timestamp(s.descs.rotationDue, status.NextRotation, mount, name)
 	if status.RotationError != "" {
 		s.gauge(s.descs.rotationFailed, 1, mount, name)
+	}
+	if status.InPlannedChange(s.now) {
+		s.timestamp(s.descs.plannedChange, status.Since, mount, name)
 	}
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)

@@ -105,6 +105,18 @@ func expect(t *testing.T, series map[string]string, prefix string, want map[stri
 	}
 }
 
+func TestOnlyDisabledAndPausedIntegrationIsInPlannedChange(t *testing.T) {
+	t.Parallel()
+	later := new(time.Now().Add(time.Hour))
+	series := scrape(t, &fakeSource{mounts: []estate.Mount{up("m",
+		estate.Status{Name: "both", Since: unixTime(9), Disabled: true, PausedUntil: later},
+		estate.Status{Name: "disabled", Since: unixTime(9), Disabled: true},
+		estate.Status{Name: "paused", Since: unixTime(9), PausedUntil: later},
+		estate.Status{Name: "ended", Since: unixTime(9), Disabled: true, PausedUntil: unixTime(10)},
+	)}})
+	expect(t, series, "credential_planned_change", map[string]string{"credential_planned_change_since_timestamp_seconds{mount=m,name=both}": "9"})
+}
+
 func TestScrapeHasEverySeries(t *testing.T) {
 	t.Parallel()
 	mount := up("team/m", fullStatus("gl.prod"))

@@ -12,7 +12,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 
-	severity, signerSeverity, unenforced, rotationFailed *prometheus.Desc
+	severity, signerSeverity, unenforced, rotationFailed, plannedChange, directoryExpiring, directoryExpiry *prometheus.Desc
 
 	access, passwordEnd, passwordRead, signer, signerExpiry, signerDue *prometheus.Desc
 
@@ -43,12 +43,18 @@ func newDescs() descs {
 			"Time of the next scheduled rotation. No series without a rotation schedule.", "mount", "name"),
 		rotationFailed: desc("credential_rotation_failed",
 			"1 if the last rotation failed. No series otherwise.", "mount", "name"),
+		plannedChange: desc("credential_planned_change_since_timestamp_seconds",
+			"Time since which the integration has been disabled, while it is also paused, as during change-password. No series otherwise.", "mount", "name"),
+		directoryExpiring: desc("credential_directory_expiring",
+			"1 if the expiry of its directory's own password explains the integration's warning. No series otherwise.", "mount", "name"),
 		held: desc("credential_held",
 			"1 while the lockout guard holds the engine's logins.", "mount", "name"),
 		module: desc("credential_module_accessible",
 			"1 if the user can use the module, 0 if the module is forbidden, missing or returns an error.", "mount", "name", "module"),
 		directory: desc("directory_state",
 			"1 for the current state of the directory, 0 for all others. All are 0 if the agent does not know the state.", "mount", "directory", "state"),
+		directoryExpiry: desc("directory_password_expiry_timestamp_seconds",
+			"Expiry time of a fusion directory's own password. No series while a rotation will prevent it, until the last day.", "mount", "directory"),
 		access: desc("credentials",
 			"Number of integrations that applications access with a password, with a token, or with both.", "mount", "access"),
 		passwordEnd: desc("password_end_timestamp_seconds",
@@ -88,7 +94,7 @@ func newDescs() descs {
 func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
-		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed,
+		d.severity, d.signerSeverity, d.unenforced, d.rotationFailed, d.plannedChange, d.directoryExpiring, d.directoryExpiry,
 		d.access, d.passwordEnd, d.passwordRead, d.signer, d.signerExpiry, d.signerDue,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}

@@ -114,17 +114,17 @@ func succeeds(t *testing.T, cmd *exec.Cmd) string {
 // promtool parses each query as a recording rule.
 func TestDashboardQueriesParse(t *testing.T) {
 	t.Parallel()
-	type recording struct {
+	type recordingRule struct {
 		Record string `yaml:"record"`
 		Expr   string `yaml:"expr"`
 	}
 	type group struct {
-		Name  string      `yaml:"name"`
-		Rules []recording `yaml:"rules"`
+		Name  string          `yaml:"name"`
+		Rules []recordingRule `yaml:"rules"`
 	}
 	rules := group{Name: "dashboard"}
 	for n, query := range queries(readDashboard(t)) {
-		rules.Rules = append(rules.Rules, recording{fmt.Sprintf("dashboard:query:%d", n), variable.ReplaceAllString(query, "any")})
+		rules.Rules = append(rules.Rules, recordingRule{fmt.Sprintf("dashboard:query:%d", n), variable.ReplaceAllString(query, "any")})
 	}
 	content, err := yaml.Marshal(map[string][]group{"groups": {rules}})
 	if err != nil {

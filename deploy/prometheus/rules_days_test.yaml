@@ -1,5 +1,5 @@
-# The unit test of rules.yaml that spans days: promtool test rules rules_days_test.yaml
-# It has its own file, because it is evaluated every five minutes instead of every minute.
+# The unit tests of rules.yaml that span days: promtool test rules rules_days_test.yaml
+# They have their own file, because they are evaluated every five minutes instead of every minute.
 rule_files:
   - rules.yaml
 evaluation_interval: 5m
@@ -51,3 +51,15 @@ tests:
       - eval_time: 90h
         alertname: OracleFinancialsVaultTokenExpiring
         exp_alerts: []
+
+  - name: "failed logins of another program are one alert, until a day has passed without one"
+    interval: 5m
+    input_series:
+      - series: 'oracle_financials_credential_reason{mount="fin",name="gl",reason="foreign_failed_logins",instance="agent:9720"}'
+        values: '1 stale _x69 1 stale'
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="OracleFinancialsForeignFailedLogins"}[2d]) >= bool 29 * 12
+        eval_time: 29h
+        exp_samples: [{labels: '{alertname="OracleFinancialsForeignFailedLogins",alertstate="firing",mount="fin",name="gl",severity="warning"}', value: 1}]
+    alert_rule_test:
+      - {eval_time: 1810m, alertname: OracleFinancialsForeignFailedLogins}

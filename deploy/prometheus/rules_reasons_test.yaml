@@ -52,3 +52,33 @@ tests:
                 Start with: vault list -detailed fin/status
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#vault-cannot-store-the-results-of-checks
       - {eval_time: 7h, alertname: OracleFinancialsPasswordUnchecked}
+
+  - name: the expiry of a directory's password is a warning, and critical in its last three days
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_directory_state{mount="fin",directory="pod",state="expiring"}'
+        values: 1x30
+      - series: 'oracle_financials_directory_password_expiry_timestamp_seconds{mount="fin",directory="pod"}'
+        values: 260400x30
+    alert_rule_test:
+      - {eval_time: 14m, alertname: OracleFinancialsDirectoryPasswordExpiring}
+      - eval_time: 19m
+        alertname: OracleFinancialsDirectoryPasswordExpiring
+        exp_alerts:
+          - exp_labels: {severity: warning, mount: fin, directory: pod}
+            exp_annotations:
+              summary: "fin: the password of the directory pod needs a rotation"
+              description: >-
+                Applications keep working, but the own password of the directory pod expires soon or is past its date. Without it, the
+                engine cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
+      - eval_time: 20m
+        alertname: OracleFinancialsDirectoryPasswordExpiring
+        exp_alerts:
+          - exp_labels: {severity: critical, mount: fin, directory: pod}
+            exp_annotations:
+              summary: "fin: the password of the directory pod expires in 3d 0h 0m 0s"
+              description: >-
+                Applications keep working, but the own password of the directory pod expires in 3d 0h 0m 0s. After that, the engine
+                cannot rotate the passwords of the directory's integrations. Start with: vault read fin/directories/pod
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires

@@ -42,7 +42,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
-              description: "A rotation of gl-prod failed, and the engine could not find out which password is current: no password logs in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one is current. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. It keeps all candidates, and an operator must name the valid one. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 15m
         alertname: OracleFinancialsRotationUnresolved
@@ -54,7 +54,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: it is not known which password is current"
-              description: "A rotation of gl-prod failed, and the engine could not find out which password is current: no password logs in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one is current. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod may be unable to log in, because a rotation failed and the engine cannot find out which password is current. It keeps all candidates, and an operator must name the valid one. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsRotationUnresolved
@@ -160,7 +160,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled it in Vault. If its password was changed, store that before you enable it. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 15m
         alertname: OracleFinancialsAccountDisabled
@@ -172,7 +172,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod cannot log in, because its user is not active in Oracle, or an operator disabled it in Vault. If its password was changed, store that before you enable it. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
       - eval_time: 16m
         alertname: OracleFinancialsAccountDisabled
@@ -278,7 +278,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle rejects the login"
-              description: "Oracle rejected the stored password of gl-prod without a reason: the password may be wrong, or the account may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Oracle rejects the login of gl-prod, so applications probably fail too. The account may be locked or disabled, or its password changed or expired. Change nothing in Fusion before you have read the status. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
       - eval_time: 15m
         alertname: OracleFinancialsLoginRejected
@@ -290,7 +290,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: Oracle rejects the login"
-              description: "Oracle rejected the stored password of gl-prod without a reason: the password may be wrong, or the account may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Oracle rejects the login of gl-prod, so applications probably fail too. The account may be locked or disabled, or its password changed or expired. Change nothing in Fusion before you have read the status. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
       - eval_time: 16m
         alertname: OracleFinancialsLoginRejected
@@ -400,7 +400,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 1h 45m 0s"
-              description: "The password of gl-prod expires in 3d 1h 45m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications can still use the password of gl-prod, but it expires in 3d 1h 45m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 120m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -412,7 +412,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 0h 0m 0s"
-              description: "The password of gl-prod expires in 3d 0h 0m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications can still use the password of gl-prod, but it expires in 3d 0h 0m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 121m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -430,7 +430,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 2d 23h 59m 0s"
-              description: "The password of gl-prod expires in 2d 23h 59m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 2d 23h 59m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[4h30m:1m])'
@@ -468,7 +468,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 0s"
-              description: "The password of gl-prod expires in 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 60m
         alertname: OracleFinancialsPasswordExpired
@@ -486,7 +486,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired, according to its age 1m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 1m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 91m
         alertname: OracleFinancialsPasswordExpired
@@ -498,7 +498,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired, according to its age 31m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 31m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[110m:1m])'
@@ -539,7 +539,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "The password of gl-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -548,7 +548,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: the password has expired"
-              description: "The password of ap-prod has expired. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/ap-prod"
+              description: "Applications of ap-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 5m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -633,7 +633,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/limited-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of limited-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/limited-10d"
+              description: "Applications can still use the password of limited-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -642,7 +642,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unreachable-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of unreachable-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unreachable-10d"
+              description: "Applications can still use the password of unreachable-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -651,7 +651,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unverified-10d: the password expires in 9d 23h 40m 0s"
-              description: "The password of unverified-10d expires in 9d 23h 40m 0s. Replace it as its status says, also in programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not. Start with: vault read oracle-financials/status/unverified-10d"
+              description: "Applications can still use the password of unverified-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -663,7 +663,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-1d: the password expires in 23h 40m 0s"
-              description: "The password of limited-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-1d"
+              description: "Applications of limited-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -672,7 +672,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-1d: the password expires in 23h 40m 0s"
-              description: "The password of unreachable-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-1d"
+              description: "Applications of unreachable-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -681,7 +681,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-1d: the password expires in 23h 40m 0s"
-              description: "The password of unverified-1d expires in 23h 40m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-1d"
+              description: "Applications of unverified-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpired
@@ -693,7 +693,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-past: the password has expired"
-              description: "The password of limited-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/limited-past"
+              description: "Applications of limited-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -702,7 +702,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unchecked-past: the password has expired"
-              description: "The password of unchecked-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unchecked-past"
+              description: "Applications of unchecked-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unchecked-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -711,7 +711,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-past: the password has expired"
-              description: "The password of unreachable-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unreachable-past"
+              description: "Applications of unreachable-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -720,7 +720,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-past: the password has expired"
-              description: "The password of unverified-past has expired, according to its age 20m 0s ago. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/unverified-past"
+              description: "Applications of unverified-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -778,7 +778,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 30m 0s"
-              description: "The password of gl-prod expires in 30m 0s. After that, its applications cannot log in. Replace it as its status says, also in programs that keep a copy. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 30m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 7h
         alertname: OracleFinancialsLoginsHeld
@@ -866,7 +866,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: 3 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Several checks in a row could not reach Oracle for 3 integration(s) of oracle-financials. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed oracle-financials/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 3 integration(s) of oracle-financials. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed oracle-financials/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
           - exp_labels:
               job: agent
@@ -874,7 +874,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
       - eval_time: 50m
         alertname: OracleFinancialsPodUnreachable
@@ -885,7 +885,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "team-a/oracle: 1 integration(s) cannot be checked, because Oracle is unreachable"
-              description: "Several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
+              description: "Applications may fail, because several checks in a row could not reach Oracle for 1 integration(s) of team-a/oracle. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem. Start with: vault list -detailed team-a/oracle/status"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
     promql_expr_test:
       - expr: 'count(ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -1358,7 +1358,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "No oracle-financials-agent is running"
-              description: "Prometheus gets no metrics from an agent, because none is running or none is reachable. Until this is fixed, no other alert about Oracle credentials can fire. The engine in Vault continues its checks and rotations by itself. Start with: systemctl status oracle-financials-agent"
+              description: "The engine in Vault keeps working, but no other alert about Oracle credentials can fire, because Prometheus reaches no agent. Alerts that have just ended are not resolved: they only lost their metrics. Start with: systemctl status oracle-financials-agent"
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -1518,7 +1518,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: rotations failed, and the engine has stopped trying"
-              description: "Ten rotations of gl-prod in a row failed, so the engine does not start another one by itself. The current password still works, but it becomes older than its policy allows. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications keep working, but ten rotations of gl-prod in a row failed, so the engine does not start another one by itself. The password becomes older than its policy allows. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
       - eval_time: 6m
         alertname: OracleFinancialsStandbyTrouble
@@ -1542,16 +1542,13 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/ar-prod: logins of other clients with this user fail"
-              description: "The password of ar-prod works, but Oracle rejects logins with its user that other clients send. After about five failed logins in a row, Oracle locks the account for all clients. Start with: vault read oracle-financials/status/ar-prod"
+              description: "Applications of ar-prod risk a lock, because Oracle has rejected another program's logins with its user. About five failed logins in a row lock the account. This alert ends after a day without one. Start with: vault read oracle-financials/status/ar-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
       - eval_time: 24m
         alertname: OracleFinancialsRotationStopped
         exp_alerts: []
       - eval_time: 24m
         alertname: OracleFinancialsStandbyTrouble
-        exp_alerts: []
-      - eval_time: 24m
-        alertname: OracleFinancialsForeignFailedLogins
         exp_alerts: []
     promql_expr_test:
       - expr: 'count by (alertname, name, directory) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -1601,7 +1598,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials: it is not known which password of the directory prod is current"
-              description: "A rotation of the directory's own user failed, and the engine could not find out which password is current. Until an operator finds out, the directory prod can neither look up users nor set their passwords. Start with: vault read oracle-financials/directories/prod"
+              description: "Applications keep working, but the directory prod can neither look up users nor set their passwords. A rotation of its own user failed, and an operator must find out which password is current. Start with: vault read oracle-financials/directories/prod"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
       - eval_time: 16m
         alertname: OracleFinancialsDirectoryUnresolved
@@ -1637,7 +1634,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory asleep does not work"
-              description: "The directory asleep rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/asleep"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory asleep rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/asleep"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: barred
@@ -1646,7 +1643,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
-              description: "The directory barred rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/barred"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
@@ -1655,7 +1652,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
-              description: "The directory held rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/held"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
@@ -1664,7 +1661,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
-              description: "The directory refused rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/refused"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
       - eval_time: 60m
         alertname: OracleFinancialsDirectoryTrouble
@@ -1676,7 +1673,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
-              description: "The directory barred rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/barred"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
@@ -1685,7 +1682,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
-              description: "The directory held rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/held"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
@@ -1694,7 +1691,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
-              description: "The directory refused rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/refused"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
   - name: "a failing receiver alerts from the first scrape until it recovers"

@@ -38,7 +38,7 @@ tests:
               signer: fin
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain rejects it"
-              description: "The identity domain does not trust the certificate or the application of the signer fin, or the certificate has expired. Applications that use tokens of its integrations lose access when their current tokens expire, within an hour. Start with: vault read oracle-financials/signers/fin"
+              description: "Applications that use tokens of the signer fin lose access within an hour, when their current tokens expire. The identity domain does not trust its certificate or its application, or the certificate has expired. Start with: vault read oracle-financials/signers/fin"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
       - eval_time: 40m
         alertname: OracleFinancialsSignerRefused
@@ -140,7 +140,7 @@ tests:
               signer: fin
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain rejects it"
-              description: "The identity domain does not trust the certificate or the application of the signer fin, or the certificate has expired. Applications that use tokens of its integrations lose access when their current tokens expire, within an hour. Start with: vault read oracle-financials/signers/fin"
+              description: "Applications that use tokens of the signer fin lose access within an hour, when their current tokens expire. The identity domain does not trust its certificate or its application, or the certificate has expired. Start with: vault read oracle-financials/signers/fin"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
       - eval_time: 90m
         alertname: OracleFinancialsSignerUnreachable

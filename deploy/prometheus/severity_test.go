@@ -108,8 +108,8 @@ tests:
             exp_annotations:
               summary: "last-day/ap: the password reaches its maximum age in 23h 40m 0s"
               description: >-
-                The password of ap reaches its maximum age in 23h 40m 0s. Replace it as its status says, also in programs that keep a copy.
-                If the engine should have rotated it on schedule, find out why it did not. Start with: vault read last-day/status/ap
+                Applications can still use the password of ap, but it reaches its maximum age in 23h 40m 0s. Change nothing in Fusion
+                before you have read the status, because programs with the old password can lock the account. Start with: vault read last-day/status/ap
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 `
 
@@ -155,7 +155,7 @@ tests:
         exp_samples: [%s]
 `
 
-// Each verdict lasts for two hours in a mount of its own, and is then repaired.
+// Each verdict lasts for two hours in a mount of its own, and is then repaired. Only the alert about failed logins outlasts that.
 func TestAlertsAgreeWithStatus(t *testing.T) {
 	t.Parallel()
 	var broken, repaired mounts
@@ -191,6 +191,59 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 	testRules(t, fmt.Sprintf(agreementTest, &input, &want))
 }
 
+// Each critical verdict is followed by a planned change from the minute 10, whose pause ends in the minute 40.
+func TestOpenCriticalAlertStaysDuringPlannedChange(t *testing.T) {
+	t.Parallel()
+	var broken, changing, abandoned mounts
+	for _, reason := range account.Reasons() {
+		state, _ := reason.ShownAs()
+		alertIsShared := state == account.StateUnreachable || slices.Contains([]account.Reason{
+			account.ReasonPasswordsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled, account.ReasonSigner,
+		}, reason)
+		if alertIsShared || !slices.Contains(reason.Severities(), account.SeverityCritical) {
+			continue
+		}
+
+		disabled := func() estate.Mount {
+			return mountWith(string(reason), account.ReasonDisabled, account.SeverityCritical, account.SignerOK)
+		}
+		paused := disabled()
+		for i := range paused.Statuses {
+			paused.Statuses[i].Disabled = true
+			paused.Statuses[i].PausedUntil = new(time.Now().Add(account.Day))
+			paused.Statuses[i].Since = new(time.Unix(600, 0))
+		}
+
+		broken = append(broken, mountWith(string(reason), reason, account.SeverityCritical, account.SignerOK))
+		changing = append(changing, paused)
+		abandoned = append(abandoned, disabled())
+	}
+
+	var r recording
+	r.scrapes = slices.Repeat([]map[string]string{scrape(t, broken)}, 2)
+	r.scrapes = append(r.scrapes, slices.Repeat([]map[string]string{scrape(t, changing)}, 6)...)
+	r.scrapes = append(r.scrapes, scrape(t, abandoned))
+	testRules(t, fmt.Sprintf(staysOpenTest, r.input(), 2*len(broken)))
+}
+
+// The first query counts the alerts that fired at every evaluation from the minute 5 to the end of the pause, and the second finds
+// any others.
+const staysOpenTest = `
+evaluation_interval: 5m
+tests:
+  - interval: 5m
+    input_series: [%[1]s]
+    promql_expr_test:
+      - expr: count(count_over_time(ALERTS{severity="critical"}[32m]) == 7)
+        eval_time: 35m
+        exp_samples: [{value: %[2]d}]
+      - expr: count_over_time(ALERTS{severity="critical"}[32m]) != 7
+        eval_time: 35m
+      - expr: count by (alertname) (ALERTS{severity="critical"})
+        eval_time: 40m
+        exp_samples: [{labels: '{alertname="OracleFinancialsAccountDisabled"}', value: %[2]d}]
+`
+
 // testRules runs the tests of a promtool file against the shipped rules.
 func testRules(t *testing.T, tests string) {
 	t.Helper()
@@ -218,6 +271,6 @@ tests:
         eval_time: 115m
       - expr: ALERTS{alertname="OracleFinancialsPasswordExpiresSoon",mount=~".*/certificate_expiring/.*"}
         eval_time: 115m
-      - expr: ALERTS{severity!="none"}
+      - expr: ALERTS{severity!="none",alertname!="OracleFinancialsForeignFailedLogins"}
         eval_time: 120m
 `

@@ -3,11 +3,7 @@
 package prometheus_test
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +11,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
@@ -47,43 +42,22 @@ func addHealthyIntegrations(m *mounttest.Mount) {
 
 func TestHealthyYearSendsNothingAndFiresNoAlert(t *testing.T) {
 	t.Parallel()
-	samples := map[string]*[yearSteps]string{} // by series
+	var year recording
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		addHealthyIntegrations(m)
-		began := time.Now()
+
 		var ledger notify.Ledger
-		for step := range yearSteps {
-			data, err := json.Marshal(m.Read("report"))
-			mounttest.Must(m.T, err)
-			report, err := estate.ReadReport("m", data)
-			mounttest.Must(m.T, err)
-			source := mounts{estate.Mount{Path: "m"}.With(report)}
-			seen := notify.Look(source.Snapshot(), nil, time.Now())
+		for range yearSteps {
+			seen := notify.Look(year.add(m).Snapshot(), nil, time.Now())
 			sent, next := notify.Next(ledger, seen, config.Receiver{MinSeverity: account.SeverityWarning}, time.Now())
 			if len(sent) > 0 {
-				m.T.Fatalf("after %s: %s: %s", time.Since(began), sent[0].Title, sent[0].Text)
+				m.T.Fatalf("after %s: %s: %s", time.Since(year.began), sent[0].Title, sent[0].Text)
 			}
 			ledger = next
-			for series, value := range scrape(m.T, source) {
-				if strings.Contains(series, "_timestamp_seconds") { // promtool's clock starts in 1970
-					seconds, _ := strconv.ParseInt(value, 10, 64)
-					value = strconv.FormatInt(seconds-began.Unix(), 10)
-				}
-				samples[series] = cmp.Or(samples[series], new([yearSteps]string))
-				samples[series][step] = value
-			}
 			m.Advance(yearStep)
 		}
 	})
-	var input strings.Builder
-	for series, values := range samples {
-		fmt.Fprintf(&input, "{series: '%s', values: '", series)
-		for _, value := range values {
-			input.WriteString(cmp.Or(value, "_") + " ")
-		}
-		input.WriteString("_'},")
-	}
-	testRules(t, fmt.Sprintf(yearTest, int(yearStep.Hours()), &input, (yearSteps-1)*int(yearStep.Hours()), yearSteps))
+	testRules(t, fmt.Sprintf(yearTest, int(yearStep.Hours()), year.input(), (yearSteps-1)*int(yearStep.Hours()), yearSteps))
 }
 
 // The first query also finds alerts that were only pending. The others show that the rules ran, and that an expiry came near.

@@ -5,36 +5,48 @@
 # - An integration that is critical in status has a critical alert: its own, its signer's, or one for its mount. A problem that
 #   can have either severity has two rules with the same name.
 # - A paused integration has no warnings, because the engine shows paused instead of every state that is not critical.
-#   A pause also hides an unreachable pod, but not the last three days before an expiry.
+#   A pause also hides an unreachable pod, but not the last three days before an expiry. An open warning about failed logins stays.
+# - An integration that is both disabled and paused is in a planned change, as during change-password. Its state is then disabled, so
+#   each critical rule for another state has a last branch, which reads ALERTS and keeps an open alert firing until the change ends.
 # - An expiry that a rotation will prevent has no alert until its last day. That holds while the rotation is due before the expiry, is
 #   at most 15 minutes late, and the last one did not fail. The agent's notifications follow the same rule.
 # - While a mount cannot be read, the agent exports its last known states, and the alerts for overdue work do not fire.
 # - The labels instance and pod are removed, so that a second agent or a rescheduled pod causes no duplicate alert.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
 #
-# Two settings to adapt:
+# Three settings to adapt:
 # - the address of docs/runbook: sed -i 's|https://example.com/oracle-financials/runbook|https://your.wiki/...|' rules.yaml
+# - the route of OracleFinancialsLoginRejected and OracleFinancialsModulesLimited: group them by mount (see deploy/README.md).
 # - the route of OracleFinancialsWatchdog: send it, and no other alert, to a dead man's switch (see its page).
 groups:
   - name: oracle-financials-credentials
     rules:
       # These problems keep applications from logging in. They need no "for", because the engine verifies them before it reports them.
       - alert: OracleFinancialsRotationUnresolved
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="unresolved"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="unresolved"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsRotationUnresolved",severity="critical"}
         for: 0m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: it is not known which password is current"
           description: >-
-            A rotation of {{ $labels.name }} failed, and the engine could not find out which password is current: no password logs
-            in, or the lockout guard allows no further login. The engine keeps all candidates. An operator must find out which one
-            is current.
+            Applications of {{ $labels.name }} may be unable to log in, because a rotation failed and the engine cannot find out which
+            password is current. It keeps all candidates, and an operator must name the valid one.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
 
       - alert: OracleFinancialsAccountLocked
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="locked"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="locked"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsAccountLocked",severity="critical"}
         for: 0m
         labels:
           severity: critical
@@ -46,21 +58,40 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
+      # A planned change does not open this alert in its first 15 minutes, or while it keeps another critical alert firing.
       - alert: OracleFinancialsAccountDisabled
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="disabled"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="disabled"}) == 1
+          unless
+          (
+            (time() - max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)) < 900
+            unless ignoring (alertname, alertstate, severity)
+            ALERTS{alertname="OracleFinancialsAccountDisabled"}
+          )
+          unless
+          (
+            max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+            and ignoring (alertname, alertstate, severity)
+            ALERTS{alertname!~"OracleFinancials(AccountDisabled|PasswordExpiresNow)",alertstate="firing",severity="critical"}
+          )
         for: 0m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is disabled"
           description: >-
-            The directory reports that the account of {{ $labels.name }} is not active, or an operator disabled it in Vault.
-            Its applications cannot log in until that is undone.
+            Applications of {{ $labels.name }} cannot log in, because its user is not active in Oracle, or an operator disabled it in
+            Vault. If its password was changed, store that before you enable it.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-user-is-inactive-or-the-integration-is-disabled
 
       - alert: OracleFinancialsPasswordMustChange
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="must_change"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="must_change"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsPasswordMustChange",severity="critical"}
         for: 0m
         labels:
           severity: critical
@@ -77,15 +108,18 @@ groups:
           max without (state, instance, pod) (oracle_financials_credential_state{state="rejected"}) == 1
           unless
           max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"password_logins_ended|token_refused|token_denied|not_signed|signer_disabled"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsLoginRejected",severity="critical"}
         for: 0m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: Oracle rejects the login"
           description: >-
-            Oracle rejected the stored password of {{ $labels.name }} without a reason: the password may be wrong, or the account
-            may be locked, expired or disabled. The lockout guard holds further logins, because about five failed logins lock the
-            account.
+            Oracle rejects the login of {{ $labels.name }}, so applications probably fail too. The account may be locked or disabled,
+            or its password changed or expired. Change nothing in Fusion before you have read the status.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#oracle-refuses-the-login
 
@@ -109,14 +143,19 @@ groups:
             unless
             max without (reason) (oracle_financials_credential_reason{reason="certificate_expired"}) == 1
           )
+          or
+          0 * max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsPasswordExpired",severity="critical"}
         for: 0m
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password has expired"
           description: >-
-            The password of {{ $labels.name }} has expired{{ if gt $value 0.0 }}, according to its age {{ $value | humanizeDuration }} ago{{ end }}.
-            Replace it as its status says, also in programs that keep a copy.
+            Applications of {{ $labels.name }} fail, or soon will, because its password has expired{{ if gt $value 0.0 }}, according
+            to its age {{ $value | humanizeDuration }} ago{{ end }}. Change nothing in Fusion before you have read the status, because
+            programs with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
@@ -151,8 +190,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
           description: >-
-            The password of {{ $labels.name }} expires in {{ $value | humanizeDuration }}. After that, its applications cannot log
-            in. Replace it as its status says, also in programs that keep a copy.
+            Applications of {{ $labels.name }} lose access in {{ $value | humanizeDuration }}, when its password expires. Change
+            nothing in Fusion before you have read the status, because programs with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
 
@@ -203,10 +242,10 @@ groups:
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
             in {{ $value | humanizeDuration }}
           description: >-
-            The password of {{ $labels.name }}
+            Applications can still use the password of {{ $labels.name }}, but it
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
-            in {{ $value | humanizeDuration }}. Replace it as its status says, also in
-            programs that keep a copy. If the engine should have rotated it on schedule, find out why it did not.
+            in {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because programs with the
+            old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 
@@ -259,6 +298,10 @@ groups:
           max without (state, instance, pod) (oracle_financials_credential_state{state="unverified"}) == 1
           and
           max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsRotationUnverified",severity="critical"}
         for: 0m
         labels:
           severity: critical
@@ -288,8 +331,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: {{ $value }} integration(s) cannot be checked, because Oracle is unreachable"
           description: >-
-            Several checks in a row could not reach Oracle for {{ $value }} integration(s) of {{ $labels.mount }}. Their passwords
-            may still be valid. The usual cause is maintenance of the pod or a network problem.
+            Applications may fail, because several checks in a row could not reach Oracle for {{ $value }} integration(s) of
+            {{ $labels.mount }}. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
@@ -309,8 +352,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: {{ $value }} integration(s) cannot be checked, because Oracle is unreachable"
           description: >-
-            Several checks in a row could not reach Oracle for {{ $value }} integration(s) of {{ $labels.mount }}. Their passwords
-            may still be valid. The usual cause is maintenance of the pod or a network problem.
+            Applications may fail, because several checks in a row could not reach Oracle for {{ $value }} integration(s) of
+            {{ $labels.mount }}. Their passwords may still be valid. The usual cause is maintenance of the pod or a network problem.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-pod-cannot-be-reached
 
@@ -335,6 +378,10 @@ groups:
           max without (state, instance, pod) (oracle_financials_credential_state{state="limited"}) == 1
           and
           max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsModulesLimited",severity="critical"}
         for: 0m
         labels:
           severity: critical
@@ -445,8 +492,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: rotations failed, and the engine has stopped trying"
           description: >-
-            Ten rotations of {{ $labels.name }} in a row failed, so the engine does not start another one by itself. The current
-            password still works, but it becomes older than its policy allows.
+            Applications keep working, but ten rotations of {{ $labels.name }} in a row failed, so the engine does not start another
+            one by itself. The password becomes older than its policy allows.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-engine-has-stopped-rotating
 
@@ -463,8 +510,12 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#the-standby-account-of-a-pair-has-a-problem
 
+      # The expiry of a directory's own password has one alert for that directory instead.
       - alert: OracleFinancialsConfigurationTrouble
-        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="configuration_trouble"}) == 1
+        expr: |-
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason="configuration_trouble"}) == 1
+          unless
+          max without (instance, pod) (oracle_financials_credential_directory_expiring) == 1
         for: 0m
         labels:
           severity: warning
@@ -475,16 +526,17 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-configuration-breaks-a-rule-or-cannot-last
 
+      # Fires until a day has passed without a failed login, because each check resets Oracle's count, and with it the reason.
       - alert: OracleFinancialsForeignFailedLogins
-        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="foreign_failed_logins"}) == 1
+        expr: max without (reason, instance, pod) (max_over_time(oracle_financials_credential_reason{reason="foreign_failed_logins"}[1d])) == 1
         for: 0m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: logins of other clients with this user fail"
           description: >-
-            The password of {{ $labels.name }} works, but Oracle rejects logins with its user that other clients send. After about
-            five failed logins in a row, Oracle locks the account for all clients.
+            Applications of {{ $labels.name }} risk a lock, because Oracle has rejected another program's logins with its user. About
+            five failed logins in a row lock the account. This alert ends after a day without one.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
 
@@ -496,15 +548,15 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: it is not known which password of the directory {{ $labels.directory }} is current"
           description: >-
-            A rotation of the directory's own user failed, and the engine could not find out which password is current. Until an
-            operator finds out, the directory {{ $labels.directory }} can neither look up users nor set their passwords.
+            Applications keep working, but the directory {{ $labels.directory }} can neither look up users nor set their passwords. A
+            rotation of its own user failed, and an operator must find out which password is current.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
 
       # An unreachable directory is ignored while integrations of its mount are unreachable too, because their alert covers the outage.
       - alert: OracleFinancialsDirectoryTrouble
         expr: |-
-          max without (state, instance, pod) (oracle_financials_directory_state{state=~"expiring|held|rejected|forbidden"}) == 1
+          max without (state, instance, pod) (oracle_financials_directory_state{state=~"held|rejected|forbidden"}) == 1
           or
           (
             max without (state, instance, pod) (oracle_financials_directory_state{state="unreachable"}) == 1
@@ -517,9 +569,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the directory {{ $labels.directory }} does not work"
           description: >-
-            The directory {{ $labels.directory }} rejects the engine's login or its requests, does not answer, or has an
-            unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a
-            locked or expired account only when a login fails.
+            Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The
+            directory {{ $labels.directory }} rejects the engine, does not answer, or has an unfinished rotation of its own password.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
@@ -536,6 +587,36 @@ groups:
             directory {{ $labels.directory }} works until its current password expires.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-was-not-rotated
+
+      - alert: OracleFinancialsDirectoryPasswordExpiring
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_directory_state{state="expiring"}) == 1
+          unless
+          (max without (instance, pod) (oracle_financials_directory_password_expiry_timestamp_seconds) - time()) > 0 <= 3 * 86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} needs a rotation"
+          description: >-
+            Applications keep working, but the own password of the directory {{ $labels.directory }} expires soon or is past its date.
+            Without it, the engine cannot rotate the passwords of the directory's integrations.
+            Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
+
+      # The agent exports no expiry that a rotation will prevent, until its last day.
+      - alert: OracleFinancialsDirectoryPasswordExpiring
+        expr: (max without (instance, pod) (oracle_financials_directory_password_expiry_timestamp_seconds) - time()) > 0 <= 3 * 86400
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: the password of the directory {{ $labels.directory }} expires in {{ $value | humanizeDuration }}"
+          description: >-
+            Applications keep working, but the own password of the directory {{ $labels.directory }} expires in
+            {{ $value | humanizeDuration }}. After that, the engine cannot rotate the passwords of the directory's integrations.
+            Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
+          runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directorys-own-password-expires
 
       # The following alerts cover token access. A signer that gets no tokens causes one alert, however many integrations use it.
       # A refused signer has the severity warning only if it is disabled, and no integration is critical because of that.
@@ -554,9 +635,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the signer {{ $labels.signer }} gets no tokens, because the identity domain rejects it"
           description: >-
-            The identity domain does not trust the certificate or the application of the signer {{ $labels.signer }}, or the
-            certificate has expired. Applications that use tokens of its integrations lose access when their current tokens
-            expire, within an hour.
+            Applications that use tokens of the signer {{ $labels.signer }} lose access within an hour, when their current tokens
+            expire. The identity domain does not trust its certificate or its application, or the certificate has expired.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
 
@@ -654,7 +734,12 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-certificate-expires-soon
 
       - alert: OracleFinancialsTokenRefused
-        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
+        expr: |-
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
+          or
+          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsTokenRefused",severity="critical"}
         for: 0m
         labels:
           severity: critical
@@ -829,8 +914,8 @@ groups:
         annotations:
           summary: "No oracle-financials-agent is running"
           description: >-
-            Prometheus gets no metrics from an agent, because none is running or none is reachable. Until this is fixed, no other
-            alert about Oracle credentials can fire. The engine in Vault continues its checks and rotations by itself.
+            The engine in Vault keeps working, but no other alert about Oracle credentials can fire, because Prometheus reaches no
+            agent. Alerts that have just ended are not resolved: they only lost their metrics.
             Start with: systemctl status oracle-financials-agent
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#no-agent-sends-metrics
 

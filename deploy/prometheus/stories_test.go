@@ -1,0 +1,193 @@
+//go:build e2e
+
+package prometheus_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// A recording holds the agent's series at regular intervals.
+type recording struct {
+	began   time.Time
+	scrapes []map[string]string
+}
+
+// add records the series for the mount's report, and returns what the agent has read.
+func (r *recording) add(m *mounttest.Mount) mounts {
+	if r.began.IsZero() {
+		r.began = time.Now()
+	}
+
+	data, err := json.Marshal(m.Read("report"))
+	mounttest.Must(m.T, err)
+	report, err := estate.ReadReport("m", data)
+	mounttest.Must(m.T, err)
+	source := mounts{estate.Mount{Path: "m"}.With(report)}
+
+	scraped := scrape(m.T, source)
+	for series, value := range scraped {
+		if strings.Contains(series, "_timestamp_seconds") { // promtool's clock starts in 1970
+			seconds, _ := strconv.ParseInt(value, 10, 64)
+			scraped[series] = strconv.FormatInt(seconds-r.began.Unix(), 10)
+		}
+	}
+	r.scrapes = append(r.scrapes, scraped)
+	return source
+}
+
+// run records the mount n times, and lets step pass after each.
+func (r *recording) run(m *mounttest.Mount, n int, step time.Duration) {
+	for range n {
+		r.add(m)
+		m.Advance(step)
+	}
+}
+
+// input returns the recording as the elements of promtool's input_series.
+func (r *recording) input() string {
+	all := map[string]bool{}
+	for _, scraped := range r.scrapes {
+		for series := range scraped {
+			all[series] = true
+		}
+	}
+
+	var input strings.Builder
+	for series := range all {
+		values := make([]string, len(r.scrapes))
+		for i, scraped := range r.scrapes {
+			value, found := scraped[series]
+			if !found {
+				value = "stale"
+			}
+			values[i] = value
+		}
+		fmt.Fprintf(&input, "{series: '%s', values: '%s'},", series, strings.Join(values, " "))
+	}
+	return input.String()
+}
+
+// wantFiring checks for how many scrapes each alert fired, and that no other did. The keys of want are a name and a severity.
+func (r *recording) wantFiring(t *testing.T, step time.Duration, want map[string]int) {
+	t.Helper()
+	var samples strings.Builder
+	for alert, count := range want {
+		name, severity, _ := strings.Cut(alert, " ")
+		fmt.Fprintf(&samples, `{labels: '{alertname=%q,severity=%q}', value: %d},`, prefix+name, severity, count)
+	}
+
+	minutes := int(step.Minutes())
+	testRules(t, fmt.Sprintf(firingTest, minutes, r.input(), (len(r.scrapes)-1)*minutes, &samples))
+}
+
+const firingTest = `
+evaluation_interval: %[1]dm
+tests:
+  - interval: %[1]dm
+    input_series: [%[2]s]
+    promql_expr_test:
+      - expr: sum by (alertname, severity) (count_over_time(ALERTS{alertstate="firing",severity!="none"}[1y]))
+        eval_time: %[3]dm
+        exp_samples: [%[4]s]
+`
+
+// Each story is recorded once a minute: 5 times before the change, and 30 times from its start.
+func TestAlertsOfPlannedChange(t *testing.T) {
+	t.Parallel()
+	const changed = "Changed-Horse-2"
+	refuse := func(m *mounttest.Mount) {
+		m.ChangePassword(changed)
+		m.Check()
+	}
+
+	for name, story := range map[string]struct {
+		before   func(*mounttest.Mount)
+		pause    time.Duration
+		finished int // minutes until the integration is enabled, or 30
+		want     map[string]int
+	}{
+		"finished":    {pause: time.Hour, finished: 14},
+		"abandoned":   {pause: time.Hour, finished: 30, want: map[string]int{"AccountDisabled critical": 15}},
+		"short pause": {pause: 10 * time.Minute, finished: 30, want: map[string]int{"AccountDisabled critical": 20}},
+		"not paused":  {finished: 30, want: map[string]int{"AccountDisabled critical": 30}},
+		"repair":      {before: refuse, pause: time.Hour, finished: 25, want: map[string]int{"LoginRejected critical": 30}},
+		"repair given up": {
+			before:   refuse,
+			pause:    20 * time.Minute,
+			finished: 30,
+			want:     map[string]int{"LoginRejected critical": 25, "AccountDisabled critical": 10},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r recording
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				m.Advance(time.Hour)
+				if story.before != nil {
+					story.before(m)
+				}
+				r.run(m, 5, time.Minute)
+
+				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+					"disabled":     true,
+					"paused_until": mounttest.FormatTime(time.Now().Add(story.pause)),
+					"pause_reason": "a change",
+				})
+				r.run(m, story.finished, time.Minute)
+
+				m.ChangePassword(changed)
+				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": changed, "disabled": false, "paused_until": nil})
+				r.run(m, 30-story.finished, time.Minute)
+			})
+			r.wantFiring(t, time.Minute, story.want)
+		})
+	}
+}
+
+// The last 20 days of a directory's password are recorded twice a day. The warning begins 14 days ahead, and waits for one scrape.
+func TestDirectoryExpiryIsOneAlert(t *testing.T) {
+	t.Parallel()
+	const step = 12 * time.Hour
+	for name, story := range map[string]struct {
+		policy map[string]any
+		want   map[string]int
+	}{
+		"no schedule": {
+			policy: map[string]any{"check_period": "1d"},
+			want:   map[string]int{"DirectoryPasswordExpiring warning": 21, "DirectoryPasswordExpiring critical": 6},
+		},
+		"rotation two days ahead": {policy: map[string]any{"rotate_before_expiry": "2d"}},
+		"rotation on the last day": {
+			policy: map[string]any{"rotate_before_expiry": "12h"},
+			want:   map[string]int{"DirectoryPasswordExpiring critical": 1},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r recording
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				set := time.Now().Add(-70*account.Day - step/2)
+				m.Ok(logical.UpdateOperation, "policies/own", story.policy)
+				m.Ok(logical.UpdateOperation, "directories/pod", m.FusionFields(map[string]any{
+					"policy":            "own",
+					"password_set_time": mounttest.FormatTime(set),
+				}))
+				m.Write(map[string]any{"directory": "pod"})
+				r.run(m, 40, step)
+			})
+			r.wantFiring(t, step, story.want)
+		})
+	}
+}
