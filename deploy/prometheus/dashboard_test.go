@@ -25,6 +25,17 @@ type panel struct {
 		Expr       string
 		Datasource source
 	}
+	FieldConfig struct {
+		Defaults struct {
+			Thresholds struct{ Steps []struct{ Color string } }
+			Mappings   []struct {
+				Options struct {
+					Match  string
+					Result struct{ Color string }
+				}
+			}
+		}
+	}
 	Panels []panel
 }
 

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 func TestRulesAreWellFormed(t *testing.T) {
@@ -138,4 +140,41 @@ func TestDashboardQueriesParse(t *testing.T) {
 	if want := fmt.Sprintf("%d rules found", len(rules.Rules)); !strings.Contains(out, want) {
 		t.Errorf("promtool said %q, want %q in it", out, want)
 	}
+}
+
+// Two integrations have no problem, and their agent stops after ten minutes. A green panel would then claim what nobody knows.
+func TestDashboardShowsNoNumberWithoutAgent(t *testing.T) {
+	t.Parallel()
+	healthy := mountWith("m", account.ReasonLoggedIn, account.SeverityOK, account.SignerOK)
+	r := recording{scrapes: []map[string]string{scrape(t, mounts{healthy}), nil}}
+
+	var tests strings.Builder
+	for _, p := range readDashboard(t).Panels {
+		if p.Type != "stat" {
+			continue
+		}
+
+		query := variable.ReplaceAllString(p.Targets[0].Expr, ".*")
+		fmt.Fprintf(&tests, "{expr: %q, eval_time: 10m},", query)
+		if p.colourWithoutData() == "green" {
+			t.Errorf("the panel %q is green without data", p.Title)
+		}
+		if p.baseColour() == "green" {
+			fmt.Fprintf(&tests, "{expr: %q, eval_time: 0m, exp_samples: [{value: 0}]},", query)
+		}
+	}
+	testRules(t, fmt.Sprintf("\ntests: [{interval: 10m, input_series: [%s], promql_expr_test: [%s]}]", r.input(), &tests))
+}
+
+// baseColour returns the colour below the panel's first threshold.
+func (p panel) baseColour() string { return p.FieldConfig.Defaults.Thresholds.Steps[0].Color }
+
+// colourWithoutData returns the colour of the panel's mapping for null, or else its base colour, as Grafana does.
+func (p panel) colourWithoutData() string {
+	for _, mapping := range p.FieldConfig.Defaults.Mappings {
+		if mapping.Options.Match == "null" {
+			return mapping.Options.Result.Color
+		}
+	}
+	return p.baseColour()
 }
