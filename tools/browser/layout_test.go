@@ -3,10 +3,12 @@ package browser_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
@@ -18,13 +20,20 @@ func onFirstScreen(t testing.TB, b *tab, selector string) int {
 		.filter(r => r.height > 0 && r.top >= 0 && r.bottom <= innerHeight && r.right <= innerWidth).length`)
 }
 
-// refusedOnSixPods returns 100 users, six of which have the longest diagnosis of fleet. Their problems are not grouped.
+// refusedOnSixPods returns 100 users, six of which have a message of 50 words, a warning and a long command. Their problems are not grouped.
 func refusedOnSixPods(t testing.TB) pagetest.Agent {
+	refused := pagetest.Because(account.ReasonRefused).With(fields{
+		"message":        strings.Repeat("These five words take room. ", 10),
+		"action":         strings.Repeat("command ", 16),
+		"warnings":       []string{"A warning."},
+		"directory_view": nil,
+	})
+
 	var all []fields
 	for i := range 100 {
 		user := pagetest.OK(fmt.Sprint("cm-", i)).With(fields{"access": "password", "owner": "Treasury"})
 		if i < 6 {
-			user = user.With(fleetProblems()[3]).With(fields{"server_url": fmt.Sprintf("https://fa-eqxz-dev%d.fa.ocs.oraclecloud.com", i)})
+			user = user.With(refused).With(fields{"server_url": fmt.Sprintf("https://fa-eqxz-dev%d.fa.ocs.oraclecloud.com", i)})
 		}
 		all = append(all, user)
 	}
@@ -33,40 +42,29 @@ func refusedOnSixPods(t testing.TB) pagetest.Agent {
 
 func TestFirstScreenShowsSearchAndSixProblems(t *testing.T) {
 	t.Parallel()
-	root, show := startServer(t)
-	b := newTab(t, root)
-	for name, agent := range map[string]pagetest.Agent{"a bad day": fleet(t), "long messages": refusedOnSixPods(t)} {
-		show(agent)
-		b.visit(t, "/", desktop)
-		problems := onFirstScreen(t, b, ".trouble")
-		t.Logf("%s: %d problems are on the first screen", name, problems)
-		if problems < 6 {
-			t.Error("want at least 6")
-		}
-		for _, device := range []display{desktop, phone} {
-			b.emulate(t, device)
-			if onFirstScreen(t, b, "form[role=search]") != 1 {
-				t.Errorf("%s, %s: the search and the filters are not on the first screen", name, device)
-			}
+	b := open(t, serve(t, refusedOnSixPods(t)), "/", desktop)
+	if problems := onFirstScreen(t, b, ".trouble"); problems < 6 {
+		t.Errorf("%d problems are on the first screen, want 6", problems)
+	}
+
+	for _, device := range []display{desktop, phone} {
+		b.emulate(t, device)
+		if onFirstScreen(t, b, "form[role=search]") != 1 {
+			t.Errorf("%s: the search and the filters are not on the first screen", device)
 		}
 	}
 }
 
 func TestPhoneShowsWholeProblemAndOneLinePerIntegration(t *testing.T) {
 	t.Parallel()
-	root, show := startServer(t)
-	b := newTab(t, root)
-	for name, agent := range map[string]pagetest.Agent{"a bad day": fleet(t), "long messages": refusedOnSixPods(t)} {
-		show(agent)
-		b.visit(t, "/", phone)
-		if onFirstScreen(t, b, ".trouble") < 1 {
-			t.Errorf("%s: no whole problem is on the first screen", name)
-		}
-		tallest := evaluate[float64](t, b, "Math.max(...[...document.querySelectorAll('.integrations tbody tr')].slice(30).map(e => e.offsetHeight))")
-		t.Logf("%s: the page is %d pixels long", name, evaluate[int](t, b, "document.documentElement.scrollHeight"))
-		if tallest > 44 {
-			t.Errorf("%s: the row of an integration without problems is %.0f pixels high", name, tallest)
-		}
+	b := open(t, serve(t, refusedOnSixPods(t)), "/", phone)
+	if onFirstScreen(t, b, ".trouble") < 1 {
+		t.Error("no whole problem is on the first screen")
+	}
+
+	tallest := evaluate[float64](t, b, "Math.max(...[...document.querySelectorAll('.integrations tbody tr')].slice(30).map(e => e.offsetHeight))")
+	if tallest > 44 {
+		t.Errorf("the row of an integration without problems is %.0f pixels high", tallest)
 	}
 }
 

@@ -6,9 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
@@ -41,11 +39,11 @@ func kinds() []kind {
 		{"mixed", pagetest.Mixed, "/", nil},
 		{"mixed-last-page", pagetest.Mixed, "/?size=25&sort=-state&page=2", []display{desktop}},
 		{"nothing-found", pagetest.Mixed, "/?q=nobody&severity=critical", nil},
-		{"fleet", fleet, "/", nil},
-		{"fleet-found", fleet, "/?q=treasury+prod+emea", []display{phone.withDark(true)}},
-		{"fleet-one", fleet, one + "gl-us-prod", []display{desktop.withDark(true)}},
-		{"fleet-locked", fleetWithLastEvent(account.ReasonLocked, 47*time.Minute), one + "gl-uk-prod", []display{desktop}},
-		{"fleet-expired", fleetWithLastEvent(account.ReasonExpired, 5*time.Hour), one + "ar-uk-prod", nil},
+		{"fleet", fleet(""), "/", nil},
+		{"fleet-found", fleet(""), "/?q=treasury+prod+emea", []display{phone.withDark(true)}},
+		{"fleet-one", fleet(promotedOne), one + promotedOne, []display{desktop.withDark(true)}},
+		{"fleet-locked", fleet(lockedOne), one + lockedOne, []display{desktop}},
+		{"fleet-expired", fleet(expiredOne), one + expiredOne, nil},
 		{"many", many, "/", nil},
 		{"many-page", many, "/?size=25&sort=-expiry&page=150", nil},
 		{"many-steps", many, "/?step=open&page=40", nil},
