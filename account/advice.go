@@ -11,21 +11,22 @@ import (
 
 // Advice tells a person what is wrong with an integration, a directory or a signer, and how to repair it.
 type Advice struct {
-	Message  string   // at most maxSentences sentences, without vault commands
-	Action   string   // the cheapest repair as a shell command, or "" if no command helps
+	Message  string   // the effect on applications, the cause and the next step, without commands
+	Action   string   // the safest repair as a shell command, or "" if no command helps
 	Warnings []string // the sentences that did not fit into Message, and those that offer other commands
 }
 
-// maxSentences is the length of the longest message.
-const maxSentences = 3
+// maxWords limits what is added to the effect, the first cause and the step of a message.
+const maxWords = 50
 
-// A diagnosis holds the parts of an Advice. Each text is one sentence, or empty.
+// A diagnosis holds the parts of an Advice. Each text consists of whole sentences, or is empty.
 type diagnosis struct {
-	causes  []string // what is wrong, the most general first
-	step    string   // what a person has to do
-	restart string   // when to start the programs that step stops; it leaves room for only one cause in the message
-	action  string   // the command that carries out or completes step
-	notes   []string // other repairs and other problems, the most important first
+	effect string   // what applications notice
+	causes []string // what is wrong, the most general first
+	step   string   // what a person has to do
+	action string   // the command that carries out or completes step
+	guided string   // the change-password command, if it leads through step; step and action then become a warning
+	notes  []string // other repairs and other problems, the most important first
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -34,26 +35,14 @@ func because(cause string) diagnosis { return diagnosis{causes: []string{cause}}
 // do returns d with the given step and its command.
 func (d diagnosis) do(step, action string) diagnosis {
 	d.step = step
-	d.restart = ""
 	d.action = action
+	d.guided = ""
 	return d
 }
 
-// also returns d with a second cause, which takes precedence over the details of the first. If the message has room for only one
-// cause, that is the new one.
-func (d diagnosis) also(cause string) diagnosis {
-	if d.restart != "" {
-		return d.after(cause)
-	}
-	if first := min(1, len(d.causes)); !slices.Contains(d.causes, cause) {
-		d.causes = slices.Concat(d.causes[:first], []string{cause}, d.causes[first:])
-	}
-	return d
-}
-
-// note returns d with more notes at the end.
-func (d diagnosis) note(notes ...string) diagnosis {
-	d.notes = slices.Concat(d.notes, notes)
+// affecting returns d with the given effect on applications.
+func (d diagnosis) affecting(effect string) diagnosis {
+	d.effect = effect
 	return d
 }
 
@@ -63,27 +52,64 @@ func (d diagnosis) after(cause string) diagnosis {
 	return d
 }
 
+// caution returns d with a risk that a person has to know before the step. It comes first if the step leaves room for only one cause.
+func (d diagnosis) caution(risk string) diagnosis {
+	if d.guided == "" {
+		return d.after(risk)
+	}
+	d.causes = slices.Insert(slices.Clone(d.causes), min(1, len(d.causes)), risk)
+	return d
+}
+
+// note returns d with more notes at the end.
+func (d diagnosis) note(notes ...string) diagnosis {
+	d.notes = slices.Concat(d.notes, notes)
+	return d
+}
+
 // withRole returns d with a step that names the administrator, if an operator may not run the action.
 func (d diagnosis) withRole(mount shell.Mount) diagnosis {
 	if mount.NeedsAdministrator(d.action) && d.step != "" && !strings.Contains(d.step, "administrator") {
-		d.step = strings.TrimSuffix(d.step, ".") + "; the command needs a Vault administrator."
+		d.step += " The command needs a Vault administrator."
 	}
 	return d
 }
 
-// advice returns d as an Advice. The step is always part of the message, and notes that offer a command never are.
+// guidedStep is the step of every repair that change-password leads through.
+const guidedStep = "Run change-password before you change anything in Fusion."
+
+// advice returns d as an Advice. The message has the effect, the first cause and the step, and as many further causes and notes as fit
+// into maxWords. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
-	causes, step := sentences(d.causes), sentences([]string{d.step, d.restart})
-	fit := min(len(causes), maxSentences-len(step))
-	message, warnings := slices.Concat(causes[:fit], step), causes[fit:]
+	var warnings []string
+	if d.guided != "" {
+		if d.action != "" {
+			warnings = append(warnings, "Without the agent: "+d.step+" "+orRun("To store the password", d.action))
+		}
+		d = d.do(guidedStep, d.guided)
+	}
+
+	var causes, notes []string
+	message := func(more ...string) string {
+		return strings.Join(sentences(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more)), " ")
+	}
+	fits := func(text string) bool { return len(strings.Fields(message(text))) <= maxWords }
+
+	for i, cause := range sentences(d.causes) {
+		if i == 0 || fits(cause) {
+			causes = append(causes, cause)
+		} else {
+			warnings = append(warnings, cause)
+		}
+	}
 	for _, note := range sentences(d.notes) {
-		if len(message) < maxSentences && !strings.Contains(note, runs) {
-			message = append(message, note)
+		if fits(note) && !strings.Contains(note, runs) {
+			notes = append(notes, note)
 		} else {
 			warnings = append(warnings, note)
 		}
 	}
-	return Advice{Message: strings.Join(message, " "), Action: d.action, Warnings: warnings}
+	return Advice{Message: message(), Action: d.action, Warnings: warnings}
 }
 
 // sentences returns the texts that are not empty.

@@ -5,34 +5,40 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 var (
-	sentenceEnd = regexp.MustCompile(`\.( [A-Z]|$)`)
 	inBackticks = regexp.MustCompile("`([^`]*)`")
 	wholeLine   = regexp.MustCompile(`^(\(printf .* \| )?vault (read|write|write -f|patch) erp/\S+( \w+=\S+)*\)?$`)
+	effect      = regexp.MustCompile(`^(Applications |It is not known whether applications |The last check had no result)`)
 )
 
-// maxWords is the length of the longest sentence of a message, with the names and answers that the tests use.
-const maxWords = 32
+const changePassword = "oracle-financials-agent change-password gl --mount erp"
+
+// maxWords is the length of the longest message, with the names and answers that the tests use. Most have fewer than 45 words.
+const maxWords = 65
 
 // checkAdvice checks the form of a verdict's advice, for a snapshot with the mount erp.
 func checkAdvice(t *testing.T, v account.Verdict) {
 	t.Helper()
-	message := strings.Replace(v.Message, "`oracle-financials-agent change-password gl --mount erp`", "change-password", 1)
-	sentences := sentenceEnd.Split(message, -1)
-	if !strings.HasSuffix(v.Message, ".") || len(sentences)-1 > 3 || strings.ContainsAny(message, "`%") {
-		t.Errorf("%s: the message is not up to three sentences without a vault command: %q", v.Reason, v.Message)
+	if !strings.HasSuffix(v.Message, ".") || strings.ContainsAny(v.Message, "`%") || strings.Contains(v.Message, "0001-") {
+		t.Errorf("%s: the message is not whole sentences without a command: %q", v.Reason, v.Message)
 	}
-	for _, sentence := range sentences {
-		if n := len(strings.Fields(sentence)); n > maxWords {
-			t.Errorf("%s: a sentence has %d words: %q", v.Reason, n, v.Message)
+	if n := len(strings.Fields(v.Message)); n > maxWords {
+		t.Errorf("%s: the message has %d words: %q", v.Reason, n, v.Message)
+	}
+
+	switch {
+	case v.Action == changePassword:
+		if v.Reason != account.ReasonDisabled && !strings.Contains(v.Warnings[0], "password=-") {
+			t.Errorf("%s: people without the agent get no command: %q", v.Reason, v.Warnings)
 		}
-	}
-	if v.Action != "" && (!wholeLine.MatchString(v.Action) || strings.Contains(v.Action, "FILE")) {
+	case v.Action != "" && (!wholeLine.MatchString(v.Action) || strings.Contains(v.Action, "FILE")):
 		t.Errorf("%s: the action cannot be pasted: %q", v.Reason, v.Action)
 	}
 	for _, command := range inBackticks.FindAllStringSubmatch(strings.Join(v.Warnings, " "), -1) {
@@ -74,8 +80,49 @@ func TestEveryProblemHasShortMessageAndAction(t *testing.T) {
 		}
 		v := account.Judge(s.At("erp/"), accounttest.Start.Add(tt.age))
 		checkAdvice(t, v)
+		if v.Severity != account.SeverityOK && !s.Integration.Rotation.Standby && !effect.MatchString(v.Message) {
+			t.Errorf("%s: the message does not begin with the effect on applications: %q", name, v.Message)
+		}
 		if v.Action == "" && v.Severity != account.SeverityOK && !slices.Contains(withoutAction, v.Reason) {
 			t.Errorf("%s: %s has no action: %q", name, v.Reason, v.Message)
+		}
+	}
+}
+
+func TestChangePasswordStaysTheActionUntilItHasFinished(t *testing.T) {
+	t.Parallel()
+	for _, pauseLeft := range []time.Duration{time.Hour, -time.Hour} {
+		s := snapshotWith(changes{accounttest.WithPause(accounttest.Shortly + pauseLeft)})
+		s.Integration.Disabled = true
+		s.Integration.PauseReason = "somebody is running change-password"
+		if v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly)); v.Action != changePassword {
+			t.Errorf("with %s of the pause left: %s", pauseLeft, adviceText(t, v))
+		}
+	}
+}
+
+func TestVaultCommandStaysWhereChangePasswordWouldDeclineOrHarm(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start.Add(accounttest.Shortly)
+	expired := accounttest.WithView(accounttest.ExpiredView)
+	reads := func(usage account.Usage) accounttest.Change { return func(s *account.Snapshot) { s.Usage = usage } }
+	for name, tt := range map[string]struct {
+		changes changes
+		guided  bool
+	}{
+		"an expiry":                     {changes{expired}, true},
+		"a refusal":                     {changes{withRefusals(1)}, true},
+		"a fusion directory's refusal":  {changes{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, true},
+		"passwords and tokens are read": {changes{expired, accounttest.WithToken(), reads(account.Usage{Password: now, Token: now})}, true},
+		"only tokens are read":          {changes{expired, accounttest.WithToken(), reads(account.Usage{Token: now})}, false},
+		"a domain shows no cause":       {changes{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, false},
+		"a pair":                        {changes{expired, accounttest.BesideStandby()}, false},
+		"a standby":                     {changes{expired, asStandby}, false},
+		"an unfinished rotation":        {changes{inPhase(account.PhaseUnresolved)}, false},
+	} {
+		v := account.Judge(snapshotWith(tt.changes), now)
+		if (v.Action == changePassword) != tt.guided || !strings.Contains(adviceText(t, v), "password=-") {
+			t.Errorf("%s: %s", name, adviceText(t, v))
 		}
 	}
 }

@@ -201,6 +201,7 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 				do(sentence(resetCount+", then enter that password"), d.target().adopt(countReset))
 		}
 	}
+	found.effect = cmp.Or(found.effect, directoryEffect(status.State))
 	status.Advice = found.withRole(d.Mount).advice()
 	return status
 }

@@ -57,13 +57,14 @@
 // # Where to make a change
 //
 //	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
-//	a reason                          a constant and a row in reason.go, a rule in verdict.go, and a heading in
-//	                                  scripts/reference/runbook.go; then run make docs. Add a new cause of a state to its
-//	                                  section of the runbook, deploy/prometheus and agent/page too
+//	a reason                          a constant and a row in reason.go, a rule in verdict.go, a case in message_reason.go,
+//	                                  and a heading in scripts/reference/runbook.go; then run make docs. Add a new cause of a
+//	                                  state to its section of the runbook, deploy/prometheus and agent/page too
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, which tries it with every other one
 //	a password's date                 DateRequest.Date in password_date.go; backend/password_date.go has the warnings
-//	a message or an action            the message*.go file that the reason's row names; advice.go joins the parts and builds commands
+//	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
+//	                                  Read the mails in backend/tests/inbox/testdata afterwards
 //	when a login is allowed           guard.go; rotation/attempt.go adds the rules for each kind of attempt
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.lockEnded in unlock_lag.go
@@ -77,7 +78,7 @@
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
-//	token access                      token.go (records), token_guard.go (when to check), reason_token.go
+//	token access                      token.go (records), token_guard.go (when to check), message_token.go
 //	the end of password logins        passwords_ended.go
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -122,14 +121,9 @@ func (p Policy) Age(set time.Time) PasswordAge {
 	return PasswordAge{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
 }
 
-// directoryExpiring returns a diagnosis if the named directory's own password expires soon, and an empty one otherwise.
-func (a PasswordAge) directoryExpiring(mount shell.Mount, directory string, now time.Time) diagnosis {
-	if a.WarnFrom.IsZero() || now.Before(a.WarnFrom) {
-		return diagnosis{}
-	}
-	return because(fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it.",
-		directory, clock.Stamp(a.Expiry))).
-		do("Rotate it, or give the directory a policy that rotates it.", mount.Write("directories/"+directory+"/rotate"))
+// warns reports whether the time to warn about the password has begun.
+func (a PasswordAge) warns(now time.Time) bool {
+	return !a.WarnFrom.IsZero() && !now.Before(a.WarnFrom)
 }
 
 // ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
@@ -144,8 +138,8 @@ func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
 // configurationTrouble returns a diagnosis with a cause for each problem of the configuration that applications do not notice yet.
 func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 	var d diagnosis
-	if !s.Integration.NoPassword {
-		d = s.DirectoryPassword.directoryExpiring(s.Mount, s.Integration.Directory, now)
+	if !s.Integration.NoPassword && s.DirectoryPassword.warns(now) {
+		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
 	}
 	for _, violation := range s.Violations {
 		if strings.Contains(violation, runs) {

@@ -17,26 +17,25 @@ type messageInput struct {
 	record  Record
 	verdict Verdict
 	now     time.Time
+	current string // the pair's current user, if the diagnosis is about its standby and that is known
 }
 
 // inputFor returns the facts for a verdict about the password or the token.
 func inputFor(s Snapshot, v Verdict, now time.Time) messageInput {
 	s = s.asOf(now)
+	t := messageInput{Snapshot: s, record: s.Current(), verdict: v, now: now}
 	if v.byToken {
-		return messageInput{s, s.TokenRecord(), v, now}
+		t.record = s.TokenRecord()
 	}
-	return messageInput{s, s.Current(), v, now}
+	return t
 }
-
-// ofReason returns the diagnosis that follows from the verdict's reason alone.
-func (t messageInput) ofReason() diagnosis { return t.verdict.Reason.row().diagnose(t) }
 
 // repair is like ofReason, but its action is one that the guard allows and Oracle may accept.
 func (t messageInput) repair() diagnosis { return t.withoutFutileLogin(t.unblocked(t.ofReason())) }
 
 // diagnose returns the diagnosis of an integration: that of its reason, and what else a person has to know.
 func (t messageInput) diagnose() diagnosis {
-	d := t.withDoubts(t.repair())
+	d := t.withDoubts(t.repair().affecting(t.effect()))
 	return t.withDirectory(d.note(t.tokenNote(), t.deadlineNote())).note(t.podReleaseNote(), t.overtakenNote()).withRole(t.Mount)
 }
 
@@ -52,19 +51,14 @@ func (t messageInput) overtakenNote() string {
 	return inputFor(t.Snapshot, other, t.now).ofReason().causes[0]
 }
 
-// withDoubts returns d with the reasons why it may be outdated. They do not displace the only cause for which the message has room.
+// withDoubts returns d with the reasons why it may be outdated. A check without a result takes the place of the effect, which it puts
+// in doubt.
 func (t messageInput) withDoubts(d diagnosis) diagnosis {
-	storage, failed := "", failedCheckText(t.Snapshot, t.record, t.verdict)
-	if t.StorageFailing {
-		storage = storageCause
+	if t.StorageFailing && t.verdict.Reason != ReasonStorageFailing {
+		d.notes = slices.Concat([]string{storageCause}, d.notes)
 	}
-	if d.restart != "" {
-		d.causes = slices.Concat(d.causes, []string{storage, failed})
-		return d
-	}
-	d = d.also(storage)
-	if failed != "" {
-		d = d.after(failed)
+	if failed := failedCheckText(t.Snapshot, t.record, t.verdict); failed != "" {
+		d.effect = failed
 		d.action = cmp.Or(d.action, t.checkCommand())
 	}
 	return d
@@ -72,8 +66,8 @@ func (t messageInput) withDoubts(d diagnosis) diagnosis {
 
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
-	lastAttemptCause = "One more failed login locks the account, so the engine sends none."
-	inARowCause      = "Four logins in a row failed or got no answer, and a fifth may lock the account."
+	lastAttemptCause = "One more failed login locks the account."
+	inARowCause      = "Four logins have failed or got no answer, and a fifth may lock the account."
 	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
 )
 
@@ -82,17 +76,13 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	switch {
 	case t.Integration.NoPassword || t.verdict.State == StatePaused || t.verdict.Reason == ReasonDisabled:
 	case t.Integration.Directory != "" && t.Ledger.stopped(t.now):
-		return t.lastAttempt(d).also(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
+		return t.lastAttempt(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
 	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow:
 		return t.inARow(d)
 	case !t.Ledger.releaseMayLock() || t.Ledger.anyPending():
-	case d.restart != "" && t.record.Login == LoginRefused: // the message has room for only one cause
-		return d.after(fmt.Sprintf("Oracle refused the login of %s on %s, and after the failed logins of applications "+
-			"a wrong password would lock the account, so test it in Fusion first.", t.Integration.Username, refusedOn(t.Snapshot, t.record)))
 	default:
-		return d.also("Applications may have used up all attempts but one, and a wrong password would lock the account, " +
-			"so test it in Fusion first.")
+		return d.caution("After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first.")
 	}
 	return d
 }
@@ -112,11 +102,11 @@ func (t messageInput) lastAttempt(d diagnosis) diagnosis {
 func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
-		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).also(inARowCause)
+		return t.byHand(d, renewAndReset, t.target().adopt(countReset)).caution(inARowCause)
 	case t.record.Login == LoginRefused && !t.managed() && !t.verdict.byToken:
-		return t.byHand(d, resetCount+", and enter the valid password", t.target().adopt(countReset)).also(inARowCause)
+		return t.byHand(d, resetCount+", and enter the valid password", t.target().adopt(countReset)).caution(inARowCause)
 	}
-	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).also(inARowCause)
+	d = t.whileStopped(d, resetCount+", and confirm that to the engine", t.target().releaseFromZero()).caution(inARowCause)
 	d.notes = slices.Concat([]string{orRun("If another password is valid", t.target().reconcile("action=adopt", "password=@FILE", countReset))}, d.notes)
 	return t.afterRelease(d)
 }
@@ -176,51 +166,43 @@ func (t messageInput) neverChecked() diagnosis {
 	return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
 }
 
+// rejects returns the clause that says that Oracle refuses the password. If the engine has not seen that itself, the clause says so.
+func (s Snapshot) rejects() string {
+	if s.Refusal().onlyReported() {
+		return "An application reported that Oracle rejects the login of " + s.Integration.Username
+	}
+	return "Oracle rejects the login of " + s.Integration.Username
+}
+
 // refused returns the diagnosis for a 401 that nothing explains.
 func (t messageInput) refused() diagnosis {
-	user, when := t.Integration.Username, refusedOn(t.Snapshot, t.record)
 	if r := t.Integration.Rotation; r.Phase == PhaseSent && !r.Pair && t.now.Before(r.Deadline) {
 		// The directory may already describe the new password, so it does not explain the refusal.
-		return because(fmt.Sprintf("Oracle refused the login of %s on %s.", user, when)).
-			do("A rotation is replacing that password, so wait for its result.", "")
+		return because(t.rejects()+".").do("A rotation is replacing that password, so wait for its result.", "")
 	}
-	why := " and gave no reason: the password may be wrong or expired, the account locked or disabled, or a second factor (MFA) required."
+
 	if t.pointsToSignOnPolicy() {
-		why = ", but the directory counted no failed login, which points to location-based access, an outage, " +
-			"or a sign-on policy with a second factor (MFA)."
+		d := because(t.rejects() + ", but the directory counted no failed login, which points to an outage, location-based access " +
+			"or a second factor (MFA).")
+		return t.unexplained(d).note(t.otherPasswordsNote(false))
 	}
-	d := because("Oracle refused the login of " + user + " on " + when + why)
-	return t.unexplained(d).note(t.otherPasswordsNote(false))
+
+	d := because(t.rejects() + ".")
+	d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
+	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
 }
+
+// lookAlikeNote names the causes of a 401 that have nothing to do with the password or the account.
+const lookAlikeNote = "A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same."
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {
-	d := because(fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s.",
-		refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry)))
+	d := because(t.rejects() + ", and by its age the password expired on " + clock.Stamp(t.Expiry()) + ".")
 	return t.renewedNow(d).note(t.otherPasswordsNote(true))
 }
 
 // storageCause describes a mount whose results cannot be stored.
-const storageCause = "Vault's storage refuses the engine's writes, so it can neither check nor rotate, " +
-	"and nothing newer than the last check is known."
-
-func storageFailing(messageInput) diagnosis {
-	return because(storageCause).do("Look for the cause in Vault's log.", "").
-		note("If the storage has been read-only since a reload of the plugin, restart Vault, or let the active node step down.")
-}
-
-// refusedOn formats the time when Oracle last refused the password. Later checks that got no usable answer do not change that time.
-// If the engine has not seen the refusal, the text says so.
-func refusedOn(s Snapshot, r Record) string {
-	refusal := s.Refusal()
-	switch {
-	case !refusal.Charged:
-		return clock.Stamp(r.LastCheck)
-	case refusal.onlyReported():
-		return clock.Stamp(refusal.last) + " (as an application reported)"
-	}
-	return clock.Stamp(refusal.last)
-}
+const storageCause = "Vault's storage refuses the engine's writes, so it can neither check nor rotate."
 
 // unlocked returns the diagnosis for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
 func (t messageInput) unlocked() diagnosis {
@@ -228,44 +210,53 @@ func (t messageInput) unlocked() diagnosis {
 	if ended := t.howPasswordEnded(); ended != "" {
 		return t.replaced(d.after(sentence(ended))).note(t.otherPasswordsNote(false))
 	}
+
 	until, lags := t.Ledger.LagsUntil(t.Policy, t.now)
-	step, action := "the engine logs in with the next check, or at once if you release the hold", t.target().release()
 	if lags {
-		action = t.checkCommand()
-		d = d.also("After an unlock, Oracle's API can refuse the right password for " + formatDuration(t.Policy.UnlockDelay) + ".")
-		step = "wait until the engine has logged in, which it tries at " + clock.Stamp(until)
-		if until.Before(t.Integration.PausedUntil) {
-			step = "wait until the engine has logged in; checks are paused, so run one at " + clock.Stamp(until)
-		}
-		if !t.Integration.Rotation.Standby {
-			step = t.stopPrograms() + ", and " + step
-		}
+		d = d.do(t.waitStep(until), t.checkCommand())
+	} else {
+		d = d.do("The engine logs in with the next check, or at once if you release the hold.", t.target().release())
 	}
-	d = t.afterRelease(d.do(sentence(step), action))
+
+	d = t.afterRelease(d)
 	if lags && !t.Ledger.refusedFrom(t.Ledger.Lifted) {
 		d = d.note(t.earlyReleaseNote())
 	}
 	return t.orRotated(d.note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
 }
 
+// waitStep returns the step for the time until which Oracle may refuse logins after an unlock.
+func (t messageInput) waitStep(until time.Time) string {
+	wait := "wait until the engine has logged in"
+	if !t.Integration.Rotation.Standby {
+		wait = t.stopPrograms() + " until the engine has logged in"
+	}
+
+	when := "It tries at " + clock.Stamp(until)
+	if until.Before(t.Integration.PausedUntil) {
+		when = "Checks are paused, so run one at " + clock.Stamp(until)
+	}
+	return sentence(wait) + " " + when + t.unlockLag() + "."
+}
+
 // unlockText returns a sentence that says why the engine waits for unlock_delay.
 func (t messageInput) unlockText() string {
-	user, lifted := t.Integration.Username, clock.Stamp(t.Ledger.Lifted)
+	user := t.Integration.Username
 	status, _, _ := t.UserStatus()
 	byTime := t.Ledger.lockEnded(t.Policy, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
 	switch {
 	case t.Ledger.refusedFrom(t.Ledger.Lifted) && t.record.Login == LoginRefused:
-		return fmt.Sprintf("Oracle refused the login of %s on %s.", user, refusedOn(t.Snapshot, t.record))
+		return t.rejects() + "."
 	case byTime && status.Rules == (oracle.Rules{}):
-		return fmt.Sprintf("The directory still shows the lock of %s, and its rules cannot be read, so the lock may or may not have ended.", user)
+		return fmt.Sprintf("The lock of %s may have ended; the directory still shows it, and its rules cannot be read.", user)
 	case byTime:
-		return fmt.Sprintf("By the domain's rules the lock of %s ended on %s, although some domains show it until the next login.", user, lifted)
+		return fmt.Sprintf("By the domain's rules, the lock of %s has ended.", user)
 	case status.Locked == oracle.No:
-		return t.reported(user + " is neither locked nor inactive").causes[0]
+		return shown(user + " is neither locked nor inactive")
 	case status.Active == oracle.Yes:
-		return t.reported(user + " is active, but it cannot show a lock").causes[0]
+		return shown(user + " is active, but it cannot show a lock")
 	}
-	return fmt.Sprintf("The hold on %s was released on %s.", user, lifted)
+	return fmt.Sprintf("The hold on %s was released.", user)
 }
 
 func (s Snapshot) earlyReleaseNote() string {

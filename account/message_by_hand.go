@@ -4,33 +4,24 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // This file words the repairs in which a person sets a password or unlocks a user. That takes minutes, in which running programs would
-// lock the account, so each repair begins with stopping them. Its action sends no login that Oracle is expected to refuse.
+// lock the account, so each repair is left to change-password or begins with stopping them. Its action sends no login that Oracle is
+// expected to refuse.
 
 const (
 	setAndStore = "set a new password in Fusion, and store it"
 	resetCount  = "unlock the account or sign in once with the right password"
 )
 
-// ChangeByHand returns the advice for replacing a password that still works. The agent gives it before the status mentions an expiry.
-func ChangeByHand(mount, name, username string, pair bool) Advice {
-	s := Snapshot{Mount: shell.Mount(mount)}
-	s.Integration = Integration{Name: name, Username: username, Rotation: RotationStatus{Pair: pair, Phase: PhaseIdle}}
-	return messageInput{Snapshot: s}.changedInTime(diagnosis{}).advice()
-}
-
 // whileStopped returns d with steps between stopping and starting the programs. No program uses a standby account.
 func (t messageInput) whileStopped(d diagnosis, steps, action string) diagnosis {
 	if t.Integration.Rotation.Standby {
 		return d.do(sentence(steps), action)
 	}
-	d = d.do(sentence(t.stopPrograms()+", "+steps), action)
-	d.restart = "Start the programs only " + t.afterLogin() + "."
-	return d
+	return d.do(sentence(t.stopPrograms()+", "+steps)+" Start them when the engine has logged in"+t.unlockLag()+".", action)
 }
 
 // byHand is like whileStopped, for steps that end in storing a password.
@@ -38,47 +29,69 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 	if t.Integration.Rotation.Standby {
 		return d.do(sentence(steps), action)
 	}
-	d = d.do(sentence(t.orCommand()+t.stopPrograms()+", "+steps), action)
-	d.restart = "Update programs that keep a copy, and start any program only " + t.afterLogin() + "."
-	if t.Policy.UnlockDelay > 0 && !strings.Contains(action, withoutLogin) {
-		d.restart = "After an unlock, first wait " + formatDuration(t.Policy.UnlockDelay) + ", because Oracle can refuse the right password that long; " +
-			"update programs that keep a copy, and start none before the engine has logged in."
+
+	restart := "Update programs that keep a copy, and start none before the engine has logged in"
+	switch {
+	case strings.Contains(action, withoutLogin):
+		restart += t.unlockLag()
+	case t.domainShowsNoCause():
+		restart = "Start them when the engine has logged in"
+	case t.Policy.UnlockDelay > 0:
+		restart = "After an unlock, first wait " + formatDuration(t.Policy.UnlockDelay) + ". " + restart
 	}
-	return d
+	return t.orGuided(d.do(sentence(t.stopPrograms()+", "+steps)+" "+restart+".", action))
 }
 
 // changedInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
 func (t messageInput) changedInTime(d diagnosis) diagnosis {
-	steps := t.orCommand() + t.stopPrograms() + ", set a new password in Fusion, store it, also in programs that keep a copy, and start them again"
 	if t.Integration.Rotation.Standby {
-		steps = setAndStore
+		return d.do(sentence(setAndStore), t.target().store())
 	}
-	return d.do(sentence(steps), t.target().store())
+	steps := t.stopPrograms() + ", set a new password in Fusion, store it, also in programs that keep a copy, and start them again"
+	return t.orGuided(d.do(sentence(steps), t.target().store()))
 }
 
-// afterLogin returns a clause that says when programs can run again.
-func (t messageInput) afterLogin() string {
-	const loggedIn = "when the engine has logged in"
+// orGuided returns d with change-password in place of its step, unless that command would decline, or would stop applications that
+// may work.
+func (t messageInput) orGuided(d diagnosis) diagnosis {
+	onlyTokensUsed := t.TokensInUse(t.now) && !inUse(t.Usage.Password, t.now)
+	if t.changeApplies() && !onlyTokensUsed && !t.domainShowsNoCause() {
+		d.guided = t.Mount.ChangePassword(t.Integration.Name)
+	}
+	return d
+}
+
+// changeApplies reports whether change-password accepts the integration.
+func (s Snapshot) changeApplies() bool {
+	r := s.Integration.Rotation
+	return !s.Integration.NoPassword && !r.Pair && !r.Standby && !r.Open()
+}
+
+// unlockLag returns the end of a sentence that says how long Oracle may refuse the right password, or "" if the policy expects no delay.
+func (t messageInput) unlockLag() string {
 	if t.Policy.UnlockDelay == 0 {
-		return loggedIn
+		return ""
 	}
-	return loggedIn + ": Oracle can refuse the right password for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
+	return ": Oracle can refuse logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
 }
 
-// stopPrograms returns the clause with which a repair begins. If nothing explains a refusal, Oracle may be refusing only Vault.
+// refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
+func (t messageInput) refusalUnexplained() bool {
+	return t.record.Login == LoginRefused && !t.Ledger.showsProblem() && !t.passwordEnded() && !t.Barred()
+}
+
+// domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
+func (t messageInput) domainShowsNoCause() bool {
+	status, fresh := t.Ledger.Evidence()
+	return t.refusalUnexplained() && fresh && status.Locked == oracle.No
+}
+
+// stopPrograms returns the clause with which a repair begins.
 func (t messageInput) stopPrograms() string {
-	if t.record.Login == LoginRefused && !t.Ledger.showsProblem() && !t.passwordEnded() && !t.Barred() {
+	if t.refusalUnexplained() {
 		return "stop all programs whose logins fail"
 	}
 	return "stop all programs that use " + t.Integration.Username
-}
-
-// orCommand returns the words that offer the agent's command in place of the steps that follow, or "" if that command does not apply.
-func (s Snapshot) orCommand() string {
-	if r := s.Integration.Rotation; r.Pair || r.Open() {
-		return ""
-	}
-	return "run `" + s.Mount.ChangePassword(s.Integration.Name) + "`, or "
 }
 
 // unlockStep returns the step for an account that programs may have locked with a password that has ended.
@@ -138,7 +151,7 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	}
 	target := t.target()
 	if ended := t.howPasswordEnded(); ended != "" && d.action == target.release() {
-		d = t.replaced(d).also(sentence(ended))
+		d = t.replaced(d).after(sentence(ended))
 	}
 	switch d.action {
 	case target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset):
@@ -158,19 +171,30 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	return d
 }
 
+// changeBegun reports whether change-password has disabled the integration. Its pause names the command, and the reason of a pause stays
+// stored until the command has finished.
+func (s Snapshot) changeBegun() bool {
+	return s.changeApplies() && strings.Contains(s.Integration.PauseReason, "change-password")
+}
+
 // disabled returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications
-// would get a password that worked at its last login, and nobody is changing it with the agent, whose pause names that command.
+// would get a password that worked at its last login, and nobody has begun to change it.
 func (t messageInput) disabled() diagnosis {
-	const cause = "The integration is disabled in Vault, so applications get no credential"
-	enable := t.Mount.Patch(t.target().entry, "disabled=false")
-	if t.Integration.NoPassword {
-		return because(cause+".").do("When that is safe, enable it again.", enable)
-	}
+	const cause = "The integration is disabled in Vault"
 	const storeFirst = cause + "; store any changed password before you enable it."
-	if t.now.Before(t.Integration.PausedUntil) && strings.Contains(t.Integration.PauseReason, "change-password") {
-		step := "Let that person finish, or continue with `" + t.Mount.ChangePassword(t.Integration.Name) + "`."
-		return because(storeFirst).also(t.pauseText()).do(step, t.Mount.Read("history/"+t.Integration.Name))
+	enable := t.Mount.Patch(t.target().entry, "disabled=false")
+	change := t.Mount.ChangePassword(t.Integration.Name)
+
+	switch {
+	case t.Integration.NoPassword:
+		return because(cause+".").do("When that is safe, enable it again.", enable)
+	case t.changeBegun() && t.now.Before(t.Integration.PausedUntil):
+		return because(storeFirst+" "+t.pauseText()).do("If nobody is at work on it, run change-password to continue.", change)
+	case t.changeBegun():
+		return because("The integration is still disabled in Vault, because somebody began to change its password and did not finish.").
+			do("Run change-password to continue, which stores any changed password before it enables the integration.", change)
 	}
+
 	t.Integration.Disabled = false
 	password := inputFor(t.Snapshot, judgePassword(t.Snapshot, t.now), t.now)
 	if password.record.Login != LoginAccepted || t.PasswordState(t.now) != PasswordUsable {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -35,7 +36,10 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold Hold, n
 	}
 	switch state {
 	case DirectoryOK:
-		return d.Password.directoryExpiring(d.Mount, d.Name, now).after("The directory works.")
+		if d.Password.warns(now) {
+			return directoryExpiring(d.Mount, d.Name, d.Password.Expiry, now)
+		}
+		return because("The directory works.")
 	case DirectoryUnchecked:
 		return because("The directory has not been queried yet.").do("The next check of an integration with this directory does it.", "")
 	case DirectoryHeld, DirectoryRejected:
@@ -53,6 +57,30 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold Hold, n
 	}
 	return because("The directory did not answer"+detail+".").
 		do(fmt.Sprintf("Check url, ca_cert and the network between Vault and %s.", oracle.Host(d.URL)), "")
+}
+
+// directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
+func directoryEffect(state DirectoryState) string {
+	if state == DirectoryOK || state == DirectoryUnchecked {
+		return ""
+	}
+	return "Applications do not notice, but their passwords cannot be rotated."
+}
+
+// DirectoryExpiryAdvice returns the advice for the own password of the named directory. The agent gives it before the status does.
+func DirectoryExpiryAdvice(mount shell.Mount, name string, expiry, now time.Time) Advice {
+	return directoryExpiring(mount, name, expiry, now).withRole(mount).advice()
+}
+
+// directoryExpiring returns the diagnosis for a directory whose own password expires soon, or is past its date.
+func directoryExpiring(mount shell.Mount, name string, expiry, now time.Time) diagnosis {
+	verb := "expires"
+	if !now.Before(expiry) {
+		verb = "expired"
+	}
+	return because(fmt.Sprintf("Rotations need the own password of the directory %s, which by its age %s on %s.", name, verb, clock.Stamp(expiry))).
+		affecting("Applications are not affected yet.").
+		do("Rotate it, or give the directory a policy that rotates it.", mount.Write("directories/"+name+"/rotate"))
 }
 
 // directoryRotating returns the diagnosis for a directory whose own password is being rotated.

@@ -65,31 +65,31 @@ func LackText(findings []oracle.Finding) string {
 }
 
 func (t messageInput) moduleForbidden() diagnosis {
-	return because(fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, forbiddenModules(t.record.Modules))).
+	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, forbiddenModules(t.record.Modules))).
 		do(sentence(privilegeAdvice), t.checkCommand())
 }
 
 func (t messageInput) allModulesForbidden() diagnosis {
-	answers := "every selected module answers 403"
+	answers := "Every selected module answers 403"
 	if missing := modulesIn(t.record.Modules, oracle.Missing); missing != "" {
-		answers = "this pod has no REST resource for " + missing + ", and every other selected module answers 403"
+		answers = "This pod has no REST resource for " + missing + ", and every other selected module answers 403"
 	}
-	return because(fmt.Sprintf("The login works, but %s: %s has no privilege for %s.",
+	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
 		answers, t.Integration.Username, forbiddenModules(t.record.Modules))).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 
 func (t messageInput) moduleMissing() diagnosis {
-	return because(fmt.Sprintf("The login works, but this pod has no REST resource for %s.", modulesIn(t.record.Modules, oracle.Missing))).
+	return because(fmt.Sprintf("This pod has no REST resource for %s.", modulesIn(t.record.Modules, oracle.Missing))).
 		do("Deselect the module, or set probes to a resource that the pod has.", "")
 }
 
 func (t messageInput) moduleError() diagnosis {
-	return because("The login works, but "+failedModules(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
+	return because(failedModules(t.record.Modules)+".").do(sentence(moduleErrorAdvice), t.checkCommand())
 }
 
 // moduleErrorAdvice is the next step for a module that gave no usable answer.
-const moduleErrorAdvice = "the next check tries again, and if the resource stays slow or forbidden, set probes to another one"
+const moduleErrorAdvice = "the next check tries again; if the resource keeps failing, set probes to another one"
 
 // failedModules describes the modules that gave no usable answer.
 func failedModules(findings []oracle.Finding) string {

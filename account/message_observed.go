@@ -2,65 +2,62 @@ package account
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// reported returns a diagnosis whose cause is a clause about the user from the directory's last report.
-func (t messageInput) reported(clause string) diagnosis {
-	_, observed, _ := t.UserStatus()
-	return because(fmt.Sprintf("The directory %s reported on %s that %s.", t.Integration.Directory, clock.Stamp(observed), clause))
-}
+// shown returns a sentence about the user from the directory's last report.
+func shown(clause string) string { return "The directory shows that " + clause + "." }
 
 func (t messageInput) locked() diagnosis {
-	const unlock = "unlock the user in Fusion or in the identity domain"
 	status, _, _ := t.UserStatus()
 	lock := t.Integration.Username + " is locked" + lockText(t.Snapshot, status)
 	if !lockedByLogins(status) {
-		return t.reopened(lock, "find out why it was locked, "+unlock)
+		return t.reopened(lock, "find out why it was locked, unlock the user")
 	}
 	if ended := t.howPasswordEnded(); ended != "" {
-		return t.replaced(t.reported(lock + ", probably because " + ended))
+		return t.replaced(because(lock + ", probably because " + ended + "."))
 	}
-	outlasted := ""
+
+	var ending string
 	switch end := t.Ledger.lockEnds(); {
 	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
 	case t.now.Before(end):
-		lock += "; by its rules, the lock ends on " + clock.Stamp(end)
+		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
 	case !t.verdict.byToken:
-		outlasted = fmt.Sprintf("By the domain's rules, the lock ended on %s, but Oracle refused a later login.", clock.Stamp(end))
+		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle refused a later login."
 	}
-	return t.reopened(lock, "correct the program that sends a wrong password, "+unlock).note(outlasted)
+	return t.reopened(lock, "correct the one with a wrong password, unlock the user").note(ending)
 }
 
 func (t messageInput) inactive() diagnosis {
-	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked",
-		"activate or unlock the user in Fusion's Security Console")
+	return t.reopened(t.Integration.Username+" is not active: suspended or, on some pods, locked", "activate or unlock the user in Fusion")
 }
 
 // reopened returns the diagnosis for a problem that the directory reports, with steps that open the account in Oracle. Its action is a
 // check, which asks the directory, and sends no login before unlock_delay is over.
 func (t messageInput) reopened(problem, steps string) diagnosis {
 	if ended := t.howPasswordEnded(); ended != "" {
-		return t.replaced(t.reported(problem + ", and that " + ended))
+		return t.replaced(because(problem + ", and " + ended + "."))
 	}
-	d := t.reported(problem)
-	steps += ", and run a check"
+
+	d := because(problem + ".")
 	if t.verdict.byToken {
-		return d.do(sentence(steps), t.checkCommand()).note("Until then, the identity domain may refuse new tokens.")
+		return d.do(sentence(steps+", and run a check"), t.checkCommand())
 	}
-	d = t.whileStopped(d, steps, t.checkCommand())
+
 	if t.now.Before(t.Integration.PausedUntil) {
-		d.restart = "Checks are paused, so run another later, and start programs only " + t.afterLogin() + "."
+		steps += ", and run a check at once and later, because checks are paused"
+	} else {
+		steps += ", and run a check"
 	}
-	return d.note(t.earlyReleaseNote())
+	return t.whileStopped(d, steps, t.checkCommand()).note(t.earlyReleaseNote())
 }
 
 func (t messageInput) mustChange() diagnosis {
-	return t.changedAtSignIn(t.reported(t.Integration.Username + " must change the password before the next login"))
+	return t.changedAtSignIn(because(t.Integration.Username + " must change the password by signing in to Fusion."))
 }
 
 // changedAtSignIn returns d with the repair for a password that Oracle wants changed.
@@ -73,7 +70,7 @@ func (t messageInput) changedAtSignIn(d diagnosis) diagnosis {
 }
 
 func (t messageInput) reportedExpired() diagnosis {
-	return t.renewedNow(t.reported("the password of " + t.Integration.Username + " has expired"))
+	return t.renewedNow(because("The password of " + t.Integration.Username + " has expired."))
 }
 
 // usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
@@ -86,25 +83,22 @@ func (t messageInput) noSuchUser() diagnosis {
 
 func (t messageInput) setBySomebodyElse() diagnosis {
 	status, _, _ := t.UserStatus()
-	d := because(fmt.Sprintf("%s set another password on %s, and Oracle refused the login of %s on %s.",
-		setBy(t.Snapshot), clock.Stamp(status.PasswordSet), t.Integration.Username, refusedOn(t.Snapshot, t.record)))
+	d := because(fmt.Sprintf("%s set another password for %s on %s.", setBy(t.Snapshot), t.Integration.Username, clock.Stamp(status.PasswordSet)))
 	return t.changedElsewhere(d).note(t.otherPasswordsNote(true))
 }
 
 func (t messageInput) wrongPassword() diagnosis {
-	d := because(fmt.Sprintf("Oracle refused the login of %s on %s, and the directory shows no other problem, so the password is probably wrong.",
-		t.Integration.Username, refusedOn(t.Snapshot, t.record)))
-	return t.unexplained(d).note(t.otherPasswordsNote(false),
-		"A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same.")
+	d := because(t.rejects() + ", and the directory shows no other problem, so the password is probably wrong.")
+	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
 }
 
 func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.stopped(t.now) {
-		return because("The last login worked, but no login is allowed now.") // unblocked adds the repair
+		return because("The engine sends no login.") // unblocked adds the repair
 	}
-	d := because(fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send.",
+	d := because(fmt.Sprintf("Oracle refused %s of %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
-		do("Find the client that sends an old or wrong password before it locks the account.", "")
+		do("Find the program that sends an old or wrong password before it locks the account.", "")
 	if left, known := t.Ledger.attemptsLeft(); known {
 		return d.note(fmt.Sprintf("Failed logins left before the account locks: %d.", left))
 	}
@@ -189,36 +183,21 @@ func (s Snapshot) pointsToSignOnPolicy() bool {
 	return noFailures && s.Ledger.DirectorySeesLogins && !s.Ledger.DirectoryCountedRefusal
 }
 
-func foreignFailures(r Record) int {
-	if r.ForeignFailures == nil {
-		return 0
-	}
-	return *r.ForeignFailures
-}
-
+// lockText returns the words after "is locked" that name the cause of a lock, or "" if the directory names none.
 func lockText(s Snapshot, status oracle.UserStatus) string {
-	var b strings.Builder
-	if !status.LockedSince.IsZero() {
-		fmt.Fprintf(&b, " since %s", clock.Stamp(status.LockedSince))
-	}
 	switch status.LockReason {
 	case oracle.LockedByPassword:
-		b.WriteString(", after failed logins")
 		if own := s.Ledger.refusals(); own > 0 {
-			fmt.Fprintf(&b, " (%d of them by the engine)", own)
+			return fmt.Sprintf(" after failed logins (%d by the engine)", own)
 		}
+		return " after failed logins"
 	case oracle.LockedByAdministrator:
-		b.WriteString(", by an administrator")
+		return " by an administrator"
 	case oracle.LockedByReset, oracle.LockedByMFA, oracle.LockedByFederatedMFA, oracle.LockedByDatabaseLogin:
-		fmt.Fprintf(&b, " (%s)", status.LockReason)
+		return fmt.Sprintf(" (%s)", status.LockReason)
 	case oracle.LockReasonNotKnown:
 	}
-	return b.String()
-}
-
-// lockedByLogins reports whether failed logins may have caused the lock in status.
-func lockedByLogins(status oracle.UserStatus) bool {
-	return status.LockReason == oracle.LockedByPassword || status.LockReason == oracle.LockReasonNotKnown
+	return ""
 }
 
 func refusedLogins(n int) string {

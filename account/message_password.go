@@ -1,9 +1,11 @@
 package account
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -17,11 +19,13 @@ import (
 //	was set by somebody else              store it                                   store it
 //	is refused for no known reason        release the hold                           ask for the valid password
 //
-// A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm.
+// A managed pair is rotated in each case, because that changes only the standby. For an exception, see swapMayHarm. Any other pair is
+// rotated for an expiry, once no copy uses its standby.
 
-// managed reports whether applications are known to follow rotations, because those are scheduled or have happened before.
+// managed reports whether applications are known to follow rotations, because those are scheduled, have happened before, or swap a pair.
 func (s Snapshot) managed() bool {
-	return !s.Integration.NoAutoRotate && (s.rotates() || !s.Integration.Rotation.Last.IsZero())
+	r := s.Integration.Rotation
+	return !s.Integration.NoAutoRotate && (r.Pair || s.rotates() || !r.Last.IsZero())
 }
 
 // canRotate reports whether a requested rotation can replace the password. A user that sets its own needs the old one to work.
@@ -57,11 +61,24 @@ func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
 
 // orRotated returns d with a rotation as another repair, if one is possible.
 func (s Snapshot) orRotated(d diagnosis) diagnosis {
+	return s.orRotatedIf(d, "To let the engine set a new password")
+}
+
+// orRotatedIf is like orRotated, and offers the rotation under the given condition.
+func (s Snapshot) orRotatedIf(d diagnosis, condition string) diagnosis {
 	if !s.canRotate() {
 		return d
 	}
-	return d.note(orRun("To let the engine set a new password, after which programs with a copy of the old one fail", s.rotateCommand()))
+
+	ended := "the old one"
+	if s.Integration.Rotation.Pair {
+		ended = "the standby's password"
+	}
+	return d.note(orRun(condition+", after which programs with a copy of "+ended+" fail", s.rotateCommand()))
 }
+
+// ifUnknown is the condition for rotating a password that somebody else may have set.
+const ifUnknown = "If nobody knows it, as after a refresh, the repair is a rotation; to let the engine set a new password"
 
 func (s Snapshot) byHandNote() string {
 	if s.Integration.Rotation.Phase != PhaseIdle { // the write would be refused
@@ -72,13 +89,29 @@ func (s Snapshot) byHandNote() string {
 
 // renewed returns d with the way to replace a password that expires or has expired. The step describes a rotation.
 func (t messageInput) renewed(d diagnosis, step string) diagnosis {
-	switch {
+	switch r := t.Integration.Rotation; {
 	case t.prefersRotation():
 		return t.rotated(d, step).note(t.byHandNote())
+	case r.Pair && t.canRotate() && r.Error != PolicyRefused:
+		return t.rotated(d, copiesStep(t.pairUsers())).note(t.byHandNote())
 	case t.record.Login == LoginAccepted && !t.Ledger.showsProblem():
 		return t.orRotated(t.changedInTime(d))
 	}
 	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
+}
+
+// pairUsers returns the users of the pair that has the account of t.
+func (t messageInput) pairUsers() (current, standby string) {
+	if t.Standby != nil {
+		return t.Integration.Username, t.Standby.Integration.Username
+	}
+	return cmp.Or(t.current, "that is current"), t.Integration.Username
+}
+
+// copiesStep returns the step for the rotation of a pair whose login programs may have copied.
+func copiesStep(current, standby string) string {
+	return "A rotation ends the password of " + standby + ", so first make sure that programs with a copy use " + current +
+		". Then rotate, and update their copies."
 }
 
 // renewedNow is like renewed, for a password that has expired.
@@ -91,23 +124,23 @@ func (t messageInput) changedElsewhere(d diagnosis) diagnosis {
 	if t.Integration.Rotation.Pair && t.prefersRotation() {
 		return t.renewedNow(d)
 	}
-	store := "and store the new password; if nobody knows it, as after a refresh, " + t.lastResort()
-	return t.orRotated(t.byHand(d, t.unlockStep()+store, t.storeCommand()))
+	return t.orRotatedIf(t.byHand(d, t.unlockStep()+"and store the new password"+t.orSetOne(), t.storeCommand()), ifUnknown)
 }
 
 // unexplained returns d with the repair for a 401 that an unlock, a firewall rule or an outage may have caused.
 // A release with a wrong password costs two of the account's attempts, so it is the action only if nobody else should set passwords.
 func (t messageInput) unexplained(d diagnosis) diagnosis {
-	first, release := "unlock or activate the user if necessary, and ", t.target().release()
+	first := "unlock or activate the user if necessary, and "
+	if t.domainShowsNoCause() {
+		first = "and "
+	}
+
+	release := t.target().release()
 	right := orRun("If the stored password is right", release)
 	switch {
 	case t.Integration.Rotation.Pair && t.prefersRotation() && !t.swapMayHarm():
-		stopped := t.whileStopped(d, first+"let the directory set a new password", "")
-		d = t.rotated(d, stopped.step)
-		if d.step == stopped.step { // no other repair comes first
-			d.restart = stopped.restart
-		}
-		return d.note(right, t.byHandNote())
+		stopped := t.whileStopped(d, first+"rotate the password", "")
+		return t.rotated(d, stopped.step).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+"enter the valid password", t.target().adopt()).note(right))
 	case t.Ledger.releaseMayLock():
@@ -118,8 +151,8 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 
 // askForPassword returns d with the repair for an account that a release may lock. The steps begin with first.
 func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
-	d = t.byHand(d, first+"enter the valid password; if nobody knows it, "+t.lastResort(), t.target().adopt())
-	return t.orRotated(d.note(orRun("If the stored password is right", t.target().release())))
+	d = t.byHand(d, first+"enter the valid password"+t.orSetOne(), t.target().adopt())
+	return t.orRotatedIf(d.note(orRun("If the stored password is right", t.target().release())), ifUnknown)
 }
 
 // afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
@@ -127,8 +160,12 @@ func (t messageInput) afterRelease(d diagnosis) diagnosis {
 	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.refusedAfterRelease(t.Policy) {
 		return d
 	}
-	return d.after("Oracle still refuses the login of " + t.Integration.Username + ": if the account is open and applications fail too, " +
-		"store the valid password; if nobody knows it, " + t.lastResort() + ".")
+	lastResort := "set one in Fusion first"
+	if t.canRotate() {
+		lastResort = "request a rotation"
+	}
+	return d.after("Oracle still rejects " + t.Integration.Username + ". If applications fail too, " +
+		"store the valid password; if nobody knows it, " + lastResort + ".")
 }
 
 // swapMayHarm reports whether a rotation of a pair can harm applications for which this account's password still works. They may hold
@@ -140,12 +177,12 @@ func (t messageInput) swapMayHarm() bool {
 	return slices.ContainsFunc(t.Standby.Current().Modules, func(f oracle.Finding) bool { return f.Result != oracle.Accessible })
 }
 
-// lastResort returns the step for a password that nobody knows.
-func (s Snapshot) lastResort() string {
+// orSetOne returns the end of a step that asks for a password which nobody may know. It returns "" if a warning offers a rotation.
+func (s Snapshot) orSetOne() string {
 	if s.canRotate() {
-		return "request a rotation"
+		return ""
 	}
-	return "set one in Fusion first"
+	return "; if nobody knows it, set one in Fusion first"
 }
 
 // standbyRepaired returns d, or the repair that must precede a rotation if no login could verify the standby's new password.
@@ -193,17 +230,20 @@ func (s Snapshot) otherPasswordsNote(withStored bool) string {
 }
 
 func (t messageInput) expiring() diagnosis {
-	if t.outlivesMaxAge() {
-		return t.renewedInTime(because(fmt.Sprintf(
-			"The login works, and the identity domain sets no expiry, but the password reaches the policy's password_max_age on %s.",
-			clock.Stamp(t.verdict.Expiry))))
+	return t.renewedInTime(because(expiryCause(t.Integration.Username, t.Expiry(), t.outlivesMaxAge())))
+}
+
+// expiryCause returns the sentence about a password that expires, or that only reaches the policy's maximum age.
+func expiryCause(user string, expiry time.Time, onlyMaxAge bool) string {
+	if onlyMaxAge {
+		return fmt.Sprintf("Oracle does not expire the password of %s, but it reaches password_max_age on %s.", user, clock.Stamp(expiry))
 	}
-	return t.renewedInTime(because(fmt.Sprintf("The login works, but by its age the password expires on %s.", clock.Stamp(t.verdict.Expiry))))
+	return fmt.Sprintf("The password of %s expires on %s.", user, clock.Stamp(expiry))
 }
 
 func (t messageInput) pastExpiry() diagnosis {
-	d := because(fmt.Sprintf("The login still works, but by its age the password expired on %s, and Oracle may refuse it any day.",
-		clock.Stamp(t.verdict.Expiry)))
+	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may refuse it any day.",
+		t.Integration.Username, clock.Stamp(t.Expiry())))
 	return t.renewedNow(d).note(wrongDateNote)
 }
 
@@ -211,8 +251,8 @@ const wrongDateNote = "If the date is wrong, correct password_set_time or the po
 
 // pastMaxAge returns the diagnosis for a password that is older than the policy allows, although Oracle does not expire it.
 func (t messageInput) pastMaxAge() diagnosis {
-	d := because(fmt.Sprintf("The login works, and the identity domain sets no expiry, but the password passed the policy's password_max_age on %s.",
-		clock.Stamp(t.verdict.Expiry)))
+	d := because(fmt.Sprintf("Oracle does not expire the password of %s, but it passed password_max_age on %s.",
+		t.Integration.Username, clock.Stamp(t.Expiry())))
 	return t.renewedInTime(d).note("To accept older passwords, raise password_max_age, or set it to 0.")
 }
 
@@ -231,6 +271,6 @@ func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 
 // retried returns d with the reason why the last rotation failed, and the way to repeat it.
 func (s Snapshot) retried(d diagnosis) diagnosis {
-	d.causes = append(d.causes, fmt.Sprintf("The last rotation failed, because %s.", RotationErrorText(s.Integration)))
+	d.causes = []string{strings.Join(d.causes, " ") + " The last rotation failed, because " + RotationErrorText(s.Integration) + "."}
 	return s.rotated(d, "Solve that, then rotate the password.")
 }

@@ -37,7 +37,8 @@ func snapshotWith(all ...changes) account.Snapshot {
 func TestActionForBadPassword(t *testing.T) {
 	t.Parallel()
 	const rotate, store, release, adopt = "erp/rotate/gl", "erp/integrations/gl password=-", "action=release", "action=adopt"
-	const single, pair, unmanaged = 0, 1, 2
+	const guided = changePassword
+	const single, pair, unmanaged, pairWithCopies = 0, 1, 2, 3
 	setups := map[string]struct {
 		changes changes
 		column  int
@@ -46,20 +47,20 @@ func TestActionForBadPassword(t *testing.T) {
 		"rotated before":      {changes{rotatedBefore}, single},
 		"scheduled pair":      {changes{rotatesMonthly, accounttest.BesideStandby()}, pair},
 		"never rotated":       {nil, unmanaged},
-		"never rotated pair":  {changes{accounttest.BesideStandby()}, unmanaged},
+		"never rotated pair":  {changes{accounttest.BesideStandby()}, pair},
 		"auto_rotate is off":  {changes{rotatesMonthly, rotatedBefore, imported}, unmanaged},
-		"imported, as a pair": {changes{rotatesMonthly, imported, accounttest.BesideStandby()}, unmanaged},
+		"imported, as a pair": {changes{rotatesMonthly, imported, accounttest.BesideStandby()}, pairWithCopies},
 	}
 	for problem, tt := range map[string]struct {
 		changes changes
-		actions [3]string
+		actions [4]string
 	}{
-		"expired":        {changes{accounttest.WithView(accounttest.ExpiredView)}, [3]string{rotate, rotate, store}},
-		"must change":    {changes{accounttest.WithView(accounttest.MustChangeView)}, [3]string{rotate, rotate, store}},
-		"past its age":   {changes{withRefusals(1), aged}, [3]string{rotate, rotate, store}},
-		"set elsewhere":  {changes{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, [3]string{store, rotate, store}},
-		"refused":        {changes{withRefusals(1)}, [3]string{release, rotate, adopt}},
-		"probably wrong": {changes{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, [3]string{release, rotate, adopt}},
+		"expired":        {changes{accounttest.WithView(accounttest.ExpiredView)}, [4]string{rotate, rotate, guided, rotate}},
+		"must change":    {changes{accounttest.WithView(accounttest.MustChangeView)}, [4]string{rotate, rotate, guided, store}},
+		"past its age":   {changes{withRefusals(1), aged}, [4]string{rotate, rotate, guided, rotate}},
+		"set elsewhere":  {changes{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, [4]string{guided, rotate, guided, store}},
+		"refused":        {changes{withRefusals(1)}, [4]string{release, rotate, guided, adopt}},
+		"probably wrong": {changes{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, [4]string{release, rotate, adopt, adopt}},
 	} {
 		for name, setup := range setups {
 			v := account.Judge(snapshotWith(changes{withSetter}, setup.changes, tt.changes), accounttest.Start.Add(accounttest.Shortly))
@@ -67,9 +68,11 @@ func TestActionForBadPassword(t *testing.T) {
 			if !strings.Contains(v.Action, want) {
 				t.Errorf("%s, %s: want the action %s, got %s", problem, name, want, adviceText(t, v))
 			}
-			offer := "programs with a copy of the old one fail, run `vault write -f " + rotate
-			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), offer) {
+			if want != rotate && !strings.Contains(strings.Join(v.Warnings, " "), " fail, run `vault write -f "+rotate) {
 				t.Errorf("%s, %s: no warning offers the rotation: %s", problem, name, adviceText(t, v))
+			}
+			if want == rotate && setup.column == pairWithCopies && !strings.Contains(v.Message, "programs with a copy use API_GL.") {
+				t.Errorf("%s, %s: the message names no user for the copies: %s", problem, name, v.Message)
 			}
 		}
 	}
@@ -79,7 +82,7 @@ func TestActionIsNoReleaseThatCouldLock(t *testing.T) {
 	t.Parallel()
 	s := snapshotWith(changes{withSetter, rotatesMonthly, withRefusals(1), func(s *account.Snapshot) { s.Ledger.ReaderFailures = 3 }})
 	v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly))
-	if !strings.Contains(v.Action, "action=adopt") || !strings.Contains(v.Message, "request a rotation") {
+	if v.Action != changePassword || !strings.Contains(adviceText(t, v), "the repair is a rotation") {
 		t.Errorf("got %s", adviceText(t, v))
 	}
 }
@@ -88,7 +91,7 @@ func TestPolicyRefusalMakesStoringTheAction(t *testing.T) {
 	t.Parallel()
 	refused := withRotation(func(r *account.RotationStatus) { r.Error = account.PolicyRefused })
 	s := snapshotWith(changes{withSetter, rotatedBefore, refused, accounttest.WithView(accounttest.MustChangeView)})
-	if v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly)); !strings.Contains(v.Action, "password=-") {
+	if v := account.Judge(s, accounttest.Start.Add(accounttest.Shortly)); v.Action != changePassword {
 		t.Errorf("got %s", adviceText(t, v))
 	}
 }

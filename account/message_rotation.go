@@ -11,14 +11,13 @@ import (
 func (t messageInput) unresolved() diagnosis {
 	rotating := t.rotating()
 	d := because(settleText(t.Snapshot, t.now)).
-		after(fmt.Sprintf("It is unclear which password of %s is valid after the rotation that began on %s.",
-			rotating.Integration.Username, clock.Stamp(t.Integration.Rotation.Begun)))
+		after(fmt.Sprintf("It is unclear which password of %s is valid after a rotation.", rotating.Integration.Username))
 	d = rotating.target().resolved(d, rotating.Integration.Rotation.Previous)
 	if t.Standby == nil {
 		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
 	}
 	if Allow(t.Standby.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow {
-		return d.also(inARowCause).do(inARowStep, t.Standby.target().releaseFromZero())
+		return d.do(inARowStep, t.Standby.target().releaseFromZero()).caution(inARowCause)
 	}
 	return d
 }
@@ -35,19 +34,28 @@ func (t target) resolved(d diagnosis, hasPrevious bool) diagnosis {
 	return d.do("Look at the account in Fusion, unlock it if necessary, set a new password, then enter that.", t.adopt()).note(named)
 }
 
-func (t messageInput) unverified() diagnosis {
-	r, rotating := t.Integration.Rotation, t.rotating()
-	serves, ignored := "still read the one before, which worked", ""
-	if r.Served || r.propagating() {
-		serves = "already read the new one"
-	} else if !r.Pair {
-		serves = "still read the one before, which Oracle may refuse by now, so stop all programs whose logins fail until the engine has logged in"
-		ignored = orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
-			t.target().reconcile("action=use_current"))
+// unverifiedEffect returns the sentence that says which password applications read while a rotation is not verified.
+func (t messageInput) unverifiedEffect() string {
+	switch r := t.Integration.Rotation; {
+	case r.Served || r.propagating():
+		return "Applications already read the new password."
+	case r.Pair:
+		return stillWork
 	}
-	d := because("Applications " + serves + ".").
-		after(fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet.", rotating.Integration.Username))
-	return t.standbyRepaired(d.do(tryText(t.Snapshot, t.now), rotating.target().release())).note(ignored)
+	return "Applications still read the previous password, which Oracle may refuse by now."
+}
+
+func (t messageInput) unverified() diagnosis {
+	rotating := t.rotating()
+	d := because(fmt.Sprintf("Oracle reported a new password for %s, but no login has verified it.", rotating.Integration.Username))
+
+	step := tryText(t.Snapshot, t.now)
+	if r := t.Integration.Rotation; !r.Served && !r.propagating() && !r.Pair {
+		step = "Stop all programs whose logins fail until the engine has logged in. " + step
+		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
+			t.target().reconcile("action=use_current")))
+	}
+	return t.standbyRepaired(d.do(step, rotating.target().release()))
 }
 
 func (t messageInput) unsettled() diagnosis {
@@ -61,29 +69,28 @@ func (t messageInput) unconfirmed() diagnosis {
 	if t.Integration.Rotation.propagating() {
 		return t.unverified()
 	}
-	return because(fmt.Sprintf("A rotation of %s began on %s, and it is not known yet whether Oracle has set the new password.",
-		t.rotating().Integration.Username, clock.Stamp(t.Integration.Rotation.Begun))).
-		note("Applications still read the one before, which Oracle may refuse by now.",
-			fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))))
+	return because(fmt.Sprintf("A rotation of %s has begun, and it is not known yet whether Oracle has set the new password.",
+		t.rotating().Integration.Username)).
+		do(fmt.Sprintf("The engine finds out by itself, after %s at the latest.", clock.Stamp(t.ResumeAt(t.now))), "")
 }
 
 // standbyTrouble returns the diagnosis for a pair whose current account works, with the cause and the repair of its standby account.
 func (t messageInput) standbyTrouble() diagnosis {
 	standby := *t.Standby
 	if lacking := t.StandbyLacks(); len(lacking) > 0 {
-		return t.standbyLacking(because("The login works, but scheduled rotations wait."), lacking)
+		return t.standbyLacking(diagnosis{}, lacking)
 	}
 	other := inputFor(standby, judge(standby, t.now), t.now)
+	other.current = t.Integration.Username
 	d := other.repair()
 	d.notes = nil // the standby's own status has them
-	return d.after(fmt.Sprintf("The login works, but a problem of the standby account %s stops the next rotation.", standby.Integration.Username))
+	return d.after(fmt.Sprintf("The standby account %s stops the next rotation.", standby.Integration.Username))
 }
 
 // standbyLacking returns d with the repair for a standby account that would give applications less than they have.
 func (s Snapshot) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosis {
-	d.causes = append(d.causes, fmt.Sprintf("The standby account %s %s.", s.Standby.Integration.Username, LackText(lacking)))
-	return d.do("Before a rotation makes it current, give it the roles and the data access of "+s.Integration.Username+" in Fusion.",
-		s.checkCommand())
+	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", s.Standby.Integration.Username, LackText(lacking))
+	return d.do(lack+" Give it the roles and the data access of "+s.Integration.Username+" in Fusion.", s.checkCommand())
 }
 
 // settleText returns a sentence that says why the engine cannot find the valid password by itself.

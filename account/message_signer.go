@@ -44,16 +44,27 @@ func (s signerInput) diagnose() diagnosis {
 	}
 	d := s.ofState()
 	next := s.renewal()
-	if s.State() == SignerOK {
+	switch {
+	case s.State() != SignerOK:
+		d = d.affecting(s.effect()).note(next.causes...).note(next.step)
+	case len(next.causes) > 0:
+		d = next.affecting("The signer works until " + clock.Stamp(s.CertificateEnds()) + ".")
+	default:
 		d = next.after(d.causes[0])
-	} else {
-		d = d.note(next.causes...).note(next.step)
 	}
 	return d.note(s.retiredNotes()...)
 }
 
+// effect returns the sentence with which the message of a signer with a trusted key begins, or "" if none of its requests has failed.
+func (s signerInput) effect() string {
+	if state := s.State(); state == SignerRefused || state == SignerUnreachable {
+		return tokensEnd
+	}
+	return ""
+}
+
 func (s signerInput) disabled() diagnosis {
-	return because(fmt.Sprintf("The signer %s is disabled, so applications get no tokens.", s.name)).
+	return because(fmt.Sprintf("The signer %s is disabled.", s.name)).affecting(tokensEnd).
 		do("When that is safe, an administrator can enable it again.", s.mount.Patch("signers/"+s.name, "disabled=false"))
 }
 
@@ -85,7 +96,7 @@ func (s signerInput) ofState() diagnosis {
 	case s.Health.NeedsUser:
 		return s.untestable()
 	case state == SignerRefused:
-		return s.refusal("The identity domain has issued no tokens since " + clock.Stamp(s.Health.Since))
+		return s.refusal("The identity domain issues none")
 	case state == SignerUnreachable:
 		return s.unreachable()
 	}
@@ -97,12 +108,12 @@ func (s signerInput) untestable() diagnosis {
 }
 
 func (s signerInput) unreachable() diagnosis {
-	cause, step := "has not answered", "Check url, ca_cert and the network between Vault and it."
+	cause, step := "does not answer", "Check url, ca_cert and the network between Vault and it."
 	if s.Health.Throttled {
-		cause, step = "has throttled all token requests", "Find the other clients that use up its rate limit."
+		cause, step = "throttles all token requests", "Find the other clients that use up its rate limit."
 	}
-	return because(fmt.Sprintf("The identity domain %s since %s (%s).", cause, clock.Stamp(s.Health.Since), s.Health.Detail)).
-		do(step, s.checkCommand()).note("Issued tokens stay valid until they expire.")
+	return because(fmt.Sprintf("The identity domain %s (%s).", cause, s.Health.Detail)).
+		do(step, s.checkCommand())
 }
 
 // NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.

@@ -57,8 +57,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"locked after failed logins": {
 			[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)},
 			[]string{
-				"The directory idm reported on 2026-03-02T08:00:00Z",
-				"API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)",
+				"Applications cannot log in. API_GL is locked after failed logins (2 by the engine)",
 				"unlock", "for 1h after an unlock", "<vault write -f erp/check/gl>",
 			},
 			"",
@@ -70,7 +69,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 			"wrong password",
 		},
 		"locked, and paused": {
-			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"Checks are paused"}, "",
+			[]accounttest.Change{lockedBy(oracle.LockedByPassword), accounttest.WithPause(account.Day)}, []string{"checks are paused"}, "",
 		},
 		"no end of an administrator's lock": {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, nil, "the lock ends"},
 		"locked by a reset":                 {[]accounttest.Change{lockedBy(oracle.LockedByReset)}, []string{"(failed_reset)"}, "refused logins"},
@@ -79,10 +78,10 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"must change": {
 			[]accounttest.Change{accounttest.WithView(accounttest.MustChangeView)},
-			[]string{"must change the password", "erp/integrations/gl password=-)>"},
+			[]string{"must change the password", "<" + changePassword + ">"},
 			"",
 		},
-		"expired": {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "erp/integrations/gl password=-)>"}, ""},
+		"expired": {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, []string{"has expired", "<" + changePassword + ">"}, ""},
 		"unlocked": {
 			[]accounttest.Change{
 				withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)),
@@ -97,17 +96,17 @@ func TestMessagesNameNextStep(t *testing.T) {
 		},
 		"set elsewhere": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
-			[]string{"set another password on 2026-03-02T07:00:00Z", "erp/integrations/gl password=-)>"},
+			[]string{"set another password for API_GL on 2026-03-02T07:00:00Z", "<" + changePassword + ">"},
 			"",
 		},
 		"refused": {
 			[]accounttest.Change{withRefusals(1)},
-			[]string{"gave no reason", "a second factor (MFA)", "erp/reconcile/gl action=adopt password=-)>", "action=release`"},
+			[]string{"may be locked or disabled", "a second factor (MFA)", "<" + changePassword + ">", "action=release`"},
 			"points to",
 		},
 		"refused, and not counted": {
 			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))},
-			[]string{"the directory counted no failed login, which points to location-based access"},
+			[]string{"the directory counted no failed login, which points to an outage, location-based access"},
 			"",
 		},
 		"wrong password": {
@@ -136,20 +135,20 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"somebody else's failures": {
 			[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))},
 			[]string{
-				"refused 1 login with the user API_GL that the engine did not send",
+				"refused 1 login of API_GL that the engine did not send",
 				"Failed logins left before the account locks: 4",
 			},
 			"",
 		},
 		"one more would lock": {
 			[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))},
-			[]string{"no login is allowed now", "remove it from the integration"},
-			"The login works, but",
+			[]string{"The engine sends no login", "remove it from the integration"},
+			"Oracle refused",
 		},
 		"one more, by a lost login": {
 			[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)},
-			[]string{"no login is allowed now", "sign in once with the right password"},
-			"The login works, but",
+			[]string{"The engine sends no login", "sign in once with the right password"},
+			"Oracle refused",
 		},
 		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"refused 3 logins"}, "before the account locks"},
 		"active again, budget spent": {
@@ -300,7 +299,7 @@ func TestRotationMessages(t *testing.T) {
 		"not settled": {
 			[]accounttest.Change{unresolved},
 			[]string{
-				"password of API_GL is valid after the rotation that began on 2026-03-02T07:00:00Z",
+				"password of API_GL is valid after a rotation",
 				"Neither the new password nor the one before works",
 				"erp/reconcile/gl action=use_pending`", "use_current", "action=adopt password=-)>",
 			},
@@ -341,12 +340,12 @@ func TestRotationMessages(t *testing.T) {
 		"not verified": {
 			[]accounttest.Change{unverified},
 			[]string{
-				"Oracle reported that it set a new password for API_GL", "Applications still read the one before",
+				"Oracle reported a new password for API_GL", "Applications still read the previous password",
 				"The engine logs in shortly", "<vault write erp/reconcile/gl action=release>",
 			},
 			"account=",
 		},
-		"not verified, and served":   {[]accounttest.Change{unverified, served}, []string{"Applications already read the new one"}, "the one before"},
+		"not verified, and served":   {[]accounttest.Change{unverified, served}, []string{"Applications already read the new password"}, "previous"},
 		"not verified, refused once": {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine logs in at 2026-03-02T09:30:00Z"}, ""},
 		"not verified, the budget is spent": {
 			[]accounttest.Change{
@@ -357,18 +356,18 @@ func TestRotationMessages(t *testing.T) {
 		},
 		"not verified, of a pair": {
 			[]accounttest.Change{pairInPhase(account.PhaseUnverified)},
-			[]string{"set a new password for API_GL_2", "reconcile/gl account=standby action=release"},
+			[]string{"a new password for API_GL_2", "reconcile/gl account=standby action=release"},
 			"",
 		},
 		"the standby has a problem": {
 			[]accounttest.Change{accounttest.BesideStandby(refused)},
-			[]string{"a problem of the standby account API_GL_2", "account=standby action=adopt password=-)>"},
+			[]string{"The standby account API_GL_2 stops", "account=standby action=adopt password=-)>"},
 			"",
 		},
 		"stopped": {
 			stoppedBy(account.DirectorySilent, ""),
 			[]string{
-				"The login works, but the engine stopped rotating after 10 failed rotations in a row",
+				"The engine stopped rotating after 10 failures in a row",
 				"the directory idm did not answer. Solve that", "<vault write -f erp/rotate/gl>",
 			},
 			"",
@@ -425,7 +424,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		changes []accounttest.Change
 		says    string
 	}{
-		"a person":                        {nil, "erp/integrations/gl password=-)>"},
+		"a person":                        {nil, "<" + changePassword + ">"},
 		"the engine, in time":             {[]accounttest.Change{monthly}, "so there is nothing to do. <>"},
 		"the engine, but not by schedule": {[]accounttest.Change{way, rotatedBefore}, "set rotate_before_expiry in the policy. <vault write -f erp/rotate/gl>"},
 		"the engine, but only after it": {

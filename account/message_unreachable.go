@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -20,7 +19,7 @@ func (t messageInput) noAnswer() diagnosis {
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
 	if denial := Allow(t.Ledger, t.Policy, ByEngine, t.now).Denial; denial == DenyWaits || denial == DenyUnanswered {
-		return d.do(d.step, t.target().release()).note("The engine does not log in again by itself, so release the hold when the pod is up.")
+		return d.do(d.step+" When it answers, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d
 }
@@ -28,7 +27,7 @@ func (t messageInput) noAnswer() diagnosis {
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
 	if t.Ledger.releaseMayLock() {
-		d := because("An application reported failed logins, and the engine could not verify the password, so it may be wrong.")
+		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
 		return t.askForPassword(d, "wait until the pod is up, and ")
 	}
 	return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
@@ -41,13 +40,13 @@ func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
 	if detail != "" {
 		cause += " (" + detail + ")"
 	}
-	return fmt.Sprintf("%s %s, so the login could not be verified", oracle.Host(serverURL), cause), next
+	return oracle.Host(serverURL) + " " + cause, next
 }
 
 // notAsked is like unanswered, but returns one sentence for an error or a warning.
 func notAsked(reason Reason, serverURL, detail string) string {
 	cause, next := unanswered(reason, serverURL, detail)
-	return cause + ": " + next + "."
+	return cause + ", so the login could not be verified: " + next + "."
 }
 
 // failedCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
@@ -70,7 +69,7 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 	if r.CauseDetail != "" {
 		cause += " (" + r.CauseDetail + ")"
 	}
-	return fmt.Sprintf("The check on %s had no result, so the state is from before: %s.", clock.Stamp(r.LastCheck), cause)
+	return "The last check had no result, so the state is from before: " + cause + "."
 }
 
 // failureText explains why the check in r got no usable answer.
@@ -119,7 +118,7 @@ func whyNotAsked(reason Reason, detail string) (cause, next string) {
 		next = "check that server_url is the address of the Fusion application, or set probes to resources that the pod has"
 	case ReasonNoConnection:
 		cause = "cannot be reached"
-		next = "check server_url, the network and the egress proxy between Vault and the pod"
+		next = "check whether the pod is down, and then server_url, the network and the egress proxy"
 	case ReasonTLSFailure:
 		cause, next = "has a TLS error", "check server_url, or add the pod's certificate authority to ca_cert"
 	case ReasonTimeout:

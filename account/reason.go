@@ -1,11 +1,6 @@
 package account
 
-import (
-	"fmt"
-	"slices"
-
-	"vault-plugin-secrets-oracle-financials/oracle"
-)
+import "vault-plugin-secrets-oracle-financials/oracle"
 
 // State is the overall condition of an integration. If several apply, verdict.go decides which is reported.
 type State string
@@ -138,101 +133,69 @@ const (
 	ReasonCertificateExpired  Reason = "certificate_expired"  // the signer's certificate has expired
 )
 
-// A reasonRow defines the state, severity and advice of a reason.
+// A reasonRow defines the state and the usual severity of a reason.
 type reasonRow struct {
 	reason   Reason
 	state    State
 	severity Severity
-	diagnose func(messageInput) diagnosis
 }
 
-// reasonRows lists all reasons. A new reason needs a documented constant above, a row here and a rule in verdict.go.
-var reasonRows []reasonRow
-
-// reasonRows is set in init to avoid an initialization cycle: some of its functions indirectly read reasonRows.
-func init() {
-	reasonRows = slices.Concat(loginReasons(), podReasons(), accountReasons(), tokenReasons())
-}
-
-// loginReasons returns the reasons that follow from the last login and the password's age.
-func loginReasons() []reasonRow {
-	return []reasonRow{
-		{ReasonLoggedIn, StateOK, SeverityOK, plain("The login works, and every selected module answers.", "")},
-		{ReasonNoRows, StateOK, SeverityOK, plain("The login works, but no selected module returns a row.",
-			"If applications miss data, give the user data access (data security) in Fusion.")},
-		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, messageInput.neverChecked},
-		{ReasonExpiring, StateExpiring, SeverityWarning, messageInput.expiring},
-		{ReasonPastExpiry, StateExpiring, SeverityCritical, messageInput.pastExpiry},
-		{ReasonPastMaxAge, StateExpiring, SeverityWarning, messageInput.pastMaxAge},
-		{ReasonRefusedPastAge, StateExpired, SeverityCritical, messageInput.refusedPastAge},
-		{ReasonRefused, StateRejected, SeverityCritical, messageInput.refused},
-	}
-}
-
-// podReasons returns the reasons for a module or a pod that gives no usable answer.
-func podReasons() []reasonRow {
-	return []reasonRow{
-		{ReasonModuleForbidden, StateLimited, SeverityWarning, messageInput.moduleForbidden},
-		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, messageInput.allModulesForbidden},
-		{ReasonModuleMissing, StateLimited, SeverityWarning, messageInput.moduleMissing},
-		{ReasonModuleError, StateLimited, SeverityWarning, messageInput.moduleError},
-		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain(
-			"The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.",
-			"Correct allowed_hosts in the mount's config, or server_url.")},
-		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, messageInput.loginUnanswered},
-		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonTimeout, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonThrottled, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonUnavailable, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonFirewall, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-		{ReasonBlocked, StateUnreachable, SeverityCritical, messageInput.noAnswer},
-	}
-}
-
-// accountReasons returns the reasons that follow from the state in Vault, a directory's report or a rotation.
-func accountReasons() []reasonRow {
-	return []reasonRow{
-		{ReasonStorageFailing, StateUnchecked, SeverityWarning, storageFailing},
-		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) diagnosis {
-			return because(t.pauseText()).
-				do("Checks resume then, or when you end the pause.", t.Mount.Patch(t.target().entry, "paused_until=null"))
-		}},
-		{ReasonDisabled, StateDisabled, SeverityCritical, messageInput.disabled},
-		{ReasonLocked, StateLocked, SeverityCritical, messageInput.locked},
-		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.inactive},
-		{ReasonMustChange, StateMustChange, SeverityCritical, messageInput.mustChange},
-		{ReasonExpired, StateExpired, SeverityCritical, messageInput.reportedExpired},
-		{ReasonUnlockedWaiting, StateRejected, SeverityCritical, messageInput.unlocked},
-		{ReasonNoSuchUser, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
-			return t.noSuchUser().after(fmt.Sprintf("Oracle refused the login on %s.", refusedOn(t.Snapshot, t.record)))
-		}},
-		{ReasonSetElsewhere, StateRejected, SeverityCritical, messageInput.setBySomebodyElse},
-		{ReasonWrongPassword, StateRejected, SeverityCritical, messageInput.wrongPassword},
-		{ReasonForeignFailures, StateOK, SeverityWarning, messageInput.foreignLogins},
-		{ReasonUnresolved, StateUnresolved, SeverityCritical, messageInput.unresolved},
-		{ReasonUnverified, StateUnverified, SeverityWarning, messageInput.unverified},
-		{ReasonUnsettled, StateUnverified, SeverityCritical, messageInput.unsettled},
-		{ReasonUnconfirmed, StateUnverified, SeverityWarning, messageInput.unconfirmed},
-		{ReasonRotationStopped, StateOK, SeverityWarning, func(t messageInput) diagnosis {
-			return t.retried(because(fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row.",
-				t.Integration.Rotation.Retry.Failures)))
-		}},
-		{ReasonStandby, StateOK, SeverityWarning, messageInput.standbyTrouble},
-		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) diagnosis { return t.configurationTrouble(t.now) }},
-		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, "+
-				"so the engine neither checks nor rotates.", len(t.Ledger.Charges))).
-				do("Release the hold, which logs in with the stored password.", t.target().release())
-		}},
-	}
-}
-
-// plain returns a diagnosis that needs no facts, and for which no command helps.
-func plain(cause, step string) func(messageInput) diagnosis {
-	return func(messageInput) diagnosis { return because(cause).do(step, "") }
+// reasonRows lists all reasons. A new reason needs a documented constant above, a row here, a rule in verdict.go and a case in
+// message_reason.go.
+var reasonRows = []reasonRow{
+	{ReasonLoggedIn, StateOK, SeverityOK},
+	{ReasonNoRows, StateOK, SeverityOK},
+	{ReasonNeverChecked, StateUnchecked, SeverityUnknown},
+	{ReasonExpiring, StateExpiring, SeverityWarning},
+	{ReasonPastExpiry, StateExpiring, SeverityCritical},
+	{ReasonPastMaxAge, StateExpiring, SeverityWarning},
+	{ReasonRefusedPastAge, StateExpired, SeverityCritical},
+	{ReasonRefused, StateRejected, SeverityCritical},
+	{ReasonModuleForbidden, StateLimited, SeverityWarning},
+	{ReasonAllModulesForbidden, StateLimited, SeverityCritical},
+	{ReasonModuleMissing, StateLimited, SeverityWarning},
+	{ReasonModuleError, StateLimited, SeverityWarning},
+	{ReasonNoOracleAPI, StateUnreachable, SeverityCritical},
+	{ReasonHostNotAllowed, StateUnreachable, SeverityWarning},
+	{ReasonLoginUnanswered, StateUnreachable, SeverityCritical},
+	{ReasonNoConnection, StateUnreachable, SeverityCritical},
+	{ReasonTLSFailure, StateUnreachable, SeverityCritical},
+	{ReasonTimeout, StateUnreachable, SeverityCritical},
+	{ReasonThrottled, StateUnreachable, SeverityCritical},
+	{ReasonUnavailable, StateUnreachable, SeverityCritical},
+	{ReasonUnexpected, StateUnreachable, SeverityCritical},
+	{ReasonFirewall, StateUnreachable, SeverityCritical},
+	{ReasonBlocked, StateUnreachable, SeverityCritical},
+	{ReasonStorageFailing, StateUnchecked, SeverityWarning},
+	{ReasonPaused, StatePaused, SeverityOK},
+	{ReasonDisabled, StateDisabled, SeverityCritical},
+	{ReasonLocked, StateLocked, SeverityCritical},
+	{ReasonInactive, StateDisabled, SeverityCritical},
+	{ReasonMustChange, StateMustChange, SeverityCritical},
+	{ReasonExpired, StateExpired, SeverityCritical},
+	{ReasonUnlockedWaiting, StateRejected, SeverityCritical},
+	{ReasonNoSuchUser, StateRejected, SeverityCritical},
+	{ReasonSetElsewhere, StateRejected, SeverityCritical},
+	{ReasonWrongPassword, StateRejected, SeverityCritical},
+	{ReasonForeignFailures, StateOK, SeverityWarning},
+	{ReasonUnresolved, StateUnresolved, SeverityCritical},
+	{ReasonUnverified, StateUnverified, SeverityWarning},
+	{ReasonUnsettled, StateUnverified, SeverityCritical},
+	{ReasonUnconfirmed, StateUnverified, SeverityWarning},
+	{ReasonRotationStopped, StateOK, SeverityWarning},
+	{ReasonStandby, StateOK, SeverityWarning},
+	{ReasonConfiguration, StateOK, SeverityWarning},
+	{ReasonLoginsHeld, StateOK, SeverityWarning},
+	{ReasonPasswordsEnded, StateRejected, SeverityWarning},
+	{ReasonTokenTrouble, StateOK, SeverityWarning},
+	{ReasonPasswordTrouble, StateOK, SeverityWarning},
+	{ReasonTokenRefused, StateRejected, SeverityCritical},
+	{ReasonTokenDenied, StateRejected, SeverityCritical},
+	{ReasonNotSigned, StateRejected, SeverityCritical},
+	{ReasonSignerDisabled, StateRejected, SeverityCritical},
+	{ReasonSigner, StateUnreachable, SeverityCritical},
+	{ReasonCertificateExpiring, StateExpiring, SeverityWarning},
+	{ReasonCertificateExpired, StateExpired, SeverityCritical},
 }
 
 // Reasons lists every reason.
@@ -250,7 +213,7 @@ func (r Reason) row() reasonRow {
 			return row
 		}
 	}
-	return reasonRow{diagnose: plain("", "")}
+	return reasonRow{}
 }
 
 // ShownAs returns the state and the usual severity that the status shows for r. Verdict.Raised can make the severity critical.

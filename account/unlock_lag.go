@@ -14,6 +14,11 @@ import (
 // assumed if the domain's policy cannot be read.
 const longestLock = 24 * time.Hour
 
+// lockedByLogins reports whether failed logins may have caused the lock in status.
+func lockedByLogins(status oracle.UserStatus) bool {
+	return status.LockReason == oracle.LockedByPassword || status.LockReason == oracle.LockReasonNotKnown
+}
+
 // lockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known. Oracle
 // defines lockoutDuration only for failed logins, and a policy without it has no automatic unlock.
 func (l Ledger) lockEnds() time.Time {

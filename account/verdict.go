@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -75,7 +76,7 @@ func (a assessment) problem() Verdict {
 		return a.token
 	case a.passwordOK && a.token.critical(): // Tokens fail, but no application uses them.
 		return verdictOf(ReasonTokenTrouble, Confirmed)
-	case (a.passwordOK || a.primary().Severity == SeverityOK) && len(a.configurationTrouble(a.now).causes) > 0:
+	case (a.passwordOK || a.primary().Severity == SeverityOK) && a.misconfigured(a.now):
 		return verdictOf(ReasonConfiguration, Confirmed)
 	}
 	return a.primary()
@@ -222,7 +223,8 @@ func (a assessment) tokensReplacePassword() bool {
 func TokenVerdict(s Snapshot, now time.Time) Verdict {
 	s = s.asOf(now)
 	v := judgeToken(s, now)
-	v.Advice = inputFor(s, v, now).ofReason().after(failedCheckText(s, s.TokenRecord(), v)).advice()
+	t := inputFor(s, v, now)
+	v.Advice = t.ofReason().affecting(cmp.Or(failedCheckText(s, t.record, v), t.effect())).advice()
 	return v
 }
 

@@ -208,3 +208,18 @@ func countResults(r Record, result oracle.ModuleResult) int {
 	}
 	return n
 }
+
+// foreignFailures returns the number of other clients' failed logins that the last check found.
+func foreignFailures(r Record) int {
+	if r.ForeignFailures == nil {
+		return 0
+	}
+	return *r.ForeignFailures
+}
+
+// misconfigured reports whether the configuration has a problem that applications do not notice yet.
+func (s Snapshot) misconfigured(now time.Time) bool {
+	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.warns(now)
+	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
+	return directoryExpires || standbyUnsigned || len(s.Violations) > 0
+}

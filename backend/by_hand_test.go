@@ -28,9 +28,7 @@ func paste(m *mounttest.Mount, line string) *logical.Response {
 	return m.Ok(c.Operation, c.Path, c.Fields)
 }
 
-func statusText(m *mounttest.Mount, field string) string {
-	return fmt.Sprint(m.Read("status/gl")[field])
-}
+func vaultAction(m *mounttest.Mount) string { return mounttest.VaultAction(m.Read("status/gl")) }
 
 func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
 	t.Parallel()
@@ -81,7 +79,7 @@ func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
 				}
 				m.FailLogins(mounttest.User, 5)
 				pod.ResetLogs()
-				if message := fmt.Sprint(m.Check()["message"]); !strings.Contains(message, cause) {
+				if message := mounttest.AdviceOf(m.Check()); !strings.Contains(message, cause) {
 					t.Errorf("the message is %q", message)
 				}
 				mounttest.Must(t, pod.Unlock(mounttest.User))
@@ -89,7 +87,7 @@ func TestActionAfterUnlockSendsNoLogin(t *testing.T) {
 					mounttest.Must(t, pod.SetPassword(mounttest.User, passwordByHand))
 				}
 				for range 3 {
-					paste(m, statusText(m, "action"))
+					paste(m, vaultAction(m))
 				}
 				m.AssertLogins(0)
 				m.Advance(61 * time.Minute)
@@ -118,7 +116,7 @@ func TestFourFailuresAreRepairedWithTheValidPassword(t *testing.T) {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 		}
 		m.Advance(2 * time.Hour)
-		mounttest.AssertFields(t, "the action", paste(m, statusText(m, "action")).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "the action", paste(m, vaultAction(m)).Data, map[string]any{"state": "ok"})
 	})
 }
 
@@ -128,9 +126,9 @@ func TestActionEnablesOnlyPasswordThatWorks(t *testing.T) {
 	m.Write(map[string]any{"disabled": true})
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, passwordByHand))
 	m.Check()
-	paste(m, statusText(m, "action"))
+	paste(m, vaultAction(m))
 	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/gl", nil)
-	paste(m, statusText(m, "action"))
+	paste(m, vaultAction(m))
 	if m.Read("creds/gl")["password"] != passwordByHand {
 		t.Error("applications get the old password")
 	}

@@ -94,7 +94,7 @@ func TestStoredPasswordCanBeAdoptedAfterUnlock(t *testing.T) {
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 	before := m.Check()
-	action, _ := mounttest.ParseCommand(before["action"].(string))
+	action, _ := mounttest.ParseCommand(mounttest.VaultAction(before))
 	action.Fields[action.Secret] = mounttest.Password
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 	m.Ok(action.Operation, action.Path, action.Fields)

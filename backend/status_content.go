@@ -201,8 +201,9 @@ func nextCheck(s account.Snapshot, now time.Time) time.Time {
 
 // The descriptions of the fields that addAdvice adds.
 const (
-	messageHelp  = "What is wrong and what to do, in at most three sentences."
-	actionHelp   = "The cheapest repair, as a command for bash or zsh. Run it after the step that message names. Absent if no command helps."
+	messageHelp = "The effect on applications, the cause and the next step, in about 45 words."
+	actionHelp  = "The safest repair, as a command: change-password of the agent, or a vault command for bash or zsh. " +
+		"The message says when to run it. Absent if no command helps."
 	warningsHelp = "Advice that did not fit into message, and other commands that may help."
 )
 

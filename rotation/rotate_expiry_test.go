@@ -17,7 +17,7 @@ func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
 		withDirectory(m, "identity_domain")
 		m.Ok(write, "policies/default", fields{"check_period": "30d"})
 		m.Advance(85 * day)
-		mentions(t, fmt.Sprint(wantStatus(m, "after 85 days", fields{"reason": "password_expiring"})["message"]), "sets no expiry")
+		mentions(t, fmt.Sprint(wantStatus(m, "after 85 days", fields{"reason": "password_expiring"})["message"]), "does not expire")
 		m.Advance(115 * day)
 		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
 		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})

@@ -83,8 +83,7 @@ func (f *fixture) refuseOnce() {
 }
 
 func (f *fixture) runAction() {
-	action, _ := f.Read("status/gl")["action"].(string)
-	command, _ := mounttest.ParseCommand(action)
+	command, _ := mounttest.ParseCommand(mounttest.VaultAction(f.Read("status/gl")))
 	f.Ok(command.Operation, command.Path, command.Fields)
 }
 
@@ -208,7 +207,7 @@ func TestFailedLoginsWithLaterVersionCount(t *testing.T) {
 		f.setPolicy(fields{"rotation_period": "30d"})
 		f.setInOracle("other")
 		f.Ok(logical.ReadOperation, "creds/gl", fields{"watch": true, "refused_version": 2, "refused_logins": 3})
-		if action := fmt.Sprint(f.Check()["action"]); !strings.Contains(action, "action=adopt") {
+		if action := mounttest.VaultAction(f.Check()); !strings.Contains(action, "action=adopt") {
 			f.T.Errorf("one more failed login locks the account, and the action is %s", action)
 		}
 	})

@@ -42,7 +42,7 @@ func TestUnlockAfterResetAsksForNewPassword(t *testing.T) {
 	m.CheckAndAssert("reset", map[string]any{"reason": "password_set_elsewhere"})
 	m.LockAndUnlock()
 	released := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
-	if action, _ := released["action"].(string); !strings.Contains(action, "password=-") {
+	if action := mounttest.VaultAction(released); !strings.Contains(action, "password=-") {
 		t.Errorf("the action is %q", action)
 	}
 	stored := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}).Data

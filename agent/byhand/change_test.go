@@ -137,7 +137,7 @@ func TestChangeWaitsAfterUnlock(t *testing.T) {
 				f.Advance(6 * time.Minute) // a check finds the lock
 				f.pod.ResetLogs()
 				f.wantExit(2, "yes wait "+steps+" today yes")
-				if action := fmt.Sprint(f.Read("status/gl")["action"]); !strings.HasPrefix(action, "vault read") {
+				if action := fmt.Sprint(f.Read("status/gl")["action"]); !strings.Contains(action, "change-password") {
 					f.T.Errorf("colleagues are offered %s", action)
 				}
 				f.pass(time.Hour)

@@ -59,6 +59,7 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	if err != nil {
 		return estate.Report{}, unreadable(err)
 	}
+	report.Namespace = e.Namespace()
 	report.More = len(report.Statuses) == size
 	return report, nil
 }

@@ -17,6 +17,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Fields is the body of a write or patch. A secret.Value is converted to plain text only for sending. In a patch, nil resets a field.
@@ -177,6 +178,10 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 	}
 	defer response.Body.Close()
 	text, readErr := io.ReadAll(response.Body)
+	if namespace := namespaceOf(client); namespace != "" {
+		text = []byte(shell.Mount(c.mount).WithoutNamespace(string(text), namespace))
+	}
+
 	var decoded reply
 	if readErr == nil && (len(text) > 0 || body == nil) {
 		readErr = json.Unmarshal(text, &decoded)
@@ -188,6 +193,18 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		refusal.Errors = []string{} // KV's 404 has only warnings, and must not be taken for a load balancer's
 	}
 	return decoded, cmp.Or(err, readErr)
+}
+
+// namespaceOf returns the Vault namespace of a client without slashes around it, or "" for the root.
+func namespaceOf(client *api.Client) string { return strings.Trim(client.Namespace(), "/") }
+
+// Namespace returns the Vault namespace in which the mounts are read, or "" for the root.
+func (e *Engine) Namespace() string {
+	client, err := e.vault.Client()
+	if err != nil {
+		return ""
+	}
+	return namespaceOf(client)
 }
 
 // do makes every request to Vault. It calls send again while a quota refuses the request, and reports a 403 to the session. The wait for
@@ -212,6 +229,9 @@ func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *a
 	}
 	if fault.Kind == Denied {
 		e.vault.Rejected()
+	}
+	if namespace := namespaceOf(client); namespace != "" {
+		fault.Text = shell.Mount(req.mount).WithoutNamespace(fault.Text, namespace)
 	}
 	if token := client.Token(); token != "" {
 		// Redact the Vault token. Vault never includes it in an error, but a network proxy in front of Vault may.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
@@ -59,9 +60,26 @@ func (s Status) ExpiryMisleads(now time.Time) bool {
 	return s.Expiry != nil && s.PasswordFault(now) != NoPasswordFault
 }
 
-// ChangeByHand returns the advice for replacing the password in Fusion.
-func (s Status) ChangeByHand() account.Advice {
-	return account.ChangeByHand(s.Mount, s.Name, s.Username, s.Standby != nil)
+// Renewal returns what the advice about the password's expiry depends on.
+func (s Status) Renewal(now time.Time) account.Renewal {
+	onlyTokensRead := s.Token != nil && len(s.Usage.RecentReaders(now)) == 0
+	r := account.Renewal{
+		Mount:      shell.Mount(s.Mount),
+		Name:       s.Name,
+		Username:   s.Username,
+		OnlyMaxAge: s.OutlivesMaxAge(),
+		LoginWorks: s.State.LoginWorks() && s.Failures == 0,
+		CanRotate:  s.Directory != "" || s.NextRotation != nil,
+		Managed:    s.Managed(),
+		Unguided:   s.RotationOpen() || onlyTokensRead,
+	}
+	if s.Expiry != nil {
+		r.Expiry = *s.Expiry
+	}
+	if s.Standby != nil {
+		r.StandbyUsername = s.Standby.Username
+	}
+	return r
 }
 
 // PasswordEnded reports whether the password has expired or was replaced, even if the reason is a lock or the wait after one.

@@ -12,7 +12,8 @@ import (
 
 // Mount is the last known state of one mount of the engine. Its methods never modify the receiver.
 type Mount struct {
-	Path        string // no trailing slash; includes the namespace on Vault Enterprise
+	Path        string // below Namespace; no trailing slash
+	Namespace   string // the agent's own Vault namespace, which the commands in the statuses need; empty for the root
 	Statuses    []Status
 	Directories []Directory
 	Signers     []Signer
@@ -53,6 +54,7 @@ func (m Mount) With(pages ...Report) Mount {
 	m.Counts = last.Counts
 	m.Sweep = last.Sweep
 	m.Version = last.Version
+	m.Namespace = last.Namespace
 	m.Generated = last.Generated
 	m.Signers = last.Signers
 	m.Access = last.Access
@@ -82,6 +84,14 @@ func (s Snapshot) All() []Status {
 		all = append(all, mount.Statuses...)
 	}
 	return all
+}
+
+// Namespace returns the Vault namespace in which the mounts were read, or "".
+func (s Snapshot) Namespace() (namespace string) {
+	for _, mount := range s.Mounts {
+		namespace = cmp.Or(namespace, mount.Namespace)
+	}
+	return namespace
 }
 
 // Read reports whether every mount has been read at least once.

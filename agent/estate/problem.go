@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 )
@@ -40,12 +41,59 @@ func GroupProblems(statuses []Status) []Problem {
 	return problems
 }
 
-// GroupAbove is the most problems with separate causes that are reported one by one. More are reported as one.
-const GroupAbove = 10
+// GroupCauses is like GroupProblems, but the integrations of a problem that have one cause by Gather become a problem of their own.
+func GroupCauses(statuses []Status) []Problem {
+	var problems []Problem
+	for _, p := range GroupProblems(statuses) {
+		series, rest := p.gather()
+		if len(series) == 0 {
+			problems = append(problems, p)
+			continue
+		}
 
-// OneCause reports whether one repair ends the problem for all affected integrations, as for a pod that is down.
-func (p Problem) OneCause() bool {
-	return p[0].Unreachable() || p[0].Reason == account.ReasonStorageFailing || p[0].Reason == account.ReasonPasswordsEnded
+		for _, one := range series {
+			problems = append(problems, one)
+		}
+		if len(rest) > 0 {
+			problems = append(problems, rest)
+		}
+	}
+	return problems
+}
+
+func (p Problem) gather() (series [][]Status, rest []Status) {
+	if !Gathers(p[0].State) {
+		return nil, p
+	}
+	return Gather(p, func(s Status) time.Time { return *cmp.Or(s.Since, &time.Time{}) })
+}
+
+// Shared reports whether the integrations of a problem from GroupCauses are reported as one, because they have one cause or are many.
+func (p Problem) Shared() bool {
+	series, _ := p.gather()
+	oneRepair := p[0].Unreachable() || p[0].Reason == account.ReasonStorageFailing || p[0].Reason == account.ReasonPasswordsEnded
+	return oneRepair || len(series) > 0 || len(p) > GroupAbove
+}
+
+// Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
+func (p Problem) Advice() (advice account.Advice, forAll bool) {
+	first := p[0]
+	if advice, refused := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason); refused && len(p) > 1 && p.Shared() {
+		return advice, true
+	}
+
+	differs := func(s Status) bool { return s.Message != first.Message || s.Action != first.Action }
+	return account.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}, !slices.ContainsFunc(p, differs)
+}
+
+// PodRefusal returns the advice for the pod's refusals, and reports whether s has one of them.
+func PodRefusal(all []Status, s Status) (account.Advice, bool) {
+	for _, p := range GroupCauses(all) {
+		if len(p) > 1 && p.Shared() && slices.ContainsFunc(p, func(member Status) bool { return member.Mount == s.Mount && member.Name == s.Name }) {
+			return PodAdvice(s.Mount, s.ServerURL, s.Name, s.Reason)
+		}
+	}
+	return account.Advice{}, false
 }
 
 // Owners returns the distinct owners of the affected integrations, sorted.
@@ -58,22 +106,6 @@ func (p Problem) Owners() []string {
 	}
 	slices.Sort(owners)
 	return slices.Compact(owners)
-}
-
-// SameMessage reports whether all affected integrations have the same message. Messages about one problem can differ, because they
-// may contain a user name or a time.
-func (p Problem) SameMessage() bool {
-	return !slices.ContainsFunc(p, func(s Status) bool { return s.Message != p[0].Message })
-}
-
-// Hint returns advice for repairing all affected integrations with one command, or "" if there is none.
-func (p Problem) Hint() string {
-	refused := []account.Reason{account.ReasonRefused, account.ReasonWrongPassword, account.ReasonSetElsewhere}
-	if len(p) == 1 || !slices.Contains(refused, p[0].Reason) || !slices.ContainsFunc(p, func(s Status) bool { return s.Directory != "" }) {
-		return ""
-	}
-	return "If the environment was refreshed, `" + Command("recover", p[0].Mount, "--pod", p[0].Pod(), "--before", "now") +
-		"` replaces all passwords of the pod, and ends the copies that programs keep. After an outage, do not run it."
 }
 
 // Pod returns the host and port of ServerURL, which the engine has normalized.

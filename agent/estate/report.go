@@ -25,6 +25,7 @@ type Report struct {
 	Deleted     []string
 	Sweep       Sweep
 	Version     string // the engine's version
+	Namespace   string // the Vault namespace in which the report was read, or ""
 }
 
 // Sweep is the state of the engine's scheduler.
@@ -51,6 +52,7 @@ type Directory struct {
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	HeldSince     *time.Time             `json:"held_since"`
 	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
+	PasswordSet   *time.Time             `json:"password_set_time"`
 	NextRotation  *time.Time             `json:"next_rotation_time"`
 
 	Raw json.RawMessage `json:"-"`
@@ -125,7 +127,8 @@ func (d Directory) Advice() (message, action string) {
 		return d.Message, d.Action
 	}
 	_, why := ParseRotationError(d.RotationError)
-	return "The directory works, but its own password was not rotated: " + why + ". Solve that, then rotate it again.",
+	return "Applications are not affected yet. The directory's own password was not rotated: " + why +
+			". Solve that, then let a Vault administrator rotate it again.",
 		shell.Mount(d.Mount).Write("directories/" + d.Name + "/rotate")
 }
 

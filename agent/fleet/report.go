@@ -167,7 +167,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 			if withMounts {
 				label = result.Mount + "/" + result.Name
 			}
-			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(label), outcome, output.Line(result.Message))
+			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(label), outcome, output.Paragraph(result.Message, "", 0))
 			for _, warning := range result.Warnings {
 				warnings.add(warning, withoutName(warning, result.Name), label)
 			}

@@ -60,7 +60,7 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
-	byHand := account.ChangeByHand(s.Mount, s.Name, settings.Username, false)
+	byHand := account.Renewal{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
 	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
 }
 

@@ -58,18 +58,23 @@ func TestExpiryReminderOffersRepairBeforeRotation(t *testing.T) {
 
 func TestExpiryReminderHasCommandThatRenews(t *testing.T) {
 	t.Parallel()
-	const store, rotate = "| vault patch m/integrations/i000 password=-)", "vault write -f m/rotate/i000"
+	const store, rotate = "change-password i000 --mount m", "vault write -f m/rotate/i000"
+	const byVault = "| vault patch m/integrations/i000 password=-)"
+	pair := func(s *estate.Status) { s.Standby, s.AutoRotate = &estate.Status{Username: "B"}, new(false) }
 	for name, row := range map[string]struct {
 		change func(*estate.Status)
 		want   string // the end of the command
 	}{
-		"no directory":         {func(*estate.Status) {}, store},
-		"never rotated":        {func(s *estate.Status) { s.Directory = "idm" }, store},
-		"rotated before":       {func(s *estate.Status) { s.Directory, s.LastRotation = "idm", new(start) }, rotate},
-		"copies are in use":    {func(s *estate.Status) { s.Directory, s.LastRotation, s.AutoRotate = "idm", new(start), new(false) }, store},
-		"a rotation in time":   {func(s *estate.Status) { s.Expiry, s.NextRotation = new(start.Add(day)), new(start.Add(time.Hour)) }, ""},
-		"a rotation too late":  {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
-		"the engine has a say": {func(s *estate.Status) { s.State, s.Action = expiring, "the engine's" }, "the engine's"},
+		"no directory":               {func(*estate.Status) {}, store},
+		"never rotated":              {func(s *estate.Status) { s.Directory = "idm" }, store},
+		"rotated before":             {func(s *estate.Status) { s.Directory, s.LastRotation = "idm", new(start) }, rotate},
+		"copies are in use":          {func(s *estate.Status) { s.Directory, s.LastRotation, s.AutoRotate = "idm", new(start), new(false) }, store},
+		"a rotation in time":         {func(s *estate.Status) { s.Expiry, s.NextRotation = new(start.Add(day)), new(start.Add(time.Hour)) }, ""},
+		"a rotation too late":        {func(s *estate.Status) { s.Directory, s.NextRotation = "idm", new(start.Add(40*day)) }, rotate},
+		"the engine has a say":       {func(s *estate.Status) { s.Reason, s.Action = account.ReasonExpiring, "the engine's" }, "the engine's"},
+		"a pair with copies":         {func(s *estate.Status) { pair(s); s.Directory = "idm" }, rotate},
+		"a pair without a directory": {pair, byVault},
+		"only tokens are read":       {func(s *estate.Status) { s.Token = &estate.Token{} }, byVault},
 	} {
 		for _, n := range []int{1, 12} {
 			m := newRestartingPlanner(t, defaultReceiver())(1, 0, many(n, ok, 1, expires(start.Add(20*day)), row.change)...)[0]

@@ -13,7 +13,7 @@ import (
 
 // announce adds the message for a new or changed incident.
 func (p *planner) announce(i Incident) {
-	i.Text = p.givesWay(i) + i.Text
+	i.Text += p.givesWay(i)
 	before, e := p.ledger.Entries[i.Key], p.openEntry(i, p.baseID(i))
 	e.Affected = affectedBy(i, before)
 	e.Told = keysOf(i.Members)
@@ -34,11 +34,12 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	if before.Day != "" && i.State != string(account.StateExpiring) && i.State != string(account.StateExpired) {
 		e.Thread = "" // an expiry reminder stays open for weeks, and has nothing to do with a lockout during that time
 	}
+	e.Onset = cmp.Or(i.Onset, p.startOf(i))
+	e.Title = e.titleAfter(before, i.Title, i.Severity)
 	e.Fingerprint = i.fingerprint()
 	e.State = i.State
 	e.Reason = i.Reason
 	e.Severity = i.Severity
-	e.Title = i.Title
 	e.Mount = i.Mount
 	e.Name = i.Name
 	e.URL = i.URL
@@ -49,67 +50,12 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	e.Resolved = false
 	e.Group = ""
 	e.Own = false
+	e.Interrupted = nil
 	e.Members = nil
+	e.Told = nil
 	e.Day = ""
 	e.Ended = e.endedAfter(before, p.now)
 	return e
-}
-
-// announceGroup announces similar incidents in one message. The group is later resolved as a whole.
-func (p *planner) announceGroup(all []Incident) {
-	group := mergeIncidents(all)
-	before, known := p.ledger.Entries[group.Key]
-	switch open := known && !before.Resolved; {
-	case before.delays(group, p.now):
-		return // the same group was announced a moment ago
-	case open && len(p.remaining(group.Key, before)) == 0: // the problem is back before the group was resolved, so reuse the group
-		before.Members, before.Gone = keysOf(group.Members), time.Time{}
-		p.ledger.Entries[group.Key] = before
-		p.join(group.Key, all)
-		return
-	case open: // an earlier group with this key still has members, so use a new key
-		group.Key = fmt.Sprintf("%s/%d", group.Key, p.now.Unix())
-	}
-	if earlier := p.givesWay(all[0]); !slices.ContainsFunc(all, func(i Incident) bool { return p.givesWay(i) != earlier }) {
-		group.Text = earlier + group.Text
-	}
-	e := p.openEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
-	e.Members = keysOf(group.Members)
-	p.ledger.Entries[group.Key] = e
-	p.join(group.Key, all)
-	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, e.Thread, p.now))
-}
-
-// join records in the ledger that the incidents belong to the group, so that they are not announced again individually.
-func (p *planner) join(group string, all []Incident) {
-	for _, i := range all {
-		own := p.ledger.Entries[i.Key].hasOwnAlert()
-		member := p.openEntry(i, p.baseID(i))
-		member.Group, member.Own = group, own
-		if !own {
-			member.Thread = p.ledger.Entries[group].thread()
-		}
-		p.ledger.Entries[i.Key] = member
-	}
-}
-
-// mergeIncidents combines similar incidents into one group incident.
-func mergeIncidents(all []Incident) Incident {
-	first := all[0]
-	group := Incident{
-		State: first.State, Reason: first.Reason, Severity: first.Severity, Mount: first.Mount, URL: first.URL, Since: first.Since,
-		Key:   keyOf("together", first.Mount, hostOf(first.URL), first.fingerprint()),
-		Title: groupTitle(first.URL, len(all), problemName(first.State, first.Reason)),
-		Text:  first.Text,
-	}
-	for _, i := range all {
-		group.Members = append(group.Members, memberOf(i))
-		if !i.Since.IsZero() && i.Since.Before(group.Since) {
-			group.Since = i.Since
-		}
-	}
-	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
-	return group
 }
 
 // repeat adds a reminder for an open incident.
@@ -123,40 +69,18 @@ func (p *planner) repeat(i Incident) {
 	p.messages = append(p.messages, messageOf(i, receiver.Reminder, p.reminderID(e), e.thread(), p.now))
 }
 
-// repeatGroup adds a reminder for the remaining members of a group.
-func (p *planner) repeatGroup(key string, e Entry, left []string) {
-	e.At = p.now
-	p.ledger.Entries[key] = e
-	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, p.reminderID(e), e.thread(), p.now))
-}
-
-// groupIncident rebuilds a group's incident from its ledger entry. The keys in left name the members that still have the problem.
-func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
-	group := Incident{
-		Key: key, State: e.State, Severity: e.Severity, Mount: e.Mount, URL: e.URL, Since: e.Since,
-		Reason: e.Reason, Title: groupTitle(e.URL, len(left), problemName(e.State, e.Reason)),
-	}
-	for _, member := range left {
-		i, known := p.current[member]
-		if !known { // no current data, for example because the pod is unreachable; use the member's last recorded state
-			last := p.ledger.Entries[member]
-			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
-		}
-		group.Members = append(group.Members, memberOf(i))
-		group.Text, group.Reason = cmp.Or(group.Text, i.Text), cmp.Or(group.Reason, i.Reason)
-	}
-	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
-	return group
-}
-
 // resolved returns the message for the end of an incident.
 func (p *planner) resolved(key string, e Entry) receiver.Message {
-	outcome, text := p.outcome(key, e)
-	return receiver.Message{
+	m := receiver.Message{
 		ID: e.ID + "/resolved", Thread: e.thread(), Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
-		Title: e.Title, Text: text, Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
-		MemberCount: len(e.Members), Was: e.alert(), Outcome: outcome, About: e.About,
+		Title: e.Title, Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
+		MemberCount: len(e.Members), Was: e.alert(), About: e.About,
 	}
+	m.Outcome, m.Text = p.outcome(key, e)
+	if password, known := p.seen.Passwords[key]; known && m.Outcome == "" {
+		m.Expiry = &password.Expiry
+	}
+	return m
 }
 
 // ended rebuilds the message that resolved an alert, so that it can be sent again. The message keeps the original end time.
@@ -213,21 +137,16 @@ func keysOf(members []Member) (keys []string) {
 	return keys
 }
 
-// affectedBy returns the value of Entry.Affected for i: its members, and those that the entry has recorded if it is still open.
+// affectedBy returns the value of Entry.Affected after a message about i: its members, and those that the entry has recorded if it is
+// still open.
 func affectedBy(i Incident, e Entry) []string {
-	if !i.isGroup() {
+	switch {
+	case !i.isGroup():
 		return nil
+	case e.Resolved:
+		return keysOf(i.Members)
 	}
-	keys := keysOf(i.Members)
-	if !e.Resolved {
-		keys = append(keys, e.Affected...)
-		slices.Sort(keys)
-	}
-	return slices.Compact(keys)
-}
-
-func groupTitle(server string, n int, state string) string {
-	return fmt.Sprintf("%s: %d %s", hostOf(server), n, withSpaces(state))
+	return union(e.Affected, keysOf(i.Members))
 }
 
 func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }
@@ -236,7 +155,7 @@ func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") 
 // receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
 func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 	p := &planner{seen: seen, now: now, ledger: ledger, current: map[string]Incident{}}
-	for _, i := range slices.Concat(seen.Incidents, p.emptiedMounts()) {
+	for _, i := range p.incidents() {
 		p.current[i.Key] = i
 	}
 	var open []receiver.Message
@@ -247,7 +166,7 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 		}
 		i, active := p.current[key]
 		switch {
-		case e.Resolved, e.Group != "":
+		case e.Resolved, e.Group != "" && !e.precedes(ledger.Entries[e.Group]):
 			continue
 		case e.Day != "": // an expiry reminder is resent only if it is critical
 			if m, found := p.openReminderOf(key, e); found && e.Severity == account.SeverityCritical {
@@ -260,6 +179,9 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 			i = Incident{
 				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, About: e.About, URL: e.URL, Since: e.Since,
 			}
+		}
+		if e.continuedBy(i) {
+			i.Title = e.Title
 		}
 		open = append(open, messageOf(i, receiver.Trouble, e.ID, e.Thread, now))
 	}

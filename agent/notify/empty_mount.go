@@ -10,7 +10,7 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 			incidents = append(incidents, Incident{
 				Key: keyOf("empty", mount), State: StateMountEmpty, Severity: account.SeverityCritical, Mount: mount,
 				Title: mount + ": all integrations are gone",
-				Text: "The mount had integrations, and has none any more, so applications get no credentials from it. " +
+				Text: "Applications get no credentials, because the mount had integrations, and has none any more. " +
 					"Disabling a mount deletes all its data, which a snapshot of Vault can restore. " +
 					"If you meant to empty it, remove it from the agent's mounts.",
 			})

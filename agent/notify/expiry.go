@@ -106,7 +106,7 @@ func (p *planner) remindExpiry(due Expiring) {
 		p.openReminder(m, due.day(), nil)
 		return
 	}
-	if e.Group != "" {
+	if e.Group != "" && e.Interrupted == nil {
 		e.Own = true
 		p.ledger.Entries[due.Key] = e
 	}
@@ -155,11 +155,21 @@ func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
 		key, verb = key+"/max-age", "reach their maximum age"
 	}
 	m := receiver.Message{
-		Key: key, Kind: receiver.Expiry, Severity: first.Severity, State: StateExpiry,
-		Title: fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(all), verb, inDays(first.Threshold)),
-		Text:  fmt.Sprintf("The passwords %s on %s. Before that date, replace them, also in programs that keep a copy.", verb, first.day()),
-		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, ExpiryMisleads: first.OnlyMaxAge, MemberCount: len(all),
+		Key:            key,
+		Kind:           receiver.Expiry,
+		Severity:       first.Severity,
+		State:          StateExpiry,
+		Title:          fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(all), verb, inDays(first.Threshold)),
+		Text:           first.Text,
+		Time:           p.now,
+		Since:          p.now,
+		Mount:          first.Mount,
+		ServerURL:      first.URL,
+		Expiry:         &first.At,
+		ExpiryMisleads: first.OnlyMaxAge,
+		MemberCount:    len(all),
 	}
+
 	var members []Member
 	for _, e := range all {
 		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], Action: e.Action, About: e.About}
@@ -178,12 +188,13 @@ func (p *planner) openReminder(m receiver.Message, day string, members []string)
 	e.Resolved = false
 	e.Group = ""
 	e.Own = false
+	e.Interrupted = nil
 	e.Members = members
 	e.Fingerprint = StateExpiry + "/" + day
 	e.Day = day
 	e.State, e.Reason = m.State, m.Reason
 	e.Severity = m.Severity
-	e.Title = m.Title
+	e.Title = e.titleAfter(before, m.Title, m.Severity)
 	e.Mount = m.Mount
 	e.Name = m.Name
 	e.URL = m.ServerURL

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"os"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -39,3 +40,8 @@ func Load(disk Disk) (State, string) {
 
 // WriteSynced exports writeSynced.
 func WriteSynced(file *os.File, data []byte) error { return writeSynced(file, data) }
+
+// AllIncidents returns the incidents that a receiver without a ledger is told of, sorted by key.
+func (f Findings) AllIncidents() []Incident {
+	return slices.SortedFunc(slices.Values((&planner{seen: f}).incidents()), byKey)
+}

@@ -46,10 +46,12 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	seen := Findings{
 		Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}, Pauses: map[string]string{},
-		Empty: map[string]bool{}, Verified: map[string]time.Time{},
+		Empty: map[string]bool{}, Verified: map[string]time.Time{}, Passwords: map[string]Password{}, Namespaces: map[string]string{},
+		Explained: map[string]bool{},
 	}
 	for _, mount := range snapshot.Mounts {
 		seen.Mounts[mount.Path] = true
+		seen.Namespaces[mount.Path] = mount.Namespace
 		if mount.Revision == "" {
 			seen.Unread[mount.Path] = true
 		} else if len(mount.Statuses) == 0 {
@@ -60,11 +62,11 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 		hosts := map[string][]Incident{}
 		troubled := seen.addSigners(mount, hosts, now)
 		for _, status := range mount.Statuses {
-			seen.addIntegration(status, hosts, troubled, now)
+			seen.addIntegration(mount, status, hosts, troubled, now)
 			seen.addRoleChange(status, now)
 		}
 		for _, directory := range mount.Directories {
-			seen.addDirectory(directory, hosts)
+			seen.addDirectory(directory, hosts, now)
 		}
 		for _, host := range slices.Sorted(maps.Keys(hosts)) {
 			seen.addHost(mount.Path, host, hosts[host])
@@ -75,7 +77,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 			seen.addReceiver(r, now)
 		}
 	}
-	slices.SortFunc(seen.Incidents, func(a, z Incident) int { return strings.Compare(a.Key, z.Key) })
+	slices.SortFunc(seen.Incidents, byKey)
 	slices.SortFunc(seen.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
 	return seen
 }
@@ -91,10 +93,10 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 		f.Incidents = append(f.Incidents, Incident{
 			Key: keyOf("source", mount.Path), State: StateSourceDown, Severity: account.SeverityCritical, Mount: mount.Path,
 			Title: mount.Path + ": cannot be read", Since: since,
-			Text: "The agent has no current data about its integrations. " + mount.Fault,
+			Text: "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. " + mount.Fault,
 		})
 	case mount.Up && mount.Revision != "" && lag > estate.LateAfter:
-		text := fmt.Sprintf("The longest overdue check or rotation has been waiting for %s.", lag)
+		text := fmt.Sprintf("A problem of applications may go unnoticed, because a check or rotation has been waiting for %s.", lag)
 		if mount.SweepFault != "" {
 			text += " The agent cannot start a sweep: " + mount.SweepFault
 		}
@@ -123,31 +125,32 @@ func (f *Findings) addStorage(mount estate.Mount) {
 	f.Incidents = append(f.Incidents, incident)
 }
 
-func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
+func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
 	f.noteVerified(key, status.Since, status.LastCheck)
 	if status.State == account.StatePaused {
 		f.Pauses[key] = status.Message
 	}
+
+	host := hostOf(status.ServerURL)
+	if suspected(status, now) {
+		hosts[host] = append(hosts[host], suspicionOf(key, status, now))
+	}
+
 	critical := f.addExpiry(key, status, now)
 	if status.Severity == account.SeverityOK {
 		return
 	}
-	if status.Reason == account.ReasonExpiring && !status.Critical() && status.Expiry != nil && !now.Before(*status.Expiry) {
-		f.Covered[key] = key // the status is outdated, so the last reminder stays open until the next one is read
+	if cover := coverOf(key, status, now); cover != "" {
+		f.Covered[key] = cover
 		return
 	}
 	if status.Reason == account.ReasonExpiring && (critical || status.RotatesInTime(now)) {
 		return // a critical reminder takes the warning's place, or nobody needs to act
 	}
-	if status.Reason == account.ReasonStorageFailing {
-		f.Covered[key] = keyOf("storage", status.Mount)
-		return
-	}
-	if status.Reason == account.ReasonUnconfirmed && status.Severity != account.SeverityCritical &&
-		status.Since != nil && now.Sub(*status.Since) < unconfirmedAfter {
-		f.Covered[key] = key // an earlier incident of this integration stays open
+	if mount.ExpiringDirectory(status) != "" {
+		f.Explained[key] = true // the directory has the reminders
 		return
 	}
 	if signer := status.FaultySigner(); signers[signer] { // reported once for the signer, not for each of its integrations
@@ -156,25 +159,77 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 		}
 		return
 	}
-	if status.Reason == account.ReasonNeverChecked && !status.Critical() && status.Held && status.HeldUntil == nil {
-		status.Severity = account.SeverityWarning // no check verifies this password before a person acts
-	}
-	incident := Incident{
-		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
-		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
-		Text: status.Message, Action: status.Action, PasswordEnded: status.PasswordEnded(now),
-		ExpiryMisleads: status.ExpiryMisleads(now) || status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge,
-		Mount:          status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
-	}
-	if status.Since != nil {
-		incident.Since = *status.Since
-	}
+
+	incident := incidentOf(key, status, now)
 	if status.State == account.StateUnreachable {
-		host := hostOf(status.ServerURL)
 		hosts[host] = append(hosts[host], incident)
 		return
 	}
 	f.Incidents = append(f.Incidents, incident)
+}
+
+// coverOf returns the value of Findings.Covered for a status that is no incident yet, and no evidence that an earlier one is over.
+// Otherwise it returns "".
+func coverOf(key string, status estate.Status, now time.Time) string {
+	within := func(wait time.Duration) bool { return status.Since != nil && now.Sub(*status.Since) < wait }
+	pastExpiry := status.Expiry != nil && !now.Before(*status.Expiry)
+
+	switch {
+	case status.Reason == account.ReasonStorageFailing:
+		return keyOf("storage", status.Mount)
+	case status.Reason == account.ReasonExpiring && !status.Critical() && pastExpiry: // the status is outdated
+		return key
+	case status.Reason == account.ReasonUnconfirmed && !status.Critical() && within(unconfirmedAfter):
+		return key
+	case status.InPlannedChange(now) && within(estate.PlannedFor):
+		return key
+	}
+	return ""
+}
+
+// incidentOf returns the incident for the problem that a status shows.
+func incidentOf(key string, status estate.Status, now time.Time) Incident {
+	incident := Incident{
+		Key:            key,
+		Event:          strconv.FormatInt(status.Seq, 10),
+		State:          string(status.State),
+		Reason:         string(status.Reason),
+		Severity:       status.Severity,
+		Title:          titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
+		Text:           status.Message,
+		Action:         status.Action,
+		Mount:          status.Mount,
+		Name:           status.Name,
+		URL:            status.ServerURL,
+		About:          aboutOf(status),
+		Expiry:         status.Expiry,
+		Groupable:      true,
+		ExpiryMisleads: status.ExpiryMisleads(now) || (status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge),
+		PasswordEnded:  status.PasswordEnded(now),
+		Planned:        status.InPlannedChange(now),
+	}
+	if status.Since != nil {
+		incident.Since = *status.Since
+	}
+	if status.Reason == account.ReasonNeverChecked && !status.Critical() && status.Held && status.HeldUntil == nil {
+		incident.Severity = account.SeverityWarning // no check verifies this password before a person acts
+	}
+	return incident
+}
+
+// suspected reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.
+func suspected(status estate.Status, now time.Time) bool {
+	checked := status.State.LoginWorks() || status.State == account.StateUnchecked
+	return status.Failures > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
+}
+
+// suspicionOf returns a suspected integration as a member of its Host. It has the lowest severity, and begins with its last check.
+func suspicionOf(key string, status estate.Status, now time.Time) Incident {
+	incident := incidentOf(key, status, now)
+	incident.Suspected = true
+	incident.Severity = account.SeverityOK
+	incident.Since = *cmp.Or(status.LastCheck, &now)
+	return incident
 }
 
 // noteVerified records the latest of the times that are not nil.
@@ -188,17 +243,28 @@ func (f *Findings) noteVerified(key string, times ...*time.Time) {
 
 // addDirectory adds an incident if the directory has a problem. If the directory is unreachable, the incident goes into hosts instead, to
 // be merged with the other incidents of the same host.
-func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]Incident) {
+func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]Incident, now time.Time) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
 	f.States[key] = string(directory.State)
 	if directory.State == account.DirectoryOK {
 		f.noteVerified(key, directory.LastSuccess)
 	}
+
+	f.addDirectoryExpiry(key, name, directory, now)
 	if !estate.Trouble(directory.Severity()) {
 		return
 	}
+
+	// An expiry has its reminders. Once it has passed, the last one stays open until a lookup shows whether Oracle enforces it.
 	standing := directory.Standing()
+	if standing == estate.DirectoryExpiring && (directory.LastSuccess == nil || directory.LastSuccess.Before(*directory.Expiry)) {
+		if !now.Before(*directory.Expiry) {
+			f.Covered[key] = key
+		}
+		return
+	}
+
 	incident := Incident{
 		Key: key, State: string(standing), Severity: directory.Severity(), Title: titleOf(name, string(standing)),
 		Mount: directory.Mount, Name: name, URL: directory.URL,
@@ -207,39 +273,25 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	if directory.HeldSince != nil {
 		incident.Since = *directory.HeldSince
 	}
-	if standing == account.DirectoryUnreachable {
-		host := hostOf(directory.URL)
-		hosts[host] = append(hosts[host], incident)
+	if standing != account.DirectoryUnreachable {
+		f.Incidents = append(f.Incidents, incident)
 		return
 	}
-	f.Incidents = append(f.Incidents, incident)
+
+	// A directory is unreachable after one lookup. While the checks of its pod fail too, they decide whether the pod has an outage.
+	host := hostOf(directory.URL)
+	incident.Suspected = slices.ContainsFunc(hosts[host], func(i Incident) bool { return i.Suspected })
+	hosts[host] = append(hosts[host], incident)
 }
 
-// addHost adds one incident for all unreachable integrations, directories and signers on a host.
-func (f *Findings) addHost(mount, host string, troubled []Incident) {
-	first := troubled[0]
-	group := Incident{
-		Key: keyOf("host", mount, host), State: string(account.StateUnreachable), Reason: first.Reason, Severity: first.Severity,
-		Title: first.Title, Text: first.Text, Since: first.Since, Mount: mount, URL: first.URL,
-	}
-	for _, member := range troubled {
-		group.Members = append(group.Members, memberOf(member))
-		f.Covered[member.Key] = group.Key
-		if member.Reason != group.Reason {
-			group.Reason = ""
-		}
-		if estate.CompareSeverities(member.Severity, group.Severity) > 0 {
-			group.Severity = member.Severity
-		}
-		if group.Since.IsZero() || !member.Since.IsZero() && member.Since.Before(group.Since) {
-			group.Since = member.Since
+// addHost adds what fails on a host. An earlier incident of an unreachable subject stays open.
+func (f *Findings) addHost(mount, name string, failing []Incident) {
+	for _, i := range failing {
+		if i.State == string(account.StateUnreachable) {
+			f.Covered[i.Key] = keyOf("host", mount, name)
 		}
 	}
-	group.About, group.Action = sharedAbout(group.Members), sharedAction(group.Members)
-	if n := len(troubled); n > 1 {
-		group.Title = fmt.Sprintf("%s: %d unreachable", host, n)
-	}
-	f.Incidents = append(f.Incidents, group)
+	f.Hosts = append(f.Hosts, Host{Mount: mount, Name: name, Failing: failing})
 }
 
 func memberOf(i Incident) Member {

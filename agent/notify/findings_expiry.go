@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -13,10 +14,15 @@ func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 
 // addExpiry adds the integration's expiry if it is near. It reports whether that is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
+	if s.Expiry != nil && !s.OutlivesMaxAge() && !s.ExpiryMisleads(now) {
+		f.Passwords[key] = Password{Set: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry}
+	}
+
 	threshold, near := reachedThreshold(s.Expiry, now)
 	if !near {
 		return false
 	}
+
 	due := Expiring{
 		Key: key, At: *s.Expiry, Threshold: threshold, Severity: account.SeverityWarning, OnlyMaxAge: s.OutlivesMaxAge(),
 		Silent: !s.NeedsReminder(now), Mount: s.Mount, Name: s.Name, URL: s.ServerURL, About: aboutOf(s),
@@ -28,6 +34,36 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 	f.Expiries = append(f.Expiries, due)
 	return critical
+}
+
+// addDirectoryExpiry adds the expiry of a directory's own password if it is near.
+func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now time.Time) {
+	if d.Expiry != nil {
+		f.Passwords[key] = Password{Set: *cmp.Or(d.PasswordSet, &time.Time{}), Expiry: *d.Expiry}
+	}
+
+	threshold, near := reachedThreshold(d.Expiry, now)
+	if !near {
+		return
+	}
+
+	advice := account.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
+	due := Expiring{
+		Key:       key,
+		At:        *d.Expiry,
+		Threshold: threshold,
+		Severity:  account.SeverityWarning,
+		Silent:    !d.NeedsReminder(now),
+		Text:      advice.Message,
+		Action:    advice.Action,
+		Mount:     d.Mount,
+		Name:      name,
+		URL:       d.URL,
+	}
+	if d.ExpiryUrgent(now) {
+		due.Severity = account.SeverityCritical
+	}
+	f.Expiries = append(f.Expiries, due)
 }
 
 // reachedThreshold returns the days until expiry, rounded up to one of Thresholds. It reports false if expiry is nil, past or too far off.
@@ -45,21 +81,17 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 
 // expiryAdvice returns the text and the command of an expiry reminder. Reminders begin before the engine's status mentions the expiry.
 func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
-	text = "The password expires on " + stamp(*s.Expiry) + ". "
-	if s.OutlivesMaxAge() {
-		text = "Oracle does not expire the password, but it reaches password_max_age on " + stamp(*s.Expiry) + ". "
-	}
-	mount := shell.Mount(s.Mount)
+	renewal := s.Renewal(now)
 	switch {
 	case s.RotatesInTime(now):
-		return text + "Vault is due to rotate it on " + stamp(*s.NextRotation) + ", which leaves little time if that fails.", ""
-	case s.State == account.StateExpiring && s.Message != "":
+		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
+			stamp(*s.NextRotation) + ".", ""
+	case s.Reason == account.ReasonExpiring && s.Message != "":
 		return s.Message, s.Action
 	case s.Managed() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
-		return text + s.Message, s.Action
-	case s.Managed() && (s.Directory != "" || s.NextRotation != nil):
-		return text + "Rotate it before that date.", mount.Write("rotate/" + s.Name)
+		return s.Message + " " + renewal.Cause(), s.Action
 	}
-	byHand := s.ChangeByHand()
-	return text + byHand.Message, byHand.Action
+
+	advice := renewal.Advice()
+	return advice.Message, advice.Action
 }

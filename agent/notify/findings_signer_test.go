@@ -65,14 +65,14 @@ func TestFailingSignerIsOneIncident(t *testing.T) {
 		"a signer that nobody reports": {snapshotOf(users[0]), map[string]string{"gl: unreachable": "warning"}},
 	} {
 		got := map[string]string{}
-		for _, i := range notify.Look(row.snapshot, nil, start).Incidents {
+		for _, i := range notify.Look(row.snapshot, nil, start).AllIncidents() {
 			got[i.Title] = string(i.Severity)
 		}
 		if diff := cmp.Diff(row.want, got); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
-	refused := notify.Look(withSigner(account.SignerRefused, year, users...), nil, start).Incidents[0]
+	refused := notify.Look(withSigner(account.SignerRefused, year, users...), nil, start).AllIncidents()[0]
 	if want := "Do this. Integrations that use it: 3."; refused.Text != want || refused.Name != "signers/fin" || refused.URL != domain {
 		t.Errorf("got %+v", refused)
 	}
@@ -94,7 +94,7 @@ func TestSignerIncidentStartTime(t *testing.T) {
 	} {
 		snapshot := withSigner(row.state, row.left)
 		snapshot.Mounts[0].Signers[0].StateSince = &began
-		if got := notify.Look(snapshot, nil, start).Incidents[0].Since; !got.Equal(row.want) {
+		if got := notify.Look(snapshot, nil, start).AllIncidents()[0].Since; !got.Equal(row.want) {
 			t.Errorf("%s: since %v, want %v", name, got, row.want)
 		}
 	}
@@ -117,7 +117,7 @@ func TestSignerIncidentIsSentOnceAndResolved(t *testing.T) {
 	}
 	want := []string{
 		"trouble signers/fin: refused: Do this. Integrations that use it: 0.",
-		"resolved signers/fin: refused: The state is ok now. The problem (refused) began at 2026-03-02T11:01:00Z.",
+		"resolved signers/fin: refused: The problem (refused) is over.",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

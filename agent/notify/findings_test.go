@@ -40,7 +40,7 @@ func TestLookFindsIncidents(t *testing.T) {
 		"paused":                     {snapshot: snapshotOf(integration("gl", paused, 1))},
 		"one that cannot be reached": {snapshotOf(integration("gl", unreachable, 1)), 0, "gl: unreachable", account.SeverityWarning, "What to do about gl."},
 		"two that cannot be reached": {
-			snapshotOf(many(2, unreachable, 1)...), 0, "pod.example.com: 2 unreachable", account.SeverityWarning,
+			snapshotOf(many(2, unreachable, 1)...), 0, "pod.example.com: unreachable", account.SeverityWarning,
 			"What to do about i000.",
 		},
 		"somebody else's logins": {
@@ -67,18 +67,18 @@ func TestLookFindsIncidents(t *testing.T) {
 				Mount: "m", Name: "idm", URL: pod, State: account.DirectoryOK, Message: "Answers.",
 				RotationError: "policy_refused: Oracle refused it: adjust the policy",
 			}}
-		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "The directory works, " +
-			"but its own password was not rotated: Oracle refused it: adjust the policy. Solve that, then rotate it again."},
+		}), title: "directories/idm: rotation failed", severity: account.SeverityWarning, text: "Applications are not affected yet. " +
+			"The directory's own password was not rotated: Oracle refused it: adjust the policy. Solve that, then let a Vault administrator rotate it again."},
 		"a mount that is away for a moment": {snapshot: mount(func(m *estate.Mount) { m.Up = false }), down: 5*time.Minute - 1},
 		"a mount that stays away": {
 			mount(func(m *estate.Mount) { m.Up, m.Fault = false, "Unseal it." }), 5 * time.Minute, "m: cannot be read",
-			account.SeverityCritical, "The agent has no current data about its integrations. Unseal it.",
+			account.SeverityCritical, "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. Unseal it.",
 		},
 		"a sweep that is late by little": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag = 900 })},
 		"a sweep that is late": {
 			mount(func(m *estate.Mount) { m.Sweep.Lag, m.SweepFault = 901, "Allow it." }), 0, "m: checks are late",
 			account.SeverityWarning,
-			"The longest overdue check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
+			"A problem of applications may go unnoticed, because a check or rotation has been waiting for 15m1s. The agent cannot start a sweep: Allow it.",
 		},
 		"a late sweep of a mount that is away": {snapshot: mount(func(m *estate.Mount) { m.Sweep.Lag, m.Up = 901, false })},
 	} {
@@ -86,15 +86,15 @@ func TestLookFindsIncidents(t *testing.T) {
 			t.Parallel()
 			seen := notify.Look(row.snapshot, notify.Outages{"m": start.Add(-row.down)}, start)
 			if row.title == "" {
-				if len(seen.Incidents) > 0 {
-					t.Errorf("got %+v", seen.Incidents)
+				if len(seen.AllIncidents()) > 0 {
+					t.Errorf("got %+v", seen.AllIncidents())
 				}
 				return
 			}
-			if len(seen.Incidents) != 1 {
-				t.Fatalf("got %d incidents", len(seen.Incidents))
+			if len(seen.AllIncidents()) != 1 {
+				t.Fatalf("got %d incidents", len(seen.AllIncidents()))
 			}
-			got := seen.Incidents[0]
+			got := seen.AllIncidents()[0]
 			if diff := cmp.Diff([]string{row.title, string(row.severity), row.text}, []string{got.Title, string(got.Severity), got.Text}); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -115,7 +115,7 @@ func TestOutageIsOneIncidentPerMountAndHost(t *testing.T) {
 		Statuses: []estate.Status{integration("a", unreachable, 1, func(s *estate.Status) { s.Mount = "n" })},
 	})
 	got := map[string]int{}
-	for _, i := range notify.Look(snapshot, nil, start).Incidents {
+	for _, i := range notify.Look(snapshot, nil, start).AllIncidents() {
 		got[i.Key] = len(i.Members)
 	}
 	want := map[string]int{

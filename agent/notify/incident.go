@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -28,18 +29,32 @@ type Incident struct {
 	Text     string
 	Action   string    // the repair as a shell command, or empty
 	Since    time.Time // zero if unknown
+	Onset    time.Time // for a group, when its latest member got the problem
 	Mount    string
 	Name     string // empty for a group or a mount
 	URL      string // URL of the pod or identity domain
 	About    receiver.About
 	Expiry   *time.Time
-	Members  []Member // set for a group, sorted by name
-	// Groupable means that the incident may share one message with similar incidents that begin at the same time.
+	Members  []Member // set for a group or an outage
+	// Groupable means that the incident may share one message with similar incidents.
 	Groupable bool
 	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.
 	ExpiryMisleads bool
 	// PasswordEnded means that the password has expired or was replaced.
 	PasswordEnded bool
+	// Planned means that the integration is both disabled and paused.
+	Planned bool
+	// Suspected means that a check of a member of a Host has failed, which is no problem of its own yet.
+	Suspected bool
+}
+
+func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
+
+// Host holds the integrations, directories and signers of a mount that are unreachable on one host, or whose last check there has failed.
+type Host struct {
+	Mount   string
+	Name    string
+	Failing []Incident
 }
 
 // Member is an integration, directory or signer in a group.
@@ -50,14 +65,20 @@ type Member struct {
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 
-// lockedByEndedPassword is the fingerprint of a lock whose message asks for another password.
-const lockedByEndedPassword = "locked/password_ended/critical"
+// The fingerprints of a lock whose message asks for another password, and of an integration that is both disabled and paused.
+const (
+	lockedByEndedPassword = "locked/password_ended/critical"
+	plannedChange         = "disabled/paused/critical"
+)
 
 // fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits
-// the reason and the members, because they change often while a pod is down; see planner.spreads.
+// the reason and the members, because they change often while a pod is down; see planner.namingDue.
 func (i Incident) fingerprint() string {
 	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
+	}
+	if i.Planned {
+		return plannedChange
 	}
 	if i.Reason == string(account.ReasonLocked) && i.PasswordEnded {
 		return lockedByEndedPassword
@@ -93,16 +114,26 @@ type Expiring struct {
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
 func (e Expiring) day() string { return e.At.UTC().Format(time.DateOnly) }
 
+// Password holds the dates of a password.
+type Password struct {
+	Set    time.Time // zero if unknown
+	Expiry time.Time
+}
+
 // Findings holds the problems that the Look function found in a snapshot.
 type Findings struct {
 	Incidents []Incident // sorted by key
 	Expiries  []Expiring // sorted by key
+	Hosts     []Host
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
 	// Covered maps the key of an integration, directory or signer to the key of a wider incident that hides its state. The wider incident
 	// is an unreachable host or a failing signer. An unreadable mount likewise hides its late checks. While a key is in Covered, an earlier
 	// incident with that key stays open.
 	Covered map[string]string
+	// Explained is the set of integrations whose configuration trouble is left to the expiry of their directory. Only an earlier incident
+	// with that reason stays open.
+	Explained map[string]bool
 	// Unread is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
 	Unread map[string]bool
 	// Mounts is the set of configured mounts.
@@ -115,4 +146,8 @@ type Findings struct {
 	States map[string]string
 	// Pauses holds the engine's message about each paused integration, by key. It says until when and why.
 	Pauses map[string]string
+	// Passwords holds the dates of each password that Oracle will expire, by key.
+	Passwords map[string]Password
+	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
+	Namespaces map[string]string
 }

@@ -33,13 +33,14 @@ type Entry struct {
 	State       string           `json:"state"`
 	Reason      string           `json:"reason,omitempty"`
 	Severity    account.Severity `json:"severity"`
-	Title       string           `json:"title"`
+	Title       string           `json:"title"` // of the message that began the alert; its end has the same
 	Mount       string           `json:"mount"`
 	Name        string           `json:"name,omitempty"`
 	URL         string           `json:"url,omitempty"`
 	Since       time.Time        `json:"since,omitzero"`
-	At          time.Time        `json:"at"`      // time of the last message, including reminders
-	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
+	Onset       time.Time        `json:"onset,omitzero"` // when the incident, or the latest member of its group or outage, got its reason
+	At          time.Time        `json:"at"`             // time of the last message, including reminders
+	Changed     time.Time        `json:"changed"`        // time of the last message that reported a change
 	Resolved    bool             `json:"over,omitempty"`
 	// About keeps the user, owner and description for the message that resolves the incident. The integration may be deleted by then.
 	About receiver.About `json:"about,omitzero"`
@@ -54,11 +55,13 @@ type Entry struct {
 	Group string `json:"group,omitempty"`
 	// Own means that this group member was also announced individually, so it must also be resolved individually.
 	Own bool `json:"own,omitempty"`
-	// Members is set if the entry is for a group of similar incidents. It holds the keys of the incidents that the group began with.
+	// Interrupted is the warning of an expiry that this group member had when it joined. That alert continues when the member leaves.
+	Interrupted *Entry `json:"interrupted,omitempty"`
+	// Members is set if the entry is for a group of similar incidents. It holds the keys of all that have joined the group.
 	Members []string `json:"members,omitempty"`
-	// Affected is set if the entry is for an unreachable host. It holds the keys of all that were unreachable during the incident.
+	// Affected is set if the entry is for an outage. It holds the keys of all that its messages have named.
 	Affected []string `json:"affected,omitempty"`
-	// Told holds the keys in Affected that the last message counted, and that have been unreachable ever since.
+	// Told holds the keys in Affected that have been failing ever since, or the keys in Members that a message has named.
 	Told []string `json:"told,omitempty"`
 	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
@@ -124,10 +127,47 @@ func (e Entry) reportedByOracle() bool {
 	return e.Day == "" && !inVault && (reason == account.ReasonInactive || slices.Contains(states, e.State))
 }
 
-// continuedBy reports whether i is the wait after an unlock, and e the lock or refusal that led to it. Both are one problem.
+// continuedBy reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
 func (e Entry) continuedBy(i Incident) bool {
-	return i.Reason == string(account.ReasonUnlockedWaiting) && e.isCritical()
+	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.Planned) && e.isCritical()
 }
+
+// following returns e with what the current incident i changes without a message.
+func (e Entry) following(i Incident) Entry {
+	e.Gone = time.Time{}
+	if i.isGroup() {
+		e = e.withMembersOf(i)
+	} else {
+		e.About = i.About
+	}
+
+	// What follows a repair, such as the next lock or the end of the pause, is a change, and is announced at once.
+	if e.continuedBy(i) && !e.announces(i) {
+		e = e.withoutCooldown()
+		e.Fingerprint = i.fingerprint()
+	}
+	return e
+}
+
+// titleAfter returns the value of Title for an entry that follows before, with a message of the given title and severity. Another
+// thread or severity begins another alert.
+func (e Entry) titleAfter(before Entry, title string, severity account.Severity) string {
+	if e.Thread != "" && before.hasOwnAlert() && before.Severity == severity {
+		return before.Title
+	}
+	return title
+}
+
+// isOpen reports whether e is an entry of the ledger whose problem is not resolved.
+func (e Entry) isOpen() bool { return e.ID != "" && !e.Resolved }
+
+// warnsOfExpiry reports whether e is an open warning or reminder of an expiry, and is not critical.
+func (e Entry) warnsOfExpiry() bool {
+	return e.isOpen() && e.Severity != account.SeverityCritical && (e.Day != "" || e.Reason == string(account.ReasonExpiring))
+}
+
+// precedes reports whether the member e was announced alone before its group was.
+func (e Entry) precedes(group Entry) bool { return e.Own && e.Changed.Before(group.Changed) }
 
 // announces reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
 // the account again after each automatic unlock, so one message covers all those locks and the times between them.
@@ -194,13 +234,15 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 	return e
 }
 
-// shownAs returns a copy of e that records what a message sent now says about i. The title and the user belong together, because the
-// message that ends the incident shows both.
+// shownAs returns a copy of e that records another message about i, sent now, and the members that it names.
 func (e Entry) shownAs(i Incident, now time.Time) Entry {
 	e.At = now
-	e.Title = i.Title
-	e.About = i.About
-	e.Told = keysOf(i.Members)
+	if len(e.Members) > 0 {
+		e.Told = union(e.namedMembers(), keysOf(i.Members))
+	} else {
+		e.Told = keysOf(i.Members)
+		e.Affected = affectedBy(i, e)
+	}
 	return e
 }
 
@@ -216,7 +258,7 @@ func (e Entry) openThread() string {
 }
 
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
-func (e Entry) hasOwnAlert() bool { return e.ID != "" && !e.Resolved && (e.Group == "" || e.Own) }
+func (e Entry) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
 
 // countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
 func (e Entry) countFlap(fingerprint string, now time.Time) Entry {

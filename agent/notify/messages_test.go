@@ -56,7 +56,7 @@ func TestExpiryReminderYieldsToMoreSevereIncident(t *testing.T) {
 			for _, m := range messages {
 				if m.Kind == receiver.Expiry {
 					reminders++
-					if m.Expiry == nil || !strings.Contains(m.Text, m.Expiry.UTC().Format(time.DateOnly)) && m.State != string(expiring) {
+					if m.Expiry == nil || !strings.Contains(m.Text, m.Expiry.UTC().Format(time.DateOnly)) && row.now[0].State != expiring {
 						t.Errorf("%s: a reminder without its date: %q", name, m.Text)
 					}
 				}
@@ -84,8 +84,10 @@ func TestRecreatedIntegrationGetsNewMessageIDs(t *testing.T) {
 
 func TestResolutionDescribesCurrentState(t *testing.T) {
 	t.Parallel()
-	foreign := func(s *estate.Status) {
-		s.Severity, s.Reason = account.SeverityWarning, account.ReasonForeignFailures
+	held := warnsOf(account.ReasonLoginsHeld)
+	renewed := func(s *estate.Status) {
+		s.PasswordSet = new(start.Add(6 * day))
+		s.Expiry = new(start.Add(97 * day))
 	}
 	soon := expires(start.Add(7 * day))
 	gone := estate.Snapshot{Mounts: []estate.Mount{{Path: "other", Up: true, Revision: "r"}}}
@@ -96,21 +98,21 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 	}{
 		"ok again": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", ok, 2)), day,
-			"The state is ok now. The problem (locked) began at 2026-03-02T10:59:00Z.",
+			"Applications can log in. The problem (locked) is over.",
 		},
 		"below min_severity": {
 			snapshotOf(integration("gl", locked, 1)), snapshotOf(integration("gl", account.StateUnchecked, 2)), day,
-			"The state is unchecked now. It is not known whether the problem (locked) is over.",
+			"It is not known whether the problem (locked) is over. The state is unchecked.",
 		},
 		"deleted":                  {snapshotOf(integration("gl", locked, 1)), snapshotOf(), day, "It was deleted"},
 		"its mount is not watched": {snapshotOf(integration("gl", locked, 1)), gone, day, "does not monitor this mount any more"},
-		"somebody else's logins": {
-			snapshotOf(integration("gl", ok, 1, foreign)), snapshotOf(integration("gl", ok, 2)), day,
-			"The state is ok now. The problem (foreign failed logins) began at 2026-03-02T10:59:00Z.",
+		"a problem in the state ok": {
+			snapshotOf(integration("gl", ok, 1, held)), snapshotOf(integration("gl", ok, 2)), day,
+			"The problem (logins held) is over.",
 		},
 		"a group": {
-			snapshotOf(many(12, ok, 1, foreign)...), snapshotOf(many(12, ok, 2)...), day,
-			"The problem (foreign failed logins) is resolved for all of them. It began at 2026-03-02T10:59:00Z.",
+			snapshotOf(many(12, ok, 1, held)...), snapshotOf(many(12, ok, 2)...), day,
+			"The problem (logins held) is over for all 12.",
 		},
 		"a group of expiries that have passed": {
 			snapshotOf(many(12, ok, 1, soon)...), snapshotOf(many(12, account.StateExpired, 2, soon)...), 7*day + time.Hour,
@@ -118,7 +120,11 @@ func TestResolutionDescribesCurrentState(t *testing.T) {
 		},
 		"an expiry date that changed": {
 			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, expires(start.Add(90*day)))), day,
-			"The expiry date 2026-03-09 no longer applies.",
+			"The password expires on 2026-05-31T11:00:00Z.",
+		},
+		"a new password on the day of the expiry": {
+			snapshotOf(integration("gl", ok, 1, soon)), snapshotOf(integration("gl", ok, 2, renewed)), 7*day - time.Hour,
+			"The new password expires on 2026-06-07T11:00:00Z.",
 		},
 	} {
 		_, told := notify.Next(notify.Ledger{}, notify.Look(row.before, nil, start), defaultReceiver(), start)

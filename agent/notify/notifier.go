@@ -192,10 +192,10 @@ func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) u
 	s := update{name: to.Settings.Name}
 	s.fresh, s.ledger = Next(box.Ledger, seen, to.Settings, now)
 	s.changed = !known || !reflect.DeepEqual(box.Ledger, s.ledger)
-	n.link(s.fresh)
+	n.locate(s.fresh, seen)
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
 		s.open = Open(s.ledger, seen, now)
-		n.link(s.open)
+		n.locate(s.open, seen)
 	}
 	return s
 }
@@ -244,12 +244,13 @@ func (n *Notifier) overflow(name string, waiting, lost int) {
 	}
 }
 
-func (n *Notifier) link(messages []receiver.Message) {
-	if n.options.Link == nil {
-		return
-	}
+// locate adds the Vault namespace and the link to the status page to each message.
+func (n *Notifier) locate(messages []receiver.Message, seen Findings) {
 	for i, m := range messages {
-		messages[i].Link = n.options.Link(m.Mount, m.Name)
+		messages[i].Namespace = seen.Namespaces[m.Mount]
+		if n.options.Link != nil {
+			messages[i].Link = n.options.Link(m.Mount, m.Name)
+		}
 	}
 }
 

@@ -1,7 +1,6 @@
 package notify_test
 
 import (
-	"slices"
 	"testing"
 	"time"
 
@@ -11,65 +10,130 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// podWith returns 20 integrations of one pod, of which those from first up to end are unreachable. Each has its own user.
-func podWith(first, end int) []estate.Status {
-	all := many(20, ok, 1, func(s *estate.Status) { s.Username = "user of " + s.Name })
+// A site is 20 integrations of one pod, whose statuses a test changes one by one. Each has its own user.
+type site struct {
+	t        *testing.T
+	statuses []estate.Status
+	plan     func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message
+	minute   int
+}
+
+func newSite(t *testing.T) *site {
+	statuses := many(20, ok, 1, func(s *estate.Status) { s.Username = "user of " + s.Name })
+	return &site{t: t, statuses: statuses, plan: newRestartingPlanner(t, defaultReceiver())}
+}
+
+// at moves the clock to a minute after start.
+func (s *site) at(minute int) *site {
+	s.minute = minute
+	return s
+}
+
+// set puts the integrations from first up to end into a state, which begins at the current minute.
+func (s *site) set(first, end int, state account.State, changes ...func(*estate.Status)) *site {
 	for i := first; i < end; i++ {
-		all[i].State = unreachable
-		all[i].Reason = account.ReasonTimeout
-		all[i].Severity = account.SeverityCritical
+		before := s.statuses[i]
+		next := integration(before.Name, state, before.Seq+1, changes...)
+		next.Username = before.Username
+		next.Since = new(start.Add(time.Duration(s.minute) * time.Minute))
+		next.LastCheck = next.Since
+		if state == unreachable {
+			next.Severity = account.SeverityCritical
+		}
+		s.statuses[i] = next
 	}
-	return all
+	return s
 }
 
-func TestGrowingOutageIsAnnouncedAgain(t *testing.T) {
+// sends returns the messages of the current minute, which must be n.
+func (s *site) sends(n int) []receiver.Message {
+	s.t.Helper()
+	return s.plan(n, time.Duration(s.minute)*time.Minute, s.statuses...)
+}
+
+func failedOnce(s *estate.Status) { s.Failures = 1 }
+
+func because(reason account.Reason) func(*estate.Status) {
+	return func(s *estate.Status) { s.Reason = reason }
+}
+
+func TestOutageIncludesEveryFailedCheck(t *testing.T) {
 	t.Parallel()
-	expect := newRestartingPlanner(t, onlyCritical())
-	var thread []receiver.Message
-	for _, step := range []struct {
-		minute, down, messages int
+	s := newSite(t)
+	s.set(0, 20, ok, failedOnce).sends(0)
+	first := s.at(60).set(0, 1, unreachable).sends(1)
+	if len(first[0].Members) != 20 {
+		t.Errorf("the message names %d integrations", len(first[0].Members))
+	}
+
+	s.at(90).set(1, 10, unreachable, because(account.ReasonUnavailable)).sends(0)
+	s.at(180).set(0, 10, ok).sends(0) // the others have yet to be checked
+	end := s.at(200).set(10, 20, ok).sends(1)
+	wantThread(t, first, end)
+}
+
+func TestLaterMembersOfAnOutageAreAnnouncedAfterAnHour(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	first := s.set(0, 1, unreachable).sends(1)
+	s.at(1).set(1, 2, unreachable).sends(0)
+	s.at(59).set(2, 5, unreachable).sends(0)
+	more := s.at(60).sends(1)
+	if len(more[0].Members) != 5 || more[0].ID == first[0].ID {
+		t.Errorf("got %+v", more[0])
+	}
+
+	s.at(61).set(1, 5, ok).sends(0)
+	s.at(200).sends(0)
+	end := s.at(201).set(0, 1, ok).sends(1)
+	wantThread(t, first, more, end)
+	if end[0].Title != first[0].Title || end[0].Username != first[0].Username {
+		t.Errorf("%q about %q ends as %q about %q", first[0].Title, first[0].Username, end[0].Title, end[0].Username)
+	}
+}
+
+func TestAnotherCauseIsAnotherOutage(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		minute int
+		reason account.Reason
 	}{
-		{0, 1, 1},
-		{1, 2, 1},
-		{2, 3, 0},
-		{3, 4, 1},
-		{4, 5, 0},
-		{18, 5, 1},
-		{60, 5, 0},
-		{61, 1, 0}, // the outage ends, and one integration stays unreachable
-		{62, 5, 1},
-		{63, 0, 1},
+		"an hour later":  {60, account.ReasonTimeout},
+		"another reason": {2, account.ReasonNoConnection},
 	} {
-		sent := expect(step.messages, time.Duration(step.minute)*time.Minute, podWith(0, step.down)...)
-		if len(sent) > 0 && sent[0].MemberCount != step.down {
-			t.Errorf("minute %d: the message counts %d, want %d", step.minute, sent[0].MemberCount, step.down)
-		}
-		if len(sent) > 0 && slices.ContainsFunc(thread, func(m receiver.Message) bool { return m.ID == sent[0].ID }) {
-			t.Errorf("minute %d: the ID %s is used again", step.minute, sent[0].ID)
-		}
-		thread = append(thread, sent...)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newSite(t)
+			first := s.set(0, 1, unreachable).sends(1)[0]
+			s.at(tt.minute-1).set(1, 3, ok, failedOnce).sends(0)
+			second := s.at(tt.minute).set(1, 2, unreachable, because(tt.reason)).sends(1)[0]
+			if second.Key == first.Key || second.Thread != "" || len(second.Members) != 2 {
+				t.Errorf("got %+v", second)
+			}
+
+			if end := s.at(300).set(1, 3, ok).sends(1)[0]; end.Key != second.Key || end.Outcome != "" {
+				t.Errorf("got %+v", end)
+			}
+			if again := s.at(400).set(1, 3, unreachable).sends(1)[0]; again.Key == first.Key {
+				t.Errorf("got %+v", again)
+			}
+		})
 	}
-	wantThread(t, thread)
 }
 
-func TestEndOfAnOutageShowsTheUserOfItsTitle(t *testing.T) {
+func TestRecoveredMemberBeginsAnotherOutage(t *testing.T) {
 	t.Parallel()
-	expect := newRestartingPlanner(t, onlyCritical())
-	expect(1, 0, podWith(0, 1)...)
-	other := expect(1, time.Minute, podWith(1, 2)...)[0]
-	if end := expect(1, 2*time.Minute, podWith(0, 0)...)[0]; end.Title != other.Title || end.Username != "user of i001" {
-		t.Errorf("got %q about %q", end.Title, end.Username)
-	}
-	both := expect(1, 2*day, podWith(0, 2)...)[0]
-	expect(0, 2*day+time.Minute, podWith(1, 2)...)
-	if end := expect(1, 2*day+2*time.Minute, podWith(0, 0)...)[0]; end.Title != both.Title || end.Username != "" {
-		t.Errorf("got %q about %q", end.Title, end.Username)
+	s := newSite(t)
+	first := s.set(0, 3, unreachable).sends(1)[0]
+	s.at(100).set(1, 3, ok).sends(0)
+	if second := s.at(500).set(1, 3, unreachable).sends(1)[0]; second.Key == first.Key {
+		t.Errorf("got %+v", second)
 	}
 }
 
 func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	seen := notify.Look(snapshotOf(podWith(0, 3)...), nil, start)
+	seen := notify.Look(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
 	_, ledger := notify.Next(notify.Ledger{}, seen, onlyCritical(), start)
 	for key, e := range ledger.Entries {
 		e.Told = nil

@@ -39,7 +39,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		outcome       receiver.Outcome
 		says          string
 	}{
-		"pod is back":       {many(1, unreachable, 1), many(1, ok, 2), "", "state is ok"},
+		"pod is back":       {many(1, unreachable, 1), many(1, ok, 2), "", "Applications can log in"},
 		"pod paused":        {many(1, unreachable, 1), many(1, paused, 2, untilMay), receiver.Paused, "2026-05-01"},
 		"pod all paused":    {many(3, unreachable, 1), many(3, paused, 2, untilMay), receiver.Paused, "2026-05-01"},
 		"pod deleted":       {many(1, unreachable, 1), nil, receiver.Deleted, "deleted"},
@@ -50,10 +50,10 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		"deleted":           {many(1, locked, 1), nil, receiver.Deleted, "not known"},
 		"group paused":      {many(12, limited, 1), many(12, paused, 2), receiver.Paused, "not known"},
 		"group got worse":   {many(12, rejected, 1), many(12, locked, 2), receiver.Changed, "12 locked"},
-		"group logs in":     {many(12, rejected, 1), many(12, limited, 2), "", "all of them"},
-		"renewed, paused":   {many(1, ok, 1, soon), many(1, paused, 2, untilMay), "", "no longer applies"},
+		"group logs in":     {many(12, rejected, 1), many(12, limited, 2), "", "for all"},
+		"renewed, paused":   {many(1, ok, 1, soon), many(1, paused, 2, untilMay), "", "has changed"},
 		"expiries deleted":  {many(12, ok, 1, soon), nil, receiver.Deleted, "12 deleted"},
-		"expiry renewed":    {many(1, ok, 1, soon), many(1, ok, 2), "", "no longer applies"},
+		"expiry renewed":    {many(1, ok, 1, soon), many(1, ok, 2), "", "has changed"},
 	} {
 		minutes := [][]estate.Status{row.before, row.after}
 		if row.outcome == receiver.Unchecked { // the agent waits for a check
@@ -64,7 +64,7 @@ func TestOnlyEvidenceResolvesAProblem(t *testing.T) {
 		if end.Kind != receiver.Resolved || end.Outcome != row.outcome || !strings.Contains(end.Text, row.says) {
 			t.Errorf("%s: got %s, outcome %q: %s", name, end.Kind, end.Outcome, end.Text)
 		}
-		if strings.Contains(end.Text, "all of them") && (row.outcome != "" || len(row.before) == 1) {
+		if strings.Contains(end.Text, "for all") && (row.outcome != "" || len(row.before) == 1) {
 			t.Errorf("%s: %s", name, end.Text)
 		}
 	}
@@ -103,17 +103,17 @@ func TestLesserProblemSaysWhatBecameOfTheWorseOne(t *testing.T) {
 	}
 	for _, row := range []struct {
 		before, after []estate.Status
-		begins        string
+		ends          string
 	}{
-		{many(1, account.StateExpired, 1), many(1, ok, 2, foreign), "The earlier problem (expired) is resolved. "},
-		{many(12, rejected, 1), many(12, limited, 2), "The earlier problem (rejected) is resolved. "},
+		{many(1, account.StateExpired, 1), many(1, ok, 2, foreign), " The earlier problem (expired) is over."},
+		{many(12, rejected, 1), many(12, limited, 2), " The earlier problem (rejected) is over."},
 		{
 			many(1, locked, 1), many(1, account.StateUnverified, 2, warnsOf(account.ReasonUnverified)),
-			"It is not known whether the earlier problem (locked) is over. ",
+			" It is not known whether the earlier problem (locked) is over.",
 		},
 		{many(1, limited, 1), many(1, locked, 2), ""},
 	} {
-		if got, want := sentFor(t, row.before, row.after)[1].Text, row.begins+row.after[0].Message; got != want {
+		if got, want := sentFor(t, row.before, row.after)[1].Text, row.after[0].Message+row.ends; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

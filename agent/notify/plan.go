@@ -1,9 +1,9 @@
 package notify
 
 import (
+	"cmp"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -37,20 +37,35 @@ type planner struct {
 
 	ledger   Ledger
 	current  map[string]Incident // incidents that reach the receiver's minimum severity, by key
+	held     map[string]bool     // keys whose open alert stays as it is, whatever their status says
 	fresh    []Incident
 	messages []receiver.Message
 }
 
 // Next returns the new messages for a receiver, in sending order, and its updated ledger.
 func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]receiver.Message, Ledger) {
-	p := &planner{seen: seen, to: to, now: now, quiet: Quiet(to.QuietHours, now), ledger: ledger.clone(), current: map[string]Incident{}}
+	p := &planner{
+		seen:    seen,
+		to:      to,
+		now:     now,
+		quiet:   Quiet(to.QuietHours, now),
+		ledger:  ledger.clone(),
+		current: map[string]Incident{},
+		held:    map[string]bool{},
+	}
 	p.ledger.Filled = p.filledMounts()
-	for _, incident := range slices.Concat(seen.Incidents, p.emptiedMounts()) {
+
+	for _, incident := range p.incidents() {
 		if p.wants(incident.Severity) && incident.Key != receiverKey(to.Name) {
 			p.current[incident.Key] = incident
-			p.consider(incident)
 		}
 	}
+	p.holdForeignFailures()
+	p.holdCriticalReminders()
+	for _, key := range sortedKeys(p.current) {
+		p.consider(p.current[key])
+	}
+
 	p.announceNew()
 	p.endings()
 	p.expiries()
@@ -58,6 +73,54 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 	p.roleChanges()
 	p.prune()
 	return p.messages, p.ledger
+}
+
+// incidents returns the current incidents, including those that only the ledger can tell.
+func (p *planner) incidents() []Incident {
+	all := slices.Concat(p.seen.Incidents, p.emptiedMounts())
+	for _, host := range p.seen.Hosts {
+		all = append(all, p.outages(host)...)
+	}
+	return all
+}
+
+// hold keeps the open alert with this key as it is.
+func (p *planner) hold(key string) {
+	p.held[key] = true
+	delete(p.current, key)
+}
+
+// holdForeignFailures keeps each warning about another program's failed logins open until a day has passed without one. Each check resets
+// Oracle's count, so the status shows them only until the next check. As in the status, they take precedence over other warnings.
+func (p *planner) holdForeignFailures() {
+	const reason = string(account.ReasonForeignFailures)
+	for key, e := range p.ledger.Entries {
+		if !e.isOpen() || e.Reason != reason || e.Name == "" || e.Day != "" || p.seen.Unread[e.Mount] {
+			continue
+		}
+
+		i := p.current[key]
+		outcome := p.outcomeFor(key, e)
+		if i.Reason == reason || i.Severity == account.SeverityCritical || outcome == receiver.Deleted || outcome == receiver.Paused {
+			continue
+		}
+
+		e.Gone = cmp.Or(e.Gone, p.now)
+		p.ledger.Entries[key] = e
+		if elapsed(e.Gone, p.now) < account.Day {
+			p.hold(key)
+		}
+	}
+}
+
+// holdCriticalReminders keeps the critical reminder of an expiry open while somebody changes that password.
+func (p *planner) holdCriticalReminders() {
+	alerted := p.criticalAlerts()
+	for key, i := range p.current {
+		if i.Planned && alerted[key] && !p.ledger.Entries[key].isCritical() {
+			p.hold(key)
+		}
+	}
 }
 
 // wants reports whether the receiver takes messages of this severity.
@@ -68,26 +131,21 @@ func (p *planner) wants(severity account.Severity) bool {
 // consider decides whether a current incident needs an announcement, a reminder or no message.
 func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
-	spreads := p.spreads(i, e)
+	if e.Interrupted != nil && !e.announces(i) && !e.continuedBy(i) { // it has left its group
+		e = *e.Interrupted
+	}
 	if known {
-		e.Gone = time.Time{}
-		if i.isGroup() {
-			e = e.withMembersOf(i)
-		} else {
-			e.About = i.About
-		}
-		if e.continuedBy(i) && !e.announces(i) { // no message, but the next lock is a change, and is announced at once
-			e = e.withoutCooldown()
-			e.Fingerprint = i.fingerprint()
-		}
+		e = e.following(i)
 		p.ledger.Entries[i.Key] = e
 	}
+
+	announced := known && e.announces(i)
 	switch {
 	case e.remindedDuring(i) && p.stillDue(i.Key, e.Day): // the warning is announced again if it outlasts the password
 	case p.quiet && i.Severity != account.SeverityCritical:
-	case known && e.announces(i) && spreads:
-		p.announceSpread(i)
-	case known && e.announces(i):
+	case announced && p.namingDue(e, e.Affected, keysOf(i.Members)):
+		p.announceMembers(i)
+	case announced:
 		if e.Group == "" && !i.hasExpiryReminders() && i.State != StateMountEmpty && p.reminderDue(e) {
 			p.repeat(i)
 		}
@@ -103,41 +161,30 @@ func (p *planner) reminderDue(e Entry) bool {
 	return p.to.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= p.to.RepeatInterval
 }
 
-// announceNew announces the new incidents, and groups them if many are similar.
-func (p *planner) announceNew() {
-	similarity := func(i Incident) string {
-		if !i.Groupable {
-			return i.Key
+// partition returns the items that have the same key, for each key in the order of its first item.
+func partition[T any](items []T, key func(T) string) [][]T {
+	var all [][]T
+	index := map[string]int{}
+	for _, item := range items {
+		k := key(item)
+		if _, known := index[k]; !known {
+			index[k] = len(all)
+			all = append(all, nil)
 		}
-		return strings.Join([]string{i.Mount, hostOf(i.URL), i.fingerprint()}, "\n")
+		all[index[k]] = append(all[index[k]], item)
 	}
-	for _, batch := range batches(p.fresh, similarity) {
-		if len(batch) > 1 {
-			p.announceGroup(batch)
-		} else {
-			p.announce(batch[0])
-		}
-	}
+	return all
 }
 
 // batches splits items into batches, each of which becomes one message. If more than estate.GroupAbove items have the same key, they share a
 // batch. Every other item gets its own batch.
 func batches[T any](items []T, key func(T) string) [][]T {
-	groups := map[string][]T{}
-	var order []string
-	for _, item := range items {
-		k := key(item)
-		if groups[k] == nil {
-			order = append(order, k)
-		}
-		groups[k] = append(groups[k], item)
-	}
 	var all [][]T
-	for _, k := range order {
-		if group := groups[k]; len(group) > estate.GroupAbove {
-			all = append(all, group)
+	for _, similar := range partition(items, key) {
+		if len(similar) > estate.GroupAbove {
+			all = append(all, similar)
 		} else {
-			all = slices.AppendSeq(all, slices.Chunk(group, 1))
+			all = slices.AppendSeq(all, slices.Chunk(similar, 1))
 		}
 	}
 	return all
@@ -150,7 +197,10 @@ func (p *planner) endings() {
 		_, active := p.current[key]
 		_, covered := p.seen.Covered[key]
 		switch {
-		case e.Resolved, active, covered, len(e.Members) > 0, p.seen.Unread[e.Mount], p.stillExpires(key, e), p.outdated(key, e):
+		case e.Resolved, active, covered, p.held[key], len(e.Members) > 0, p.seen.Unread[e.Mount], p.stillExpires(key, e), p.outdated(key, e):
+		case p.seen.Explained[key] && e.Reason == string(account.ReasonConfiguration):
+		case e.Interrupted != nil:
+			p.ledger.Entries[key] = *e.Interrupted
 		case !e.hasOwnAlert():
 			e.Resolved, e.At = true, p.now
 			p.ledger.Entries[key] = p.rearmed(key, e)
@@ -210,34 +260,6 @@ func (p *planner) outdated(key string, e Entry) bool {
 	}
 	wrongClock := e.Since.After(p.now.Add(clockSlack))
 	return !e.Resolved && e.reportedByOracle() && !wrongClock && slices.ContainsFunc(e.subjects(key), older)
-}
-
-// groups resolves each group of incidents in which no member has the problem any more. For other groups it adds the due reminders.
-func (p *planner) groups() {
-	for _, key := range sortedKeys(p.ledger.Entries) {
-		e := p.ledger.Entries[key]
-		if len(e.Members) == 0 || e.Resolved || p.seen.Unread[e.Mount] {
-			continue
-		}
-		left := p.remaining(key, e)
-		switch {
-		case len(left) == 0:
-			p.end(key, e)
-		case e.Day == "" && e.State != string(account.StateExpiring) && p.reminderDue(e):
-			p.repeatGroup(key, e, left)
-		}
-	}
-}
-
-// remaining returns the members that still have their group's problem.
-func (p *planner) remaining(key string, group Entry) []string {
-	return slices.DeleteFunc(slices.Clone(group.Members), func(member string) bool {
-		if group.Day != "" {
-			return !p.stillDue(member, group.Day)
-		}
-		e, known := p.ledger.Entries[member]
-		return !known || e.Group != key || e.Resolved
-	})
 }
 
 // prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or deleted integrations.

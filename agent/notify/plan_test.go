@@ -219,10 +219,7 @@ func TestNextPlansMessages(t *testing.T) {
 				0, snapshotOf(integration("a", unreachable, 2), integration("b", ok, 1)),
 				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d", start.Unix())},
 			},
-			{
-				minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)),
-				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d/t1", start.Unix())},
-			},
+			{minute, snapshotOf(integration("a", unreachable, 2), integration("b", unreachable, 2)), nil},
 			{
 				2 * minute,
 				snapshotOf(integration("a", unreachable, 3, func(s *estate.Status) { s.Reason = account.ReasonUnavailable }),
@@ -231,11 +228,15 @@ func TestNextPlansMessages(t *testing.T) {
 			},
 			{3 * minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)), nil},
 			{
-				day + minute, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
+				time.Hour, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
+				[]string{fmt.Sprintf("trouble host/m/pod.example.com/%d/t1", start.Unix())},
+			},
+			{
+				day + time.Hour, snapshotOf(integration("a", ok, 4), integration("b", unreachable, 2)),
 				[]string{fmt.Sprintf("reminder host/m/pod.example.com/%d/t1/r03-03", start.Unix())},
 			},
 			{
-				day + 2*minute, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
+				day + 2*time.Hour, snapshotOf(integration("a", ok, 4), integration("b", ok, 3)),
 				[]string{fmt.Sprintf("resolved host/m/pod.example.com/%d/t1/resolved", start.Unix())},
 			},
 		}},
@@ -311,7 +312,7 @@ func TestUpToTenIncidentsAreNotGrouped(t *testing.T) {
 			t.Errorf("%d alike: %d messages, want %d", row.alike, len(messages), row.want)
 		}
 	}
-	apart := append(many(6, locked, 1), many(6, rejected, 1)...)
+	apart := append(many(6, locked, 1), many(6, account.StateExpired, 1)...)
 	for i := range apart {
 		apart[i].Name = fmt.Sprintf("n%d", i)
 	}

@@ -32,10 +32,16 @@ func newReader(t *testing.T, to config.Receiver) *reader {
 	return &reader{t: t, to: to, open: map[string]receiver.Message{}, last: map[string]receiver.Message{}, ids: map[string]bool{}, critical: map[string]bool{}}
 }
 
-// same reports whether two messages have the same meaning. A host is announced again for new members, which outage_test.go covers.
+// same reports whether the later message z says nothing that a did not.
 func same(a, z receiver.Message) bool {
+	isNew := func(member receiver.Member) bool {
+		return !slices.ContainsFunc(a.Members, func(named receiver.Member) bool { return named.Name == member.Name })
+	}
+	if z.State == string(locked) && z.Expiry != nil && !a.Time.After(*z.Expiry) && !z.Time.Before(*z.Expiry) {
+		return false // an unlock is no longer enough
+	}
 	return (a.Kind == receiver.Resolved) == (z.Kind == receiver.Resolved) && a.Kind != receiver.Expiry && z.Kind != receiver.Expiry &&
-		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity && !strings.HasPrefix(z.Key, "host/")
+		a.State == z.State && a.Reason == z.Reason && a.Severity == z.Severity && !slices.ContainsFunc(z.Members, isNew)
 }
 
 func (r *reader) read(m receiver.Message) {
@@ -58,7 +64,7 @@ func (r *reader) read(m receiver.Message) {
 		r.t.Errorf("%s disturbs at night", m.ID)
 	}
 	r.critical[m.Key] = m.Severity == account.SeverityCritical
-	if strings.HasPrefix(m.Key, "together/") && m.Kind == receiver.Trouble {
+	if strings.HasPrefix(m.Key, "together/") && m.Kind != receiver.Resolved {
 		for _, member := range m.Members {
 			key := "integration/m/" + member.Name
 			r.critical[key] = m.Severity == account.SeverityCritical
@@ -68,6 +74,15 @@ func (r *reader) read(m receiver.Message) {
 	r.last[m.Key], r.open[m.Key] = m, m
 	if m.Kind == receiver.Resolved {
 		delete(r.open, m.Key)
+	}
+	r.forgetMember(m.Name)
+}
+
+// forgetMember removes an integration that has had a later message of its own from the last message of each group.
+func (r *reader) forgetMember(name string) {
+	for key, m := range r.last {
+		m.Members = slices.DeleteFunc(slices.Clone(m.Members), func(member receiver.Member) bool { return member.Name == name })
+		r.last[key] = m
 	}
 }
 

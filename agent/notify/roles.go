@@ -23,7 +23,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	if change == nil || now.Sub(change.Time) > roleChangeMaxAge {
 		return
 	}
-	text := "Roles changed in Oracle. If that was not planned, undo it in Fusion's Security Console."
+	text := "Applications may have gained or lost access, because roles changed in Oracle. If that was not planned, undo it in Fusion's Security Console."
 	if len(change.Added) > 0 {
 		text += "\nAdded: " + strings.Join(change.Added, ", ")
 	}
@@ -59,7 +59,7 @@ func (p *planner) roleChanges() {
 	for _, batch := range batches(fresh, func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }) {
 		i := batch[0]
 		if len(batch) > 1 {
-			i = mergeIncidents(batch)
+			i = p.mergeIncidents(batch)
 			i.Key = batch[0].Key + "/group"
 			i.Title = fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
 		}

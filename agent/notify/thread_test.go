@@ -114,11 +114,16 @@ func TestRemindersHaveNewIDsAfterLossOfState(t *testing.T) {
 
 func TestLocksByEndedPasswordAreOneIncident(t *testing.T) {
 	t.Parallel()
-	for between, ended := range map[account.Reason]func(*estate.Status){
-		account.ReasonExpired:      func(s *estate.Status) { s.View.Expired = true },
-		account.ReasonSetElsewhere: func(s *estate.Status) { s.Action = s.ChangeByHand().Action },
+	for _, tt := range []struct {
+		between account.Reason
+		ended   func(*estate.Status)
+	}{
+		{account.ReasonExpired, func(s *estate.Status) { s.View.Expired = true }},
+		{account.ReasonSetElsewhere, func(s *estate.Status) { s.PasswordReplaced = new(true) }},
+		{account.ReasonSetElsewhere, func(s *estate.Status) { s.Action = "vault patch m/integrations/gl password=-" }}, // an older engine
 	} {
-		because := func(reason account.Reason) func(*estate.Status) { return func(s *estate.Status) { s.Reason = reason } }
+		between := tt.between
+		ended := tt.ended
 		expect := newRestartingPlanner(t, defaultReceiver())
 		first := expect(1, 0, integration("gl", rejected, 1, because(between), ended))
 		lock := expect(1, time.Minute, integration("gl", locked, 2, because(account.ReasonLocked), ended))

@@ -22,11 +22,12 @@ type Fault struct {
 
 // Estate holds the statuses and errors that a command prints.
 type Estate struct {
-	Statuses []estate.Status
-	Faults   []Fault
-	Mounts   []string // the configured mounts; if there are several, names are prefixed with their mount
-	Now      time.Time
-	Detailed bool // the text format shows a view of each integration instead of a table
+	Statuses  []estate.Status
+	Faults    []Fault
+	Mounts    []string // the configured mounts; if there are several, names are prefixed with their mount
+	Namespace string   // the Vault namespace of the mounts, or ""
+	Now       time.Time
+	Detailed  bool // the text format shows a view of each integration instead of a table
 
 	Services      []estate.Service // the directories and signers in trouble
 	CountServices bool             // Services affect the exit code; otherwise they are only shown

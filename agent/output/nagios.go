@@ -38,7 +38,7 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 			long = append(long, nagiosLine(line{text: s.Action, command: true}, s.Mount))
 		}
 	}
-	for _, p := range estate.GroupProblems(e.Statuses) {
+	for _, p := range estate.GroupCauses(e.Statuses) {
 		verb := "is"
 		if len(p) > 1 {
 			verb = "are"

@@ -58,7 +58,7 @@ func (l line) format(indent string, style Style) string {
 	if l.command {
 		return indent + "  " + printable(l.text)
 	}
-	return wrap(plain(l.text), indent, style.Width)
+	return Paragraph(l.text, indent, style.Width)
 }
 
 // explain returns the lines that describe a problem: the affected integrations, the engine's message and action, and the owners.
@@ -67,17 +67,16 @@ func (e Estate) explain(p estate.Problem) []line {
 	if len(p) > 1 {
 		lines = append(lines, line{text: "Affected: " + e.names(p) + "."})
 	}
-	message := p[0].Message
-	if !p.SameMessage() || slices.ContainsFunc(p, func(s estate.Status) bool { return s.Action != p[0].Action }) {
-		message = "For " + e.names(p[:1]) + " (status NAME shows the others): " + message
+
+	advice, forAll := p.Advice()
+	lines = append(lines, line{text: advice.Message})
+	if advice.Action != "" {
+		lines = append(lines, line{text: advice.Action, command: true})
 	}
-	lines = append(lines, line{text: message})
-	if p[0].Action != "" {
-		lines = append(lines, line{text: p[0].Action, command: true})
+	if !forAll {
+		lines = append(lines, line{text: "That advice is for " + e.names(p[:1]) + ", and status NAME shows the others."})
 	}
-	if hint := p.Hint(); hint != "" {
-		lines = append(lines, line{text: hint})
-	}
+
 	if owners := p.Owners(); len(owners) > 0 {
 		lines = append(lines, line{text: "Owned by: " + shortList(owners, maxListed)})
 	}
@@ -100,6 +99,9 @@ func (e Estate) notes() []line {
 		}
 	}
 	var notes []line
+	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Action != "" }) {
+		notes = append(notes, line{text: "The commands need VAULT_NAMESPACE=" + e.Namespace + "."})
+	}
 	if len(failed) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
 			count(len(failed), "integration"), e.names(failed))})

@@ -25,10 +25,12 @@ func TestEqualProblemsOfPodAreExplainedOnce(t *testing.T) {
 	add("other-reason", "https://test.example", "no_such_user")
 	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1000} {
 		text := render(t, e, format, output.Style{})
-		if n := strings.Count(text, "What to do"); n != 3 || len(text) > limit {
+		if n := strings.Count(text, "What to do about"); n != 2 || len(text) > limit {
 			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)
 		}
-		for _, want := range []string{"60 integrations on test.example", "52 more", "recover", "about other-pod", "about other-reason", "Treasury"} {
+		for _, want := range []string{
+			"60 integrations on test.example", "52 more", "m/release server_url=", "about other-pod", "about other-reason", "Treasury",
+		} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s lacks %q:\n%s", format, want, text)
 			}

@@ -6,6 +6,8 @@ import (
 	"unicode"
 
 	"golang.org/x/text/width"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // Line returns text as a single line that is safe to print.
@@ -14,8 +16,10 @@ func Line(text string) string { return plain(text) }
 // Command returns a shell command as a single line that is safe to print. Unlike Line, it keeps the spaces within quotes.
 func Command(text string) string { return printable(text) }
 
-// Paragraph is like Line, but indents the text and wraps it at width, unless that is 0.
-func Paragraph(text, indent string, width int) string { return wrap(plain(text), indent, width) }
+// Paragraph is like Line, but formats times for people, indents the text, and wraps it at width, unless that is 0.
+func Paragraph(text, indent string, width int) string {
+	return wrap(plain(clock.ReadableIn(text)), indent, width)
+}
 
 // plain is like printable, but also collapses white space.
 func plain(text string) string { return strings.Join(strings.Fields(printable(text)), " ") }

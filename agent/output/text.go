@@ -88,7 +88,7 @@ func colourOf(severity account.Severity) colour {
 func (e Estate) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	text.WriteString(e.serviceParagraphs(style))
-	for _, p := range estate.GroupProblems(e.Statuses) {
+	for _, p := range estate.GroupCauses(e.Statuses) {
 		fmt.Fprintf(&text, "\n%s\n", plain(e.subject(p)+": "+verdictText(p[0].State, p[0].Severity, p[0].Reason)))
 		for _, line := range e.explain(p) {
 			fmt.Fprintln(&text, line.format("  ", style))

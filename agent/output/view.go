@@ -40,7 +40,7 @@ func (e Estate) writeViews(w io.Writer, style Style) error {
 
 func (f field) format(style Style) string {
 	indent := strings.Repeat(" ", labelColumns)
-	text := strings.TrimPrefix(wrap(plain(f.text), indent, style.Width), indent)
+	text := strings.TrimPrefix(Paragraph(f.text, indent, style.Width), indent)
 	switch {
 	case text == "":
 		return ""
@@ -56,6 +56,7 @@ func (f field) format(style Style) string {
 func (e Estate) fields(s estate.Status) []field {
 	fields := []field{
 		{label: "Name", text: e.label(s.Mount, s.Name)},
+		{label: "Namespace", text: e.Namespace},
 		{label: "User", text: s.Username},
 		{label: "Pod", text: s.Pod()},
 		{label: "State", text: stateText(s, e.Now), colour: colourOf(s.Severity)},
@@ -142,8 +143,6 @@ func lastCheckText(s estate.Status, now time.Time) string {
 
 func nextCheckText(s estate.Status, now time.Time) string {
 	switch {
-	case s.Disabled:
-		return "none while the integration is disabled"
 	case s.NextCheck == nil && s.RotationOpen():
 		return "after the rotation"
 	case s.NextCheck == nil && s.OK():

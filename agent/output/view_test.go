@@ -65,7 +65,7 @@ func TestViewAgreesWithState(t *testing.T) {
 		"rotation ahead":      {ok, account.StateOK, rotation + `"held":false`, "77d", "guard"},
 		"rotation held":       {critical, account.StateLocked, rotation + `"held":true`, "until a person acts", "77d"},
 		"hold ends in time":   {critical, account.StateRejected, next + `"held":true,"held_until":"2026-11-23T13:00:00Z"`, "in 60m", "guard"},
-		"disabled":            {critical, account.StateDisabled, next + `"disabled":true`, "none while", "in 60m"},
+		"disabled":            {critical, account.StateDisabled, next + `"disabled":true`, "in 60m", "none while"},
 		"paused":              {ok, account.StatePaused, next + `"reason":"paused"`, "in 60m", "What to do  "},
 		"never checked":       {account.SeverityUnknown, account.StateUnchecked, `"held":false`, "none yet", "Expiry"},
 		"rotation running":    {warning, account.StateUnverified, `"rotation_phase":"sent"`, "after the rotation", "person"},

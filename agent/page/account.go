@@ -14,7 +14,6 @@ type accountCard struct {
 	Username   string
 	Host       string
 	Verdict    string
-	Effect     string
 	Reason     string
 	Confidence string
 	Since      moment
@@ -43,7 +42,7 @@ type moduleLine struct {
 func accountOf(r row, s details, now time.Time) accountCard {
 	a := accountCard{
 		diagnosis: diagnosisOf(r.Message, r.Action, r.Warnings),
-		Mark:      badgeOf(r), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r), Effect: effectWords(r),
+		Mark:      badgeOf(r), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r),
 		Reason: string(r.Reason), Confidence: confidenceWords(r.Confidence), Since: momentOf(badgeSince(r), now),
 		Checklist: s.items(loginWorks(r)), Modules: moduleLines(r), View: s.observations(now),
 	}

@@ -16,7 +16,6 @@ const maxItems = 12
 type item struct {
 	line
 	diagnosis
-	Hint       string
 	Example    bool // the diagnosis is only an example, because those of the other integrations differ
 	Since      moment
 	Owners     []string
@@ -29,37 +28,27 @@ type item struct {
 // maxNamed is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamed = 8
 
-// problem is the integrations that share a row of the Problems section.
-type problem struct {
-	estate.Problem
-	hint string
-}
-
-// separate gives each integration a row of its own, unless its problem has one cause or more than estate.GroupAbove members. The first
-// row of a problem keeps the hint about repairing all of them. Within a severity, shared rows come first.
-func separate(groups []estate.Problem) []problem {
-	var problems []problem
+// separate gives each integration a row of its own, unless its problem is shared. Within a severity, shared rows come first.
+func separate(groups []estate.Problem) []estate.Problem {
+	var problems []estate.Problem
 	for _, group := range groups {
-		size, hint := 1, group.Hint()
-		if group.OneCause() || len(group) > estate.GroupAbove {
-			size = len(group)
-		}
-		for members := range slices.Chunk(group, size) {
-			problems = append(problems, problem{members, hint})
-			hint = ""
+		if group.Shared() {
+			problems = append(problems, group)
+		} else {
+			problems = slices.AppendSeq(problems, slices.Chunk(group, 1))
 		}
 	}
-	slices.SortStableFunc(problems, func(a, z problem) int {
-		first, other := &a.Problem[0], &z.Problem[0]
-		return cmp.Or(estate.CompareSeverities(other.Severity, first.Severity), min(len(z.Problem), 2)-min(len(a.Problem), 2),
+	slices.SortStableFunc(problems, func(a, z estate.Problem) int {
+		first, other := &a[0], &z[0]
+		return cmp.Or(estate.CompareSeverities(other.Severity, first.Severity), min(len(z), 2)-min(len(a), 2),
 			estate.CompareTimes(first.Expiry, other.Expiry))
 	})
 	return problems
 }
 
 // problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
-// mounts and names of these signers, which the page reports instead.
-func problemsOf(rows []row, signers []signerLine) (problems []problem, blamed map[[2]string]bool) {
+// mounts and names of these signers, which the page reports instead. It also reports a directory's expiry only for the directory.
+func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
 	failing, blamed := map[[2]string]bool{}, map[[2]string]bool{}
 	for _, signer := range signers {
 		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble
@@ -67,24 +56,24 @@ func problemsOf(rows []row, signers []signerLine) (problems []problem, blamed ma
 	var statuses []estate.Status
 	for _, r := range rows {
 		switch signer := [2]string{r.mount.Path, r.FaultySigner()}; {
-		case !needsAttention(r):
+		case !needsAttention(r), r.mount.ExpiringDirectory(*r.Status) != "":
 		case failing[signer]:
 			blamed[signer] = true
 		default:
 			statuses = append(statuses, *r.Status)
 		}
 	}
-	return separate(estate.GroupProblems(statuses)), blamed
+	return separate(estate.GroupCauses(statuses)), blamed
 }
 
-func itemOf(s estate.Snapshot, shared problem, q query, now time.Time) item {
-	p := shared.Problem
+func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
+	advice, forAll := p.Advice()
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first, owners := row{&p[0], mount}, p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) })
 	it := item{
-		line: lineOf(first, now), diagnosis: diagnosisOf(first.Message, first.Action, rowWarnings(first)), Hint: shared.hint,
-		Example: !p.SameMessage() || slices.ContainsFunc(p, func(s estate.Status) bool { return s.Action != first.Action }),
+		line: lineOf(first, now), diagnosis: diagnosisOf(advice.Message, advice.Action, rowWarnings(first, advice.Warnings)),
+		Example: !forAll,
 		Since:   momentOf(badgeSince(row{&oldest, mount}), now),
 		Owners:  owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
 		OthersLink: query{
@@ -98,10 +87,10 @@ func itemOf(s estate.Snapshot, shared problem, q query, now time.Time) item {
 	return it
 }
 
-// rowWarnings returns r's warnings without the one that offers to turn rotation on. After an import, nearly every row would repeat it, and
+// rowWarnings returns warnings about r without the one that offers to turn rotation on. After an import, nearly every row would repeat it, and
 // the summary counts these integrations. Warnings have no codes, so it is recognized by its command.
-func rowWarnings(r row) []string {
-	return slices.DeleteFunc(slices.Clone(r.Warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
+func rowWarnings(r row, warnings []string) []string {
+	return slices.DeleteFunc(slices.Clone(warnings), func(w string) bool { return r.RotationOff() && strings.Contains(w, "auto_rotate=true") })
 }
 
 // Count returns the number of affected integrations.
@@ -149,7 +138,7 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 		if i < maxItems {
 			all = append(all, trouble{Item: new(itemOf(s, p, q, now))})
 		} else {
-			more += len(p.Problem)
+			more += len(p)
 		}
 	}
 	slices.SortStableFunc(all, func(a, z trouble) int { return toneRank(a.tone()) - toneRank(z.tone()) })

@@ -48,7 +48,10 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 		if len(problems) != 1 {
 			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
 		}
-		wantText(t, problems[0], "12 integrations on test.example", "For u0", "Treasury")
+		wantText(t, problems[0], "12 integrations on test.example", "Treasury")
+		if _, ofPod := estate.PodAdvice("m", "https://test.example", "u0", reason); !ofPod {
+			wantText(t, problems[0], "For u0")
+		}
 		wantText(t, f.follow(t, problems[0]), "of 12 that match")
 	}
 }

@@ -16,6 +16,7 @@ type frame struct {
 	// RefreshLink is the URL that turns automatic reloading on or off.
 	RefreshLink    string
 	RefreshSeconds int
+	Namespace      string // the Vault namespace that the page's commands need, or ""
 }
 
 const refreshSeconds = 60
@@ -38,6 +39,7 @@ func (p *pages) frame(r *http.Request, refresh bool) frame {
 	return frame{
 		Root: root, Style: p.assets.style, Icon: p.assets.icon,
 		Refresh: refresh, RefreshLink: "?" + toggled.Encode(), RefreshSeconds: refreshSeconds,
+		Namespace: p.source.Snapshot().Namespace(),
 	}
 }
 

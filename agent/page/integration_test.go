@@ -28,7 +28,7 @@ func section(t *testing.T, page *html.Node, heading string) *html.Node {
 func TestVerdictIncludesAdvice(t *testing.T) {
 	got := text(section(t, mixed(t).page(t, lockedPage), "The account is locked."))
 	for _, part := range []string{
-		"Applications that use it cannot log in.", "Stop the client that sends the wrong password, then unlock the user",
+		"Stop the client that sends the wrong password, then unlock the user",
 		"account_locked", "confirmed by Oracle", "vault read oracle-financials/status/gl-prod",
 	} {
 		if !strings.Contains(got, part) {

@@ -39,9 +39,12 @@ func TestOnlyOneCauseOrManyMembersShareRow(t *testing.T) {
 	}
 }
 
-func TestSeparateRowsOfferRecoveryOnce(t *testing.T) {
-	if hints := byClass(fixtureOf(alike(t, 3, account.ReasonSetElsewhere)).page(t, "/"), "hint"); len(hints) != 1 {
-		t.Errorf("got %d hints, want 1", len(hints))
+func TestRefusalsOfAPodShareARowAndItsAdvice(t *testing.T) {
+	for members, rows := range map[int]int{2: 2, 3: 1} {
+		problems := byClass(fixtureOf(alike(t, members, account.ReasonRefused)).page(t, "/"), "trouble")
+		if len(problems) != rows || strings.Contains(text(problems[0]), "/release ") != (rows == 1) {
+			t.Errorf("%d refusals have %d rows, the first: %s", members, len(problems), text(problems[0]))
+		}
 	}
 }
 

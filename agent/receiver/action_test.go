@@ -94,13 +94,17 @@ func TestMisleadingExpiryIsNotShown(t *testing.T) {
 	}
 }
 
-func TestCommandNamesWhoMayRunIt(t *testing.T) {
+func TestPeopleSeeTheNamespaceAndReadableTimes(t *testing.T) {
 	t.Parallel()
-	for path, role := range map[string]string{"directories/pod/rotate": "Vault administrator", "rotate/gl": "Vault operator"} {
-		m := locked()
-		m.Action = "vault write -f " + m.Mount + "/" + path
-		if text := strings.Join(shown(t, config.ReceiverSlack, m), " "); !strings.Contains(text, role) {
-			t.Errorf("%s is offered as %q", path, text)
+	m := locked()
+	m.Namespace = "admin/finance"
+	m.Text = "The lock ends on 2027-01-09T06:05:00Z."
+	for _, kind := range []config.ReceiverType{config.ReceiverSlack, config.ReceiverTeams, config.ReceiverPagerDuty, config.ReceiverAlertmanager} {
+		if text := strings.Join(shown(t, kind, m), " "); !strings.Contains(text, m.Namespace) || !strings.Contains(text, "9 Jan 2027, 06:05 UTC") {
+			t.Errorf("%s shows %q", kind, text)
 		}
+	}
+	if text := strings.Join(shown(t, config.ReceiverWebhook, m), " "); !strings.Contains(text, m.Namespace) || !strings.Contains(text, m.Text) {
+		t.Errorf("a program gets %q", text)
 	}
 }

@@ -186,7 +186,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 			"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name,
 			"trouble": dedupKey(m.Key)[:16],
 		},
-		Annotations: map[string]string{"summary": m.heading(), "description": m.Text, "integrations": strings.Join(m.memberLines(MaxMembers), "\n")},
+		Annotations: map[string]string{"summary": m.heading(), "description": m.text(), "integrations": strings.Join(m.memberLines(MaxMembers), "\n")},
 		StartsAt:    rfc3339(starts), EndsAt: rfc3339(ends), GeneratorURL: m.Link,
 	}
 	maps.Copy(out.Annotations, m.details())

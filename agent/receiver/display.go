@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -19,15 +20,6 @@ const (
 	labelOwner       = "Owner"
 	labelDescription = "Description"
 )
-
-// commandLabel returns the line that introduces the message's command.
-func (m Message) commandLabel() string {
-	role := "operator"
-	if shell.Mount(m.Mount).NeedsAdministrator(m.Action) {
-		role = "administrator"
-	}
-	return "When any steps in Oracle are done, a Vault " + role + " can run:"
-}
 
 // key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
@@ -49,6 +41,7 @@ func (m Message) facts() []fact {
 	add("Severity", m.severityText())
 	add("State", m.stateText())
 	add(labelUser, m.Username)
+	add("Vault namespace", m.Namespace)
 	add("Vault path", m.vaultPath())
 	add("Server", m.ServerURL)
 	add("Since", displayTime(m.Since))
@@ -136,16 +129,28 @@ func (m Message) subject() string {
 	return m.Mount + "/" + m.Name
 }
 
-// command returns the command to show, with a line that introduces it. If the members of a group need different commands, it returns
-// that of the first. A list could not be pasted as a whole, because a command may read a password from the terminal.
+// text returns the message's text with its times formatted for people.
+func (m Message) text() string { return clock.ReadableIn(m.Text) }
+
+// command returns the one command to show. If the members of a group need different commands, that is the first one's. The label is a line
+// that has to precede the command, or "".
 func (m Message) command() (label, command string) {
-	switch {
-	case m.Action != "":
-		return m.commandLabel(), m.Action
-	case len(m.Members) > 0 && m.Members[0].Action != "":
-		return "Each of them needs its own command. This is the one for " + m.Members[0].Name + ":", m.Members[0].Action
+	var conditions []string
+	command = m.Action
+	if command == "" && len(m.Members) > 0 {
+		command = m.Members[0].Action
 	}
-	return "", ""
+	if command != m.Action && m.MemberCount > 1 {
+		conditions = append(conditions, fmt.Sprintf("for %s, the first of %d", m.Members[0].Name, m.MemberCount))
+	}
+	if shell.NeedsBash(command) {
+		conditions = append(conditions, "in bash or zsh")
+	}
+
+	if len(conditions) > 0 {
+		label = "The command " + strings.Join(conditions, ", ") + ":"
+	}
+	return label, command
 }
 
 // details returns the facts and the command by field name, for receivers that show fields.
@@ -166,7 +171,7 @@ func (m Message) details() map[string]string {
 func (m Message) memberLines(limit int) []string {
 	var named []string
 	for _, member := range m.Members[:min(limit, len(m.Members))] {
-		line := strings.TrimSuffix(member.Name+": "+Message{State: member.State, Reason: member.Reason}.stateText(), ": ")
+		line := member.Name
 		if member.Username != "" && member.Username != m.Username {
 			line += ", Oracle user: " + member.Username
 		}
@@ -178,7 +183,7 @@ func (m Message) memberLines(limit int) []string {
 	switch more := m.MemberCount - len(named); {
 	case more > 0 && len(named) > 0:
 		named = append(named, fmt.Sprintf("and %d more", more))
-	case more > 0:
+	case more > 0 && m.Kind != Resolved: // the text of an end counts them
 		named = append(named, fmt.Sprintf("%d integrations", more))
 	}
 	return named

@@ -88,18 +88,22 @@ func (m Message) emailTag() string {
 	return m.severityText()
 }
 
-// emailBody returns the text of the e-mail. It begins with the diagnosis, because mail programs show the first line in their lists.
+// emailBody returns the text of the e-mail. It begins with the effect on applications, because mail programs show the first line in their lists.
 func (m Message) emailBody() string {
-	paragraphs := []string{cmp.Or(m.Text, m.Title)}
-	if m.MemberCount > 1 && (m.Kind == Trouble || m.Kind == Reminder) { // the text may name the user of a single member
-		paragraphs[0] = fmt.Sprintf("This problem was found %d times. Here is one example:\n\n%s", m.MemberCount, paragraphs[0])
+	paragraphs := []string{cmp.Or(m.text(), m.Title)}
+	label, command := m.command()
+	if label != "" {
+		paragraphs = append(paragraphs, label)
 	}
-	if m.Action != "" {
-		paragraphs = append(paragraphs, m.commandLabel(), m.Action)
+	if command != "" {
+		paragraphs = append(paragraphs, "    "+command)
 	}
-	if m.MemberCount > 0 {
-		paragraphs = append(paragraphs, m.emailMembers())
+
+	// Like the facts, the members are indented, because Outlook joins lines that are not.
+	if members := m.memberLines(MaxMembers); len(members) > 0 {
+		paragraphs = append(paragraphs, "This concerns:\n  "+strings.Join(members, "\n  "))
 	}
+
 	var facts []string
 	for _, fact := range m.facts() {
 		facts = append(facts, fmt.Sprintf("  %-20s %s", fact.label+":", fact.value))
@@ -111,18 +115,4 @@ func (m Message) emailBody() string {
 	paragraphs = append(paragraphs, "Sent by oracle-financials-agent. It watches the Oracle Fusion users whose\n"+
 		"credentials are kept in Vault, the store from which applications read them.")
 	return strings.Join(paragraphs, "\n\n") + "\n"
-}
-
-// emailMembers returns the list of a group's members, with their commands if those differ. Like the facts, the list is indented, because
-// Outlook joins lines that are not.
-func (m Message) emailMembers() string {
-	lines := []string{"This concerns:"}
-	for i, line := range m.memberLines(MaxMembers) {
-		lines = append(lines, "  "+line)
-		if i < len(m.Members) && m.Action == "" && m.Members[i].Action != "" {
-			lines[0] = "This concerns the following. When any steps in Oracle are done, a Vault operator can run their commands, one at a time:"
-			lines = append(lines, "      "+m.Members[i].Action)
-		}
-	}
-	return strings.Join(lines, "\n")
 }

@@ -69,18 +69,14 @@ func TestEmailHeadersKeepUsersTextAsText(t *testing.T) {
 	}
 }
 
-func TestEmailShowsEachCommandOnOneLine(t *testing.T) {
+func TestEmailShowsOneCommandOnOneLine(t *testing.T) {
 	t.Parallel()
 	single, several := locked(), group(2)
 	single.Action = longCommand
 	several.Members[0].Action, several.Members[1].Action = longCommand, "vault write -f m/check/ap"
-	all := received(t, single, several)
-	if !strings.Contains(all[0].Body, "\n"+longCommand+"\n") {
-		t.Errorf("got\n%s", all[0].Body)
-	}
-	for _, member := range several.Members {
-		if !strings.Contains(all[1].Body, " "+member.Action+"\n") {
-			t.Errorf("got\n%s", all[1].Body)
+	for _, got := range received(t, single, several) {
+		if !strings.Contains(got.Body, "bash or zsh:\n\n    "+longCommand+"\n") || strings.Contains(got.Body, "check/ap") {
+			t.Errorf("got\n%s", got.Body)
 		}
 	}
 }

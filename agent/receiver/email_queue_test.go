@@ -65,8 +65,8 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 			t.Fatalf("got %d e-mails, want the problem, a reminder and the end", len(s.inbox))
 		}
 		first := <-s.inbox
-		if !strings.Contains(first.Body, "API_gl11") || !strings.Contains(first.Body, " vault write -f m/check/gl11\n") {
-			t.Errorf("the last member or its command is missing:\n%s", first.Text())
+		if !strings.Contains(first.Body, "API_gl11") || !strings.Contains(first.Body, " vault write -f m/check/gl00\n") {
+			t.Errorf("the last member or the first one's command is missing:\n%s", first.Text())
 		}
 		for range 2 {
 			if m := <-s.inbox; m.Get("In-Reply-To") != first.Get("Message-ID") {

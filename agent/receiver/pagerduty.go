@@ -116,7 +116,7 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	p := pagerDutyPayload{
 		Summary: m.heading(), Source: m.subject(), Severity: m.pagerDutySeverity(), Timestamp: rfc3339(m.Time),
-		Component: m.Name, Group: m.Mount, Class: m.Reason, Details: map[string]any{"message": m.Text},
+		Component: m.Name, Group: m.Mount, Class: m.Reason, Details: map[string]any{"message": m.text()},
 	}
 	if p.Source == "" {
 		p.Source = "oracle-financials-agent"

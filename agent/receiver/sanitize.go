@@ -84,7 +84,7 @@ func (m Message) sanitized() Message {
 	m.Title, m.Text = oneLine(m.Title, maxTitle), cleanLines(m.Text, maxText)
 	m.Action = pasteable(m.Action)
 	m.Link, m.About = webLink(m.Link), m.About.sanitized()
-	for _, field := range []*string{&m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
+	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
 	members := make([]Member, 0, min(len(m.Members), MaxMembers))

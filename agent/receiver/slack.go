@@ -43,10 +43,10 @@ type slackTextObject struct {
 
 // encodeSlack returns a message for an incoming webhook.
 func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
-	out := slackMessage{Text: slackEscaped(m.heading()+"\n"+m.Text, slackText)}
+	out := slackMessage{Text: slackEscaped(m.heading()+"\n"+m.text(), slackText)}
 	out.Blocks = append(out.Blocks, slackBlock{Type: "header", Text: &slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackHeader)}})
 	if m.Text != "" {
-		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.Text, slackText)))
+		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.text(), slackText)))
 	}
 	out.Blocks = append(out.Blocks, slackCommand(m.command())...)
 	for named := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
@@ -84,6 +84,9 @@ func slackCommand(label, command string) []slackBlock {
 	code := slackSection(fence + escaped + fence)
 	if strings.Contains(command, "`") { // it could end the code block
 		code.Text = slackPlain(command, slackText)
+	}
+	if label == "" {
+		return []slackBlock{code}
 	}
 	return []slackBlock{{Type: "section", Text: slackPlain(label, slackText)}, code}
 }

@@ -87,10 +87,14 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 		Body: []teamsBlock{teamsText(teamsRun{Text: m.heading(), Size: "Large", Weight: "Bolder", Color: m.teamsColor()})},
 	}
 	if m.Text != "" {
-		card.Body = append(card.Body, teamsText(teamsRun{Text: m.Text}))
+		card.Body = append(card.Body, teamsText(teamsRun{Text: m.text()}))
 	}
-	if label, command := m.command(); command != "" {
-		card.Body = append(card.Body, teamsText(teamsRun{Text: label, Subtle: true}), teamsLine(teamsRun{Text: command, Font: "Monospace"}))
+	label, command := m.command()
+	if label != "" {
+		card.Body = append(card.Body, teamsText(teamsRun{Text: label, Subtle: true}))
+	}
+	if command != "" {
+		card.Body = append(card.Body, teamsText(teamsRun{Text: command, Font: "Monospace"}))
 	}
 	for _, line := range m.memberLines(named) {
 		card.Body = append(card.Body, teamsLine(teamsRun{Text: "• " + line}))

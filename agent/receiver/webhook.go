@@ -59,6 +59,7 @@ type eventData struct {
 	MemberCount int      `json:"member_count,omitempty"`
 	Link        string   `json:"link,omitempty"`
 	About
+	Namespace string `json:"namespace,omitempty"`
 }
 
 // encodeWebhook returns a signed CloudEvent.
@@ -87,7 +88,7 @@ func newEvent(m Message) event {
 		Data: eventData{
 			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Action: m.Action,
 			Mount: m.Mount, Name: m.Name, State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
-			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link, About: m.About,
+			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link, About: m.About, Namespace: m.Namespace,
 		},
 	}
 	if m.Mount != "" {

@@ -1,6 +1,7 @@
 package mounttest
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -63,4 +64,17 @@ func AdviceOf(status map[string]any) string {
 	}
 	warnings, _ := status["warnings"].([]string)
 	return strings.Join(append(parts, warnings...), " ")
+}
+
+// VaultAction returns the action of a status for people without the agent. Where the action is change-password, the first warning has that.
+func VaultAction(status map[string]any) string {
+	action, _ := status["action"].(string)
+	if !strings.HasPrefix(action, "oracle-financials-agent ") {
+		return action
+	}
+
+	if commands := CommandsIn(fmt.Sprint(status["warnings"])); len(commands) > 0 {
+		return commands[0].Line
+	}
+	return ""
 }

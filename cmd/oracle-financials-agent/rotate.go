@@ -114,7 +114,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 		return explainLostResponse(name, err)
 	}
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
-	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now(), Statuses: []estate.Status{result.Status}}
+	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: time.Now(), Statuses: []estate.Status{result.Status}}
 	return c.showWithCode(c.detailed(ctx, shown), rotateCode(result))
 }
 

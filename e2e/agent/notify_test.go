@@ -65,7 +65,7 @@ func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 			},
 		},
 		{
-			[]finding{{"ar", "ar: unreachable"}, {"fa", ": 2 unreachable"}}, // an outage that has doubled is announced again
+			[]finding{{"ar", "ar: unreachable"}, {"fa", "ar: unreachable"}}, // the second joins the outage without a message
 			"unreachable", "unreachable",
 			func() error { return other.Pod().SetDown(true) },
 			func() error { return other.Pod().SetDown(false) },

@@ -176,6 +176,17 @@ func (a Answer) HasMessage(text string) Answer {
 // Text returns one field as a string.
 func (a Answer) Text(name string) string { return fmt.Sprint(a.Data[name]) }
 
+// VaultAction returns the action of a status or, if that is a command of the agent, the vault command in its first warning.
+func (a Answer) VaultAction() string {
+	if action := a.Text("action"); !strings.HasPrefix(action, "oracle-financials-agent ") {
+		return action
+	}
+
+	_, rest, _ := strings.Cut(a.Text("warnings"), "`")
+	command, _, _ := strings.Cut(rest, "`")
+	return command
+}
+
 // CheckWhenAllowed repeats a check until the lockout guard allows its login. An unanswered login blocks the next one for a moment.
 func (m Mount) CheckWhenAllowed(name string) (got Answer) {
 	m.T.Helper()

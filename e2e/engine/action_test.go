@@ -16,10 +16,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// paste runs the action of gl in bash, with the token of an operator, and types the given text at its prompt.
+// paste runs the vault command in the status of gl in bash, with the token of an operator, and types the given text at its prompt.
 func paste(t *testing.T, m e2etest.Mount, reason, typed string) {
 	t.Helper()
-	action := m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"reason": reason}).Text("action")
+	action := m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"reason": reason}).VaultAction()
 	binary, err := vaultdev.Binary(t.Context())
 	e2etest.MustDo(t, err)
 	dir := t.TempDir()

@@ -159,7 +159,7 @@ func (r *reader) makeMistakes() {
 	want("gives no reason", func() { patch("client_id", application) })
 	must(pod.SetSwitches(oraclesim.Switches{}))
 	patch("ca_cert", "")
-	want("has not answered", func() { patch("ca_cert", string(pod.CACertPEM())) })
+	want("does not answer", func() { patch("ca_cert", string(pod.CACertPEM())) })
 }
 
 func (r *reader) useProxy() {

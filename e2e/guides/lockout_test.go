@@ -27,8 +27,8 @@ func TestLockoutGuideEndsHolds(t *testing.T) {
 	r.follow(section(t, readSteps(t, "docs/runbook/repairs.md", "operator"), "Release a whole pod"))
 	operator.Read("status/gl-prod").Has(repaired)
 
-	// The reader enters the unchanged password at the action's prompt.
+	// A reader without the agent enters the unchanged password at the prompt of the command in the first warning.
 	refuseOnce()
-	r.run("operator", operator.Read("status/gl-prod").Text("action"))
+	r.run("operator", operator.Read("status/gl-prod").VaultAction())
 	operator.Read("status/gl-prod").Has(repaired)
 }

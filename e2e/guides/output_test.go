@@ -9,7 +9,7 @@ import (
 )
 
 // volatile matches what differs from run to run: times, dates, local addresses, and durations that count from or to the present.
-var volatile = regexp.MustCompile(`\w{3}, \d+ \w{3} \d{4} [\d:]+ \S+|\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?Z?)?|` +
+var volatile = regexp.MustCompile(`\w{3}, \d+ \w{3} \d{4} [\d:]+ \S+|\d+ \w{3} \d{4}, \d\d:\d\d|\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d)?Z?)?|` +
 	`(localhost|127\.0\.0\.1):\d+|\b(in|for) (\d+[dhms] ?)*\d+[dhms]\b|\b\d+[ms] ago`)
 
 // masked returns the words of text, each after one space, with a placeholder for what is volatile.

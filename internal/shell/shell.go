@@ -73,11 +73,17 @@ func WithSecret(prompt, command string) string {
 	return "(printf " + Quote(prompt+": ") + ` && IFS= read -rs P && printf %s "$P" | ` + command + ")"
 }
 
+// NeedsBash reports whether WithSecret has returned command. Other commands work in PowerShell and cmd too.
+func NeedsBash(command string) bool { return strings.HasPrefix(command, "(printf ") }
+
 // AnyMount stands for the mount in texts that are written without knowing it, such as "run `vault read MOUNT/status/gl`".
 const AnyMount Mount = "MOUNT"
 
+// vaultCommand matches the words of a vault command before its path.
+const vaultCommand = `\bvault (?:read|list|write|patch|delete|path-help)(?: -[\w=]+)* `
+
 // commandPath matches the beginning of a vault command, and its path.
-var commandPath = regexp.MustCompile(`(\bvault (?:read|list|write|patch|delete|path-help)(?: -[\w=]+)* )([\w./-]+)`)
+var commandPath = regexp.MustCompile("(" + vaultCommand + `)([\w./-]+)`)
 
 // Fill returns text with m in place of AnyMount in each vault command.
 func (m Mount) Fill(text string) string { return m.Replace(text, AnyMount) }
@@ -91,4 +97,13 @@ func (m Mount) Replace(text string, old Mount) string {
 		}
 		return command
 	})
+}
+
+// WithoutNamespace returns text with commands for a shell that has the namespace in VAULT_NAMESPACE. Vault counts the namespace as a part
+// of the mount's path, so the engine's commands begin with it.
+func (m Mount) WithoutNamespace(text, namespace string) string {
+	const before = "(" + vaultCommand + "'?| --mount '?)"
+	path := strings.TrimSuffix(string(m), "/")
+	inCommand := regexp.MustCompile(before + regexp.QuoteMeta(namespace+"/") + "(" + regexp.QuoteMeta(path) + ")")
+	return inCommand.ReplaceAllString(text, "$1$2")
 }

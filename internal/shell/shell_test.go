@@ -53,3 +53,17 @@ func TestNeedsAdministrator(t *testing.T) {
 		}
 	}
 }
+
+func TestWithoutNamespaceChangesOnlyCommands(t *testing.T) {
+	t.Parallel()
+	for _, mount := range []string{"erp", "team/erp", "finance", "erp=eu"} {
+		commands := func(m shell.Mount) string {
+			return "See finance/" + mount + ": `" + m.Write("check/gl") + "`, " + shell.WithSecret("P", m.Patch("integrations/gl", "password=-")) +
+				", " + m.ChangePassword("gl")
+		}
+		got := shell.Mount(mount).WithoutNamespace(commands(shell.Mount("finance/"+mount+"/")), "finance")
+		if want := commands(shell.Mount(mount)); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}

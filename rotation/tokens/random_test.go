@@ -123,7 +123,7 @@ func (h *history) repair() {
 	h.compareRefusal()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.advance(2 * day)
-	switch text := fmt.Sprint(h.m.Read("status/gl")["action"]); {
+	switch text := mounttest.VaultAction(h.m.Read("status/gl")); {
 	case strings.Contains(text, "action=release"):
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	case strings.Contains(text, "action=adopt"): // no event changes the password

@@ -103,7 +103,7 @@ func TestThrottlingIsAnOutageOnlyIfItLasts(t *testing.T) {
 		mounttest.AssertFields(t, "throttled", m.Read("status/gl"), map[string]any{"state": "ok"})
 		m.Advance(2 * time.Minute)
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
-		wantSigner(m, "still throttled", "unreachable", "throttled")
+		wantSigner(m, "still throttled", "unreachable", "throttles")
 		m.Sim.Pod().ClearFaults()
 		m.Advance(5 * time.Minute)
 		m.Read("token/gl")

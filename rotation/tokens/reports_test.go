@@ -112,7 +112,7 @@ func TestReportedRefusalIsRecordedAsTheReaders(t *testing.T) {
 		m.Advance(48 * time.Hour)
 		status := m.Read("status/gl")
 		mounttest.AssertFields(m.T, "status", status, map[string]any{"reason": "login_refused", "confidence": "inferred", "held": true})
-		if !strings.Contains(status["message"].(string), "an application reported") {
+		if !strings.Contains(status["message"].(string), "An application reported") {
 			m.T.Errorf("the message does not name its source: %s", status["message"])
 		}
 		if got := m.Events(); len(got) != events+1 {

@@ -48,7 +48,7 @@ func allChapters(url string) []chapter {
 			{run: checkCommand, show: []string{"reason"}, want: []string{"no login was sent", "reason unlocked_waiting"}},
 			{
 				say:  "The engine waits, and then logs in by itself. Applications can start again after this mail:",
-				mail: "[resolved] gl-prod", show: []string{"Subject:"}, want: []string{"The state is ok now"},
+				mail: "[resolved] gl-prod", show: []string{"Subject:"}, want: []string{"Applications can log in"},
 			},
 		}},
 		{"Another user's password is about to expire, and is rotated", []step{

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -125,7 +124,7 @@ func TestDemoShowsMainJob(t *testing.T) {
 	wantReadmeMail(t, text)
 }
 
-// wantReadmeMail checks that the output has the mail that the README shows, apart from times and line breaks.
+// wantReadmeMail checks that the output has the mail that the README shows, apart from line breaks.
 func wantReadmeMail(t *testing.T, output string) {
 	t.Helper()
 	readme, err := os.ReadFile("../../README.md")
@@ -134,8 +133,7 @@ func wantReadmeMail(t *testing.T, output string) {
 	}
 	_, mail, _ := strings.Cut(string(readme), "```email\n")
 	mail, _, _ = strings.Cut(mail, "```")
-	times := regexp.MustCompile(`[\d-]+T[\d:]+Z`)
-	if mail == "" || !strings.Contains(times.ReplaceAllString(spaced(output), "TIME"), times.ReplaceAllString(spaced(mail), "TIME")) {
+	if mail == "" || !strings.Contains(spaced(output), spaced(mail)) {
 		t.Errorf("the demo does not print the README's mail:\n%s", mail)
 	}
 }

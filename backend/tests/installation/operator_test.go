@@ -67,16 +67,41 @@ func (w *world) readStatus(path string) (s status) {
 	secret, err := w.asPerson(read, path, nil)
 	w.must(err)
 	w.decode(secret, &s)
-	if _, whole := mounttest.ParseCommand(s.Action); s.Action != "" && !whole {
+	if _, whole := mounttest.ParseCommand(s.Action); s.Action != "" && !whole && !s.guided() {
 		w.fail("guarantee 3: the action of %s cannot be pasted: %s", path, s.Action)
 	}
-	if len(sentenceEnd.FindAllString(s.Message, -1)) > 3 {
-		w.fail("guarantee 3: the message of %s has more than three sentences: %s", path, s.Message)
+	if len(strings.Fields(s.Message)) > maxWords {
+		w.fail("guarantee 3: the message of %s has more than %d words: %s", path, maxWords, s.Message)
 	}
 	return s
 }
 
-var sentenceEnd = regexp.MustCompile(`\.( [A-Z]|$)`)
+// maxWords is the length of the longest message, which has two problems and steps by hand.
+const maxWords = 70
+
+func (s status) guided() bool {
+	return strings.HasPrefix(s.Action, "oracle-financials-agent change-password ")
+}
+
+// withoutAgent returns s as a person without the agent reads it, for whom the first warning has the steps and the command.
+func (s status) withoutAgent() status {
+	if s.guided() {
+		s.Message += " " + s.Warnings[0]
+		s.Action = mounttest.CommandsIn(s.Warnings[0])[0].Line
+		s.Warnings = s.Warnings[1:]
+	}
+	return s
+}
+
+// ifUnknown returns what the message and the warnings say about a password that nobody knows, or "".
+func (s status) ifUnknown() string {
+	for _, text := range append([]string{s.Message}, s.Warnings...) {
+		if _, advice, found := strings.Cut(text, "nobody knows it"); found {
+			return advice
+		}
+	}
+	return ""
+}
 
 func (w *world) decode(secret *api.Secret, into any) {
 	text, _ := json.Marshal(secret.Data)
@@ -90,11 +115,13 @@ func (w *world) attend(name string) {
 	}
 	w.takeMinutes(name)
 	s := w.readStatus("status/" + name)
+	guided := s.guided()
+	s = s.withoutAgent()
 	needsPassword := !w.pod.Switches().PasswordLoginsEnded && (asksForNewPassword.MatchString(s.Message) || w.failure(name) != nil)
 	switch {
 	case s.Severity == "ok":
 		return
-	case needsPassword && strings.Contains(s.Message, "change-password") && !strings.Contains(s.Message, "request a rotation") && pick(w, true, false):
+	case needsPassword && guided && !strings.Contains(s.ifUnknown(), "a rotation") && pick(w, true, false):
 		w.changePassword(name, s.Message)
 	default:
 		start := w.stopApplications(name, s.Message)
@@ -107,6 +134,7 @@ func (w *world) attend(name string) {
 // follow does the step in Oracle that the message names, and then runs the action. If the action has been run without success, it tries
 // the commands in the warnings too. It reports whether there was anything to do.
 func (w *world) follow(name string, s status) bool {
+	s = s.withoutAgent()
 	stepped := false
 	for _, step := range steps {
 		if step.phrase.MatchString(s.Message) && step.do(w, name) {
@@ -155,9 +183,9 @@ func (w *world) sensible(name string, s status, commands []mounttest.Command) []
 	rotates := func(c mounttest.Command) bool { return strings.HasPrefix(c.Path, "rotate/") }
 	stores := func(c mounttest.Command) bool { return c.Secret != "" }
 	user := w.readStatus("integrations/" + name).Username
-	if strings.Contains(s.Message, "nobody knows it") && (s.Reason == "password_trouble" || w.failure(name) != nil || w.failsAfterRestart(name)) {
+	if s.ifUnknown() != "" && (s.Reason == "password_trouble" || w.failure(name) != nil || w.failsAfterRestart(name)) {
 		choice := stores
-		if strings.Contains(s.Message, "request a rotation") && !w.knows(user) && w.application != "copy" {
+		if strings.Contains(s.ifUnknown(), "a rotation") && !w.knows(user) && w.application != "copy" {
 			choice = rotates
 		}
 		if i := slices.IndexFunc(commands, choice); i >= 0 && w.tried[commands[i].Line] < 2 {

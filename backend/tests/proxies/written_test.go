@@ -2,6 +2,7 @@ package proxies_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -152,7 +153,7 @@ func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
 				status := w.read("status/gl")
 				mounttest.AssertFields(w.t, "status", status, fields{"reason": "login_unanswered"})
 				repair := fields{"action": "release"}
-				if strings.Contains(status["action"].(string), "action=adopt") {
+				if strings.Contains(fmt.Sprint(status["action"]), "change-password") {
 					repair = fields{"action": "adopt", "password": tc.password}
 				}
 				_, _ = w.operate(logical.UpdateOperation, "reconcile/gl", repair)

@@ -7,38 +7,38 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func tokenReasons() []reasonRow {
-	return []reasonRow{
-		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.passwordsEnded},
-		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t messageInput) diagnosis {
-			token := inputFor(t.Snapshot, judgeToken(t.Snapshot, t.now), t.now)
-			return token.ofReason().after("The login works by password, but not by token.")
-		}},
-		{ReasonPasswordTrouble, StateOK, SeverityWarning, messageInput.unusedPassword},
-		{ReasonTokenRefused, StateRejected, SeverityCritical, messageInput.tokenRefused},
-		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users.",
-				t.Integration.Username, t.record.CauseDetail)).
-				do("Check that the user is in that domain with the same spelling, active and not locked.", t.checkCommand()).
-				note("The engine tries again an hour after each refusal.")
-		}},
-		{ReasonNotSigned, StateRejected, SeverityCritical, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
-		}},
-		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t messageInput) diagnosis { return t.signer().disabled() }},
-		{ReasonSigner, StateUnreachable, SeverityCritical, func(t messageInput) diagnosis {
-			d := t.signer().diagnose()
-			d.notes = nil // the signer's own status has them
-			return d.after(fmt.Sprintf("The signer %s gets no tokens for any of its integrations.", t.Token.Name))
-		}},
-		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
-				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
-		}},
-		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t messageInput) diagnosis {
-			return because(fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens.",
-				t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
-		}},
+// ofTokenReason is like ofReason, for the reasons of an integration that has a signer.
+func (t messageInput) ofTokenReason() diagnosis {
+	switch t.verdict.Reason {
+	case ReasonPasswordsEnded:
+		return t.passwordsEnded()
+	case ReasonTokenTrouble:
+		return inputFor(t.Snapshot, judgeToken(t.Snapshot, t.now), t.now).ofReason()
+	case ReasonPasswordTrouble:
+		return t.unusedPassword()
+	case ReasonTokenRefused:
+		return t.tokenRefused()
+	case ReasonTokenDenied:
+		return because(fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users.",
+			t.Integration.Username, t.record.CauseDetail)).
+			do("Check that the user is in that domain with the same spelling, active and not locked.", t.checkCommand()).
+			note("The engine tries again an hour after each refusal.")
+	case ReasonNotSigned:
+		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
+	case ReasonSignerDisabled:
+		return t.signer().disabled()
+	case ReasonSigner:
+		d := t.signer().diagnose()
+		d.notes = nil // the signer's own status has them
+		return d.note(fmt.Sprintf("This concerns all integrations of the signer %s.", t.Token.Name))
+	case ReasonCertificateExpiring:
+		return because(fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet.",
+			t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
+	case ReasonCertificateExpired:
+		return because(fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens.",
+			t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()))).do(importStep, t.signer().certificateCommand())
+	default:
+		return diagnosis{}
 	}
 }
 
@@ -49,18 +49,14 @@ func (t messageInput) signer() signerInput {
 
 // unusedPassword returns the diagnosis for a password that does not work, but that applications no longer read.
 func (t messageInput) unusedPassword() diagnosis {
-	v := judgePassword(t.Snapshot, t.now)
-	v.Expiry = t.Expiry()
-	return inputFor(t.Snapshot, v, t.now).ofReason().
-		after("Tokens work, but the password does not; nobody has read it in the last 35 days.").
+	return inputFor(t.Snapshot, judgePassword(t.Snapshot, t.now), t.now).ofReason().
 		note(orRun("If no application needs the password any more", removalCommand(t.Snapshot)))
 }
 
 // passwordsEnded returns the diagnosis for a user whose token works but whose password is refused. Before password_end_date, a changed
 // password is more likely than the end of password logins.
 func (t messageInput) passwordsEnded() diagnosis {
-	cause := fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works, so ",
-		t.Integration.Username, refusedOn(t.Snapshot, t.record))
+	cause := t.rejects() + ", but accepts its token, so "
 	d := t.changedElsewhere(because(cause + "probably somebody set another password.").note(t.moveNote()))
 	if t.pastPasswordsEnd(t.now) || t.newPasswordRefused() {
 		d = t.orRotated(because(cause+"Oracle has probably ended password logins here.").
@@ -111,8 +107,7 @@ func removalCommand(s Snapshot) string {
 
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
 func (t messageInput) tokenRefused() diagnosis {
-	d := because(fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s.",
-		t.Integration.Username, clock.Stamp(t.record.LastCheck)))
+	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod refuses them.")
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
 		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
 	const held = "The engine stopped testing tokens, because refused ones may count towards a lock"

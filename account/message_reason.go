@@ -1,0 +1,149 @@
+package account
+
+import "fmt"
+
+// This file holds the two tables of the wording: what each reason means for applications, and which function explains it. No decision
+// depends on them.
+
+// Effects on applications that several messages share.
+const (
+	stillWork = "Applications still work."
+	tokensEnd = "Applications that read tokens lose access when theirs expires."
+)
+
+// effect returns the sentence with which a message begins, or "" if nothing is wrong or no application uses the account.
+func (t messageInput) effect() string {
+	v := t.verdict
+	if v.Severity == SeverityOK || t.Integration.Rotation.Standby {
+		return ""
+	}
+
+	switch v.Reason { //nolint:exhaustive // the state describes the others
+	case ReasonDisabled:
+		return "Applications get no credential."
+	case ReasonRefused, ReasonWrongPassword:
+		return "Applications probably cannot log in."
+	case ReasonUnlockedWaiting, ReasonUnresolved, ReasonUnsettled:
+		return "Applications may be unable to log in."
+	case ReasonUnverified, ReasonUnconfirmed:
+		return t.unverifiedEffect()
+	case ReasonNeverChecked, ReasonStorageFailing, ReasonHostNotAllowed, ReasonFirewall, ReasonBlocked, ReasonNoOracleAPI, ReasonTLSFailure:
+		return "It is not known whether applications work."
+	case ReasonAllModulesForbidden:
+		return "Applications get no data."
+	case ReasonModuleForbidden, ReasonModuleMissing, ReasonModuleError:
+		return "Applications can log in, but may miss data."
+	case ReasonPasswordsEnded:
+		return "Applications that read the password cannot log in."
+	case ReasonPasswordTrouble:
+		return "Applications still work, because they have read only tokens in the last 35 days."
+	case ReasonTokenTrouble:
+		return "Applications still work by password, but tokens fail."
+	case ReasonSigner, ReasonSignerDisabled:
+		return tokensEnd
+	}
+
+	switch {
+	case v.State.LoginWorks():
+		return stillWork
+	case v.State == StateUnreachable:
+		return "Applications probably cannot reach Oracle."
+	case v.byToken:
+		return "Applications that read tokens cannot log in."
+	case t.Token != nil && v.Reason != ReasonLocked && v.Reason != ReasonInactive:
+		return "Applications that read the password cannot log in."
+	}
+	return "Applications cannot log in."
+}
+
+// ofReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
+func (t messageInput) ofReason() diagnosis {
+	switch t.verdict.Reason {
+	case ReasonLoggedIn:
+		return because("The login works, and every selected module answers.")
+	case ReasonNoRows:
+		return because("The login works, but no selected module returns a row.").
+			do("If applications miss data, give the user data access (data security) in Fusion.", "")
+	case ReasonNeverChecked:
+		return t.neverChecked()
+	case ReasonExpiring:
+		return t.expiring()
+	case ReasonPastExpiry:
+		return t.pastExpiry()
+	case ReasonPastMaxAge:
+		return t.pastMaxAge()
+	case ReasonRefusedPastAge:
+		return t.refusedPastAge()
+	case ReasonRefused:
+		return t.refused()
+	case ReasonDisabled:
+		return t.disabled()
+	case ReasonLocked:
+		return t.locked()
+	case ReasonInactive:
+		return t.inactive()
+	case ReasonMustChange:
+		return t.mustChange()
+	case ReasonExpired:
+		return t.reportedExpired()
+	case ReasonUnlockedWaiting:
+		return t.unlocked()
+	case ReasonNoSuchUser:
+		return t.noSuchUser()
+	case ReasonSetElsewhere:
+		return t.setBySomebodyElse()
+	case ReasonWrongPassword:
+		return t.wrongPassword()
+	case ReasonForeignFailures:
+		return t.foreignLogins()
+	default:
+		return t.ofEngineReason()
+	}
+}
+
+// ofEngineReason is like ofReason, for the reasons that concern the pod, Vault or a rotation.
+func (t messageInput) ofEngineReason() diagnosis {
+	switch t.verdict.Reason {
+	case ReasonModuleForbidden:
+		return t.moduleForbidden()
+	case ReasonAllModulesForbidden:
+		return t.allModulesForbidden()
+	case ReasonModuleMissing:
+		return t.moduleMissing()
+	case ReasonModuleError:
+		return t.moduleError()
+	case ReasonNoOracleAPI, ReasonNoConnection, ReasonTLSFailure, ReasonTimeout, ReasonThrottled, ReasonUnavailable, ReasonUnexpected,
+		ReasonFirewall, ReasonBlocked:
+		return t.noAnswer()
+	case ReasonHostNotAllowed:
+		return because("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it.").
+			do("Correct allowed_hosts in the mount's config, or server_url.", "")
+	case ReasonLoginUnanswered:
+		return t.loginUnanswered()
+	case ReasonStorageFailing:
+		return because(storageCause).do("Look for the cause in Vault's log.", "").
+			note("If the storage has been read-only since a reload of the plugin, restart Vault, or let the active node step down.")
+	case ReasonPaused:
+		return because(t.pauseText()).do("Checks resume then, or when you end the pause.", t.Mount.Patch(t.target().entry, "paused_until=null"))
+	case ReasonUnresolved:
+		return t.unresolved()
+	case ReasonUnverified:
+		return t.unverified()
+	case ReasonUnsettled:
+		return t.unsettled()
+	case ReasonUnconfirmed:
+		return t.unconfirmed()
+	case ReasonRotationStopped:
+		return t.retried(because(fmt.Sprintf("The engine stopped rotating after %d failures in a row.", t.Integration.Rotation.Retry.Failures)))
+	case ReasonStandby:
+		return t.standbyTrouble()
+	case ReasonConfiguration:
+		return t.configurationTrouble(t.now)
+	case ReasonLoginsHeld:
+		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no answer after the stored "+
+			"password had worked.", len(t.Ledger.Charges))).
+			do("Release the hold, which logs in with the stored password.", t.target().release())
+	default:
+		return t.ofTokenReason()
+	}
+}

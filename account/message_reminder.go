@@ -1,0 +1,57 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// A Renewal holds what the agent knows about a password that has to be replaced, although its status does not say so yet.
+type Renewal struct {
+	Mount           shell.Mount
+	Name            string
+	Username        string
+	StandbyUsername string // empty unless the integration is a pair
+
+	Expiry     time.Time // zero if the password is replaced for another reason
+	OnlyMaxAge bool      // Oracle does not expire the password
+	LoginWorks bool
+
+	CanRotate bool
+	Managed   bool
+	// Unguided is set if change-password does not help, because a rotation is unfinished or applications read only tokens.
+	Unguided bool
+}
+
+// Cause returns the sentence about the expiry, or "" if there is none.
+func (r Renewal) Cause() string {
+	if r.Expiry.IsZero() {
+		return ""
+	}
+	return expiryCause(r.Username, r.Expiry, r.OnlyMaxAge)
+}
+
+// Advice returns the advice that the status will give for the expiry.
+func (r Renewal) Advice() Advice {
+	pair := r.StandbyUsername != ""
+	t := messageInput{Snapshot: Snapshot{Mount: r.Mount}}
+	t.Integration = Integration{Name: r.Name, Username: r.Username, Rotation: RotationStatus{Pair: pair, Phase: PhaseIdle}}
+
+	d := because(r.Cause())
+	if r.LoginWorks {
+		d = d.affecting(stillWork)
+	}
+
+	switch {
+	case r.CanRotate && r.Managed:
+		d = d.do("Rotate it before that date.", t.rotateCommand())
+	case r.CanRotate && pair:
+		d = d.do(copiesStep(r.Username, r.StandbyUsername), t.rotateCommand())
+	default:
+		d = t.changedInTime(d)
+	}
+	if r.Unguided {
+		d.guided = ""
+	}
+	return d.advice()
+}

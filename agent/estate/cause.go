@@ -1,0 +1,100 @@
+package estate
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// This file decides when the problems of several integrations on a pod have one cause, for every output. Checks are spread over an hour,
+// so one cause shows in one integration after another.
+
+const (
+	// CauseWindow is the longest time between two problems with the same reason that still have one cause.
+	CauseWindow = time.Hour
+
+	// GatherFrom is the fewest problems of a state that Gathers which have one cause. Two may be a coincidence.
+	GatherFrom = 3
+
+	// GroupAbove is the most problems with separate causes that are reported one by one. More are reported as one.
+	GroupAbove = 10
+)
+
+// Gathers reports whether a fault of the pod can put one integration after another into the state, although the pod is reachable.
+func Gathers(state account.State) bool {
+	return state == account.StateRejected || state == account.StateLimited
+}
+
+// Gather returns each series of at least GatherFrom problems that began less than CauseWindow apart, and the remaining problems. It keeps
+// the order of the problems within each result.
+func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []T) {
+	starts := make([]time.Time, len(problems))
+	for i, problem := range problems {
+		starts[i] = began(problem)
+	}
+
+	// A series begins at each time that is not close to the one before.
+	var firsts []time.Time
+	sorted := slices.SortedFunc(slices.Values(starts), time.Time.Compare)
+	for i, at := range sorted {
+		if i == 0 || at.Sub(sorted[i-1]) >= CauseWindow {
+			firsts = append(firsts, at)
+		}
+	}
+
+	all := make([][]T, len(firsts))
+	for i, problem := range problems {
+		n, isFirst := slices.BinarySearchFunc(firsts, starts[i], time.Time.Compare)
+		if !isFirst {
+			n--
+		}
+		all[n] = append(all[n], problem)
+	}
+
+	for _, one := range all {
+		if len(one) >= GatherFrom {
+			series = append(series, one)
+		} else {
+			rest = append(rest, one...)
+		}
+	}
+	return series, rest
+}
+
+// PodAdvice returns the advice for a pod that refuses the passwords of several users, and reports whether the reason is such a refusal.
+// The advice of each integration would have people change passwords that may be right. The first of them has the given name.
+func PodAdvice(mount, serverURL, first string, reason account.Reason) (account.Advice, bool) {
+	const shown = " The command shows the next step for the first one."
+	show := Command("status", mount, first)
+
+	switch reason { //nolint:exhaustive // the others concern one user, or no password
+	case account.ReasonRefused, account.ReasonWrongPassword:
+		return account.Advice{
+			Message: "Applications probably cannot log in. Oracle rejects several users of this pod, which points to an outage, " +
+				"a block of Vault's address, or a refresh. Change no password yet. When the pod accepts logins, test each user once. " +
+				"If that fails, or after a refresh, follow the runbook.",
+			Action: shell.Mount(mount).Write("release", "server_url="+shell.Quote(serverURL)), // it leaves out paused integrations
+		}, true
+	case account.ReasonSetElsewhere:
+		return account.Advice{
+			Message: "Applications cannot log in. Somebody has set other passwords for several users of this pod. " +
+				"After a refresh, follow the runbook, which replaces them all." + shown,
+			Action: show,
+		}, true
+	case account.ReasonUnlockedWaiting:
+		return account.Advice{
+			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can refuse " +
+				"them for a while longer. Stop all programs whose logins fail." + shown,
+			Action: show,
+		}, true
+	case account.ReasonPasswordsEnded:
+		return account.Advice{
+			Message: "Applications that read passwords cannot log in. Oracle rejects the passwords of several users of this pod, but accepts " +
+				"their tokens, so it may have ended password logins. Let applications read tokens." + shown,
+			Action: show,
+		}, true
+	}
+	return account.Advice{}, false
+}

@@ -1,0 +1,139 @@
+package notify_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+func guided(s *estate.Status) { s.Action = "oracle-financials-agent change-password " + s.Name }
+
+func TestRefusalsAreOneIncidentFromTheThird(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 1, rejected, guided).sends(1)
+	s.at(50).set(1, 2, rejected, guided).sends(1)
+	group := s.at(100).set(2, 3, rejected, guided).sends(1)
+	s.at(150).set(3, 10, rejected, guided).sends(0)
+	more := s.at(160).sends(1)
+	if len(group[0].Members) != 3 || len(more[0].Members) != 10 {
+		t.Errorf("the messages name %d and %d", len(group[0].Members), len(more[0].Members))
+	}
+	for _, m := range []receiver.Message{group[0], more[0]} {
+		if !strings.Contains(m.Action, "/release ") || m.Members[0].Action != m.Action {
+			t.Errorf("the commands are %q and %q", m.Action, m.Members[0].Action)
+		}
+	}
+
+	// An hour after the last member, a refusal is a new incident.
+	if alone := s.at(210).set(10, 11, rejected, guided).sends(1)[0]; alone.Name != "i010" || alone.Thread != "" {
+		t.Errorf("got %+v", alone)
+	}
+
+	s.at(300).set(2, 9, ok).sends(0)
+	s.at(301).set(0, 2, ok).sends(2) // their own alerts
+	wantThread(t, group, more, s.at(302).set(9, 10, ok).sends(1))
+}
+
+func TestMemberThatReturnsAfterItsOwnEndIsNamedAgain(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 1, rejected).sends(1)
+	s.at(5).set(1, 4, rejected).sends(1)
+	s.at(20).set(0, 1, ok).sends(1)
+	s.at(30).set(0, 1, rejected).sends(0)
+	if m := s.at(65).sends(1)[0]; m.Members[0].Name != "i000" {
+		t.Errorf("got %+v", m)
+	}
+}
+
+func TestOwnAlertOfAMemberEndsWithItsSubject(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	start := s.set(0, 1, limited).sends(1)[0]
+	s.at(30).set(0, 3, rejected).sends(1)
+	if end := s.at(60).set(0, 1, ok).sends(1)[0]; end.Title != start.Title {
+		t.Errorf("%q ends %q", end.Title, start.Title)
+	}
+}
+
+func TestRefusalsAnHourApartStaySeparate(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	for i := range 5 {
+		if m := s.at(60*i).set(i, i+1, rejected).sends(1)[0]; m.Name == "" {
+			t.Errorf("got %+v", m)
+		}
+	}
+}
+
+func TestLastMemberOfAGroupHasItsOwnAdvice(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 3, rejected, guided).sends(1)
+	s.at(24*60).set(1, 3, ok).sends(0) // the reminder waits while the group shrinks
+	if reminder := s.at(25 * 60).sends(1)[0]; reminder.Action != s.statuses[0].Action {
+		t.Errorf("got %+v", reminder)
+	}
+}
+
+func TestNewReasonInAnOldStateBeginsWhenItIsSeen(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	for i := range 4 {
+		s.at(120*i).set(i, i+1, limited).sends(1)
+	}
+	for i, want := range []int{1, 1, 1, 0} {
+		s.statuses[i].Reason = account.ReasonModuleError
+		s.at(600 + i).sends(want)
+	}
+}
+
+func TestKnownLockIsNeverHeldBack(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.set(0, 11, locked).sends(1)
+	for i := 11; i < 16; i++ {
+		if m := s.at(i).set(i, i+1, locked).sends(1)[0]; m.Name != s.statuses[i].Name {
+			t.Errorf("got %+v", m)
+		}
+	}
+}
+
+func TestGroupDoesNotEndOrRepeatTheExpiryOfAMember(t *testing.T) {
+	t.Parallel()
+	soon := expires(start.Add(13 * day))
+	later := expires(start.Add(29 * day))
+	s := newSite(t)
+	s.set(0, 1, expiring, soon).set(1, 2, ok, later).sends(2)
+	s.at(60).set(0, 1, rejected, soon).set(1, 2, rejected, later).set(2, 3, rejected).sends(1)
+	s.at(120).set(0, 1, expiring, soon).set(1, 2, ok, later).set(2, 3, ok).sends(1)
+
+	for _, end := range s.at(180).set(0, 2, ok).sends(2) {
+		if end.Kind != receiver.Resolved || !strings.Contains(end.Title, "expir") {
+			t.Errorf("got %+v", end)
+		}
+	}
+}
+
+// Alertmanager would report an alert as resolved if the agent stopped resending it.
+func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	var ledger notify.Ledger
+	var open []receiver.Message
+	for i := range 4 {
+		now := start.Add(time.Duration(i) * time.Minute)
+		seen := notify.Look(snapshotOf(s.at(i).set(i, i+1, rejected).statuses...), nil, now)
+		_, ledger = notify.Next(ledger, seen, defaultReceiver(), now)
+		open = notify.Open(ledger, seen, now)
+	}
+	if len(open) != 3 {
+		t.Errorf("got %+v, want two integrations and their group", open)
+	}
+}
