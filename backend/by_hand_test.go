@@ -134,6 +134,20 @@ func TestActionEnablesOnlyPasswordThatWorks(t *testing.T) {
 	}
 }
 
+func TestErrorOfDisabledIntegrationOffersNoCommand(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write(map[string]any{"disabled": true})
+
+	text := m.RefusedAs(usererror.Disabled, logical.ReadOperation, "creds/gl", nil)
+	if strings.Contains(text, "`") || strings.Contains(text, "patch") {
+		t.Errorf("applications are offered a command: %s", text)
+	}
+	if !strings.Contains(text, "disabled=false") {
+		t.Errorf("released proxies would take this for a missing Vault policy: %s", text)
+	}
+}
+
 func TestSamePasswordNearExpiryNamesItsDate(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)

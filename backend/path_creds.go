@@ -138,13 +138,14 @@ func (b *backend) served(ctx context.Context, name string) (store.IntegrationEnt
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
-// checkEnabled returns an error that names the integration or signer if it is disabled.
+// checkEnabled returns an error that names the integration or signer if it is disabled. The error offers no command, because
+// enabling during a change of the password locks the account. Proxies tell it from Vault's own denial by the text "disabled=false".
 func checkEnabled(ref store.Reference, disabled bool) error {
 	if !disabled {
 		return nil
 	}
-	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to run `vault patch MOUNT/%s disabled=false`",
-		ref.Noun(), ref.Name, ref.Path())
+	return usererror.New(usererror.Disabled, "%s %q is disabled: wait, or ask its owner why; "+
+		"do not set disabled=false yourself, because a repair may be under way", ref.Noun(), ref.Name)
 }
 
 // readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also

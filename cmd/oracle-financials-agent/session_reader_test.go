@@ -13,6 +13,7 @@ func TestProxyBlamesPolicyOnlyForVaultDenial(t *testing.T) {
 	for answer, want := range map[string]string{
 		"1 error occurred:\n\t* permission denied\n\n":                        "proxy.hcl",
 		`integration "gl" is disabled: ask its owner to patch disabled=false`: "disabled=false",
+		`integration "gl" is disabled: do not set disabled=false yourself`:    "is disabled",
 	} {
 		if got := describeVaultError(&api.ResponseError{StatusCode: http.StatusForbidden, Errors: []string{answer}}); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %q in it", answer, got, want)
