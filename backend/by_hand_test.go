@@ -148,6 +148,19 @@ func TestErrorOfDisabledIntegrationOffersNoCommand(t *testing.T) {
 	}
 }
 
+func TestEnablingEndsOnlyPauseOfChangePassword(t *testing.T) {
+	t.Parallel()
+	for reason, stays := range map[string]bool{"somebody has started change-password": false, "month end": true} {
+		m := mounttest.NewMount(t)
+		m.Write(map[string]any{"disabled": true, "paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": reason})
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false})
+
+		if got := m.Read("integrations/gl")["pause_reason"] == reason; got != stays {
+			t.Errorf("the pause %q stays: %t, want %t", reason, got, stays)
+		}
+	}
+}
+
 func TestSamePasswordNearExpiryNamesItsDate(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)

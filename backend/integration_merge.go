@@ -227,11 +227,15 @@ func mergeModules(f fields, m *integrationDraft) error {
 	return nil
 }
 
-// mergePause applies paused_until and pause_reason. Clearing either one ends the pause.
+// mergePause applies paused_until and pause_reason. Clearing either one ends the pause. Enabling ends a pause of change-password.
 func mergePause(m *integrationDraft, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
 	if f.has("disabled") && !untilSent && !reasonSent {
+		if !m.Entry.Disabled && strings.Contains(m.Entry.PauseReason, "change-password") { // the reason marks an unfinished change
+			m.Entry.PausedUntil = time.Time{}
+			m.Entry.PauseReason = ""
+		}
 		return nil // keep even an expired pause: a write that disables is exempt from some validation only if it changes nothing else
 	}
 	until := get(f, "paused_until", time.Time{})
