@@ -8,8 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -17,7 +15,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // A change holds the state of one run.
@@ -26,9 +23,12 @@ type change struct {
 	person Person
 
 	resumed  bool // the integration was already disabled
-	troubled bool // the password may have been set earlier, and the user may have been locked
+	troubled bool // the status has shown a refusal or a lock, or a login of this run has met one
 	verified bool // Oracle has accepted the stored password in this run
 	enabled  bool // this run has enabled the integration
+
+	locked   bool      // the directory has shown a lock, and the wait after its unlock has not begun
+	waitEnds time.Time // until when Oracle may refuse the right password after an unlock, or zero
 
 	password secret.Value
 	setAt    time.Time // when password was set in Fusion, or zero if the person has to say
@@ -58,26 +58,55 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	if err := checkApplies(s); err != nil {
 		return nil, err
 	}
+
 	c.resumed = s.Disabled
-	c.troubled = s.Disabled
-	c.person.Step("1. Stop programs that keep a copy of the password")
+	c.noteTrouble()
+
+	c.person.Step("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
-	c.sayf("Recent readers of its password: %s.", readerNames(s.Usage.RecentReaders(c.now())))
-	c.sayf("While it is disabled, applications, proxies and readers of tokens get nothing from Vault, and the agent's receivers get an alert.")
-	c.sayf("Stop programs that keep a copy yourself, including those that read a file from Vault Agent.")
+	c.sayf("Recent readers: %s.", readerNames(s.Usage.RecentReaders(c.now())))
+	c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
 	if c.resumed {
-		c.sayf("%s is already disabled. If you did not do that, find out why before you enable it.", c.name)
-		if c.entry.PauseReason == pauseForChange {
-			c.sayf("This command has disabled it. If a colleague is still running it, choose quit: the password may be about to change.")
-		}
-		return c.decide, nil
+		return c.resume, nil
+	}
+
+	c.sayf(openFusion)
+	c.sayf("Until step 5, even proxies and readers of tokens get nothing. After %.0f minutes, that raises an alert.", estate.PlannedFor.Minutes())
+	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
+		c.sayf("If applications still work, answer no and change nothing: Oracle may be refusing only Vault.")
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {
 		c.sayf("The engine rotates this password on %s, so it needs no change by hand. To rotate it now, run `%s` instead.",
-			clock.Stamp(*s.NextRotation), estate.Command("rotate", c.mount, c.name))
+			clock.Readable(*s.NextRotation), estate.Command("rotate", c.mount, c.name))
 	}
-	if yes, err := c.confirm(ctx, "Are those programs stopped, and may "+c.name+" be disabled now?"); !yes {
+
+	if yes, err := c.confirm(ctx, "Are the applications stopped, and may "+c.name+" be disabled now?"); !yes {
 		return nil, err
+	}
+	return c.withdraw, nil
+}
+
+// openFusion comes before the integration is disabled, so that applications do not wait while the person looks for the screen.
+const openFusion = "Open the user in Fusion (Tools > Security Console > Users), but change nothing yet."
+
+// resume continues with an integration that was already disabled. Fusion may have another password than Vault by now.
+func (c *change) resume(ctx context.Context) (step, error) {
+	if end := c.storedWaitEnd(); !end.IsZero() && !c.refusedSince(end) {
+		c.waitEnds = end
+		c.person.Step("4. Verify the password that is stored in Vault")
+		return c.awaitUnlock, nil
+	}
+
+	c.sayf(openFusion)
+	if c.ownsPause() {
+		c.sayf("%s is disabled, because a change was begun and not finished. If a colleague is still at it, press Ctrl-C.", c.name)
+	} else {
+		c.sayf("%s is already disabled. If you did not do that, find out why before you enable it.", c.name)
+	}
+
+	yes, err := c.confirm(ctx, "Are the applications stopped, and do you want to store a password?")
+	if !yes {
+		return c.decide, err
 	}
 	return c.withdraw, nil
 }
@@ -101,7 +130,7 @@ func readerNames(readers []estate.Reader) string {
 	}
 	var names []string
 	for _, reader := range readers {
-		names = append(names, reader.Name+" at "+clock.Stamp(reader.Time))
+		names = append(names, reader.Name+" at "+clock.Readable(reader.Time))
 	}
 	return fleet.Abbreviate(names)
 }
@@ -112,10 +141,12 @@ func (c *change) withdraw(ctx context.Context) (step, error) {
 	if err := c.disable(ctx); err != nil {
 		return nil, err
 	}
-	c.sayf("%s is disabled. Wait before your next step in Fusion.", c.name)
+
+	c.sayf("%s is disabled. If no application is running, enter skip.", c.name)
 	if err := c.person.Wait(ctx, cachedFor(c.status, c.now())); err != nil {
 		return nil, err
 	}
+
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
@@ -139,10 +170,14 @@ func cachedFor(s estate.Status, now time.Time) time.Duration {
 
 // setInFusion waits until the person has set the password.
 func (c *change) setInFusion(ctx context.Context) (step, error) {
-	s := c.status
-	c.troubled = c.troubled || s.PasswordRefused || s.Held || s.View.Locked
+	c.noteTrouble()
+
 	c.person.Step("3. Set the password in Fusion")
-	c.sayf("Set a new password for %s, unless it has a valid one that you want to store. Unlock the user if it is locked.", c.entry.Username)
+	how := "with Reset Password"
+	if c.status.View.MustChange { // Oracle may demand another change after an administrator's reset
+		how = "by signing in as that user"
+	}
+	c.sayf("Give %s a new password %s, unless it has a valid one that you want to store. Unlock the user if it is locked.", c.entry.Username, how)
 	if c.troubled {
 		c.sayf("Then sign in to Fusion once with that password, so that Oracle counts failed logins from 0 again.")
 	}
@@ -150,158 +185,18 @@ func (c *change) setInFusion(ctx context.Context) (step, error) {
 	if answer != "done" {
 		return c.decide, err
 	}
-	c.setAt = c.now()
-	if c.troubled {
-		c.setAt = time.Time{}
-	}
+
 	if c.refresh(ctx) == nil && !c.status.Disabled { // after an error, the write of the password offers a retry
 		c.sayf("Somebody has enabled %s meanwhile, so it is being disabled again. Applications may have locked the user.", c.name)
-		c.troubled = true
 		return c.withdraw, nil
 	}
+
+	c.noteTrouble()
+	c.setAt = c.now()
+	if c.troubled || c.resumed { // the password may have been set before this run
+		c.setAt = time.Time{}
+	}
 	return c.enter, nil
-}
-
-// enter asks for the password, and for its date if that is not known.
-func (c *change) enter(ctx context.Context) (next step, err error) {
-	c.person.Step("4. Store the password in Vault")
-	c.replaces = c.status.Version
-	c.verified = false
-	if c.password, err = c.askPassword(ctx); err != nil {
-		return nil, err
-	}
-	if c.setAt.IsZero() { // asked last, so that nobody types the password here from habit
-		c.setAt, err = c.askDate(ctx)
-	}
-	return c.storeVerified, err
-}
-
-// storeVerified stores the password if Oracle accepts it. After an unlock it sends no login.
-func (c *change) storeVerified(ctx context.Context) (step, error) {
-	if unlocked, err := c.askUnlocked(ctx); unlocked || err != nil {
-		return c.storeAfterUnlock, err
-	}
-	loggedIn, err := c.store(ctx, true)
-	switch {
-	case err != nil:
-		return c.afterFailure(ctx, err)
-	case !loggedIn:
-		return c.testStored, nil
-	}
-	c.verified = true
-	c.sayf("Oracle has accepted the password, and Vault has stored it.")
-	return c.serve, nil
-}
-
-// store writes the password, and then its date if it differs from the stored password. It reports whether the write has logged in,
-// which a write of the stored password does not.
-func (c *change) store(ctx context.Context, verify bool) (loggedIn bool, err error) {
-	written, err := c.writePassword(ctx, c.password, verify)
-	if err != nil {
-		return false, err
-	}
-	setDate := shell.Mount(c.mount).Patch("integrations/"+c.name, "password_set_time="+clock.Stamp(c.setAt))
-	if c.status.Version == c.replaces {
-		c.sayf("Vault already has this password, so it keeps its date. If it was set again in Fusion, run `%s`.", setDate)
-	} else if err := c.writeDate(ctx, c.setAt); err != nil {
-		c.sayf("The password is stored, but not its date (%v). Run `%s`.", err, setDate)
-	}
-	return written && verify, nil
-}
-
-// afterFailure asks what to do about a password that was not stored.
-func (c *change) afterFailure(ctx context.Context, failure error) (step, error) {
-	c.troubled = true
-	c.sayf("That failed: %v", failure)
-	return c.menu(ctx,
-		option{"retype", "enter the password again", c.enter},
-		option{"retry", "send the same password again, which may cost a failed login", c.storeVerified},
-		option{"store", "store it without a login (verify_connection=false)", c.storeUnverified},
-		option{"quit", "give up this password", c.decide})
-}
-
-func (c *change) storeUnverified(ctx context.Context) (step, error) {
-	if unlocked, err := c.askUnlocked(ctx); unlocked || err != nil {
-		return c.storeAfterUnlock, err
-	}
-	if _, err := c.store(ctx, false); err != nil {
-		return c.afterFailure(ctx, err)
-	}
-	c.sayf("The password is stored without a login.")
-	return c.decide, nil
-}
-
-// storeAfterUnlock stores the password without a login, and ends this run.
-func (c *change) storeAfterUnlock(ctx context.Context) (step, error) {
-	err := c.pauseAfterUnlock(ctx)
-	if err == nil {
-		_, err = c.store(ctx, false)
-	}
-	if err != nil {
-		return c.afterFailure(ctx, err)
-	}
-	c.sayf("The password is stored without a login, because Oracle can refuse it after an unlock. Keep all programs stopped.")
-	return nil, nil
-}
-
-// decide asks what to do while the integration is disabled, and its stored password is not verified.
-func (c *change) decide(ctx context.Context) (step, error) {
-	if err := c.refresh(ctx); err != nil {
-		return nil, err
-	}
-	if set := c.status.PasswordSet; set != nil {
-		c.sayf("The password in Vault is dated %s.", clock.Stamp(*set))
-	}
-	if until := c.unlockEnds(); !until.IsZero() {
-		c.sayf("The user was unlocked, so until %s a test may fail, and applications may lock it again.", clock.Stamp(until))
-	} else if c.status.PasswordRefused {
-		c.sayf("Oracle refused it at the last login.")
-	}
-	return c.menu(ctx,
-		option{"change", "store another password", c.withdraw},
-		option{"test", "log in with the password in Vault, if Fusion has the same one", c.testStored},
-		option{"enable", "enable " + c.name + " without a login", c.serve},
-		option{"quit", "leave " + c.name + " disabled", nil})
-}
-
-// testStored logs in once with the stored password.
-func (c *change) testStored(ctx context.Context) (step, error) {
-	warnings, err := c.release(ctx, false)
-	if namesField(warnings, "count_reset") {
-		c.sayf("Four logins in a row have failed, and a fifth may lock the account.")
-		if yes, err := c.confirm(ctx, "Has somebody unlocked the user since, or signed in with the right password?"); !yes {
-			return c.decide, err
-		}
-		warnings, err = c.release(ctx, true)
-	}
-	if namesField(warnings, "operator_login_budget") { // the engine's own budget may still allow the login
-		_, err = c.logIn(ctx, "check", nil)
-	}
-	c.verified = err == nil && loginAccepted(c.status)
-	switch {
-	case c.verified:
-		c.sayf("Oracle has accepted the password in Vault.")
-		return c.serve, nil
-	case err != nil:
-		c.sayf("That failed: %v", err)
-	case c.status.NoResult:
-		c.sayf("The password is not verified: %s", strings.Join(warnings, "; "))
-	default:
-		c.sayf("The login failed, and about five failed logins lock the account. Look at the user in Fusion before you try again.")
-	}
-	c.troubled = true
-	return c.decide, nil
-}
-
-// namesField reports whether a warning names a field. Warnings have no codes, so that is how the guard's denials differ.
-func namesField(warnings []string, field string) bool {
-	return slices.ContainsFunc(warnings, func(w string) bool { return strings.Contains(w, field) })
-}
-
-// loginAccepted reports whether the answer to a release or check shows that it has logged in.
-func loginAccepted(s estate.Status) bool {
-	lastCheckWorked := s.LastSuccess != nil && s.LastCheck != nil && s.LastSuccess.Equal(*s.LastCheck)
-	return lastCheckWorked && !s.NoResult && !s.PasswordRefused && s.Phase == account.PhaseIdle
 }
 
 // serve enables the integration. It asks first, unless this run has disabled it and Oracle has accepted the password.
@@ -315,10 +210,11 @@ func (c *change) serve(ctx context.Context) (step, error) {
 			return nil, err
 		}
 	}
+
 	if err := c.enable(ctx); err != nil {
 		return nil, err
 	}
 	c.enabled = true
-	c.sayf("Start each stopped program only when its copy has this password. Vault Agent can need another minute to write it.")
+	c.sayf("Restart Vault Agent where it is used. Start each application only when its copy has this password.")
 	return nil, nil
 }

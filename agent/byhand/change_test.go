@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -45,9 +46,9 @@ func (f *fixture) finish() {
 	f.T.Helper()
 	switch disabled, set := f.Read("status/gl")["disabled"] == true, f.pod.HasPassword(user, fresh); {
 	case disabled && set:
-		f.wantExit(0, "change wait done"+twice+"today no yes")
+		f.wantExit(0, "yes wait done"+twice+"today yes")
 	case disabled:
-		f.wantExit(0, "change wait SET done"+twice+"today no yes")
+		f.wantExit(0, "yes wait SET done"+twice+"today yes")
 	case !set:
 		f.wantExit(0, wholeChange)
 	}
@@ -86,20 +87,21 @@ func TestChangeSurvivesFailureOfEachRequest(t *testing.T) {
 
 func TestMistakesHaveAWayOut(t *testing.T) {
 	t.Parallel()
-	const begin, typo, other = "yes wait SET done ", " Horse-3 Horse-3 no ", " Horse-4 Horse-4 "
+	const begin, typo, other = "yes wait SET done ", " Horse-3 Horse-3 ", " Horse-4 Horse-4 "
 	for name, tt := range map[string]struct {
 		script       string
 		code, failed int
 	}{
-		"the two entries differ":        {begin + "Horse-3 Horse-4" + twice + "no", 0, 0},
-		"a password at another prompt":  {"yes wait SET " + fresh + " done" + twice + "no", 0, 0},
-		"one typo":                      {begin + typo + "retype" + twice + "no", 0, 1},
-		"entered before Fusion":         {"yes wait done" + twice + "no SET retry no", 0, 1},
-		"two typos use up the budget":   {begin + typo + "retype" + other + "no retype" + twice + "no store no test", 0, 2},
+		"short answers":                 {"Y wait SET yes" + twice, 0, 0},
+		"the two entries differ":        {begin + "Horse-3 Horse-4" + twice, 0, 0},
+		"a password at another prompt":  {"yes wait SET " + fresh + " done" + twice, 0, 0},
+		"one typo":                      {begin + typo + "retype" + twice + "today n", 0, 1},
+		"entered before Fusion":         {"yes wait done" + twice + "SET retry today no", 0, 1},
+		"two typos use up the budget":   {begin + typo + "retype" + other + "today no retype" + twice + "no store no test no", 0, 2},
 		"enabled without a login":       {"yes wait quit enable yes", 1, 0},
-		"a colleague enables it":        {"yes wait COLLEAGUE-ENABLES done wait SET done" + twice + "today no", 0, 0},
+		"a colleague enables it":        {"yes wait COLLEAGUE-ENABLES done wait SET done" + twice, 0, 0},
 		"giving up before Fusion":       {"yes wait quit test", 0, 0},
-		"the old password, after a new": {begin + mounttest.Password + " " + mounttest.Password + " no change wait done" + twice + "today no", 0, 1},
+		"the old password, after a new": {begin + stored + "change wait done" + twice + "today no", 0, 1},
 	} {
 		runTest(t, name, func(f *fixture) {
 			f.wantExit(tt.code, tt.script)
@@ -118,34 +120,68 @@ func TestOnlyLoginOrExplicitWordEnables(t *testing.T) {
 	})
 	runTest(t, "disabled by somebody else", func(f *fixture) {
 		f.Ok(logical.PatchOperation, "integrations/gl", fields{"disabled": true})
-		f.wantExit(2, "test no")
+		f.wantExit(2, "no test no")
 	})
 }
 
-func TestChangeWaitsAfterUnlock(t *testing.T) {
+func TestAbandonedChangeContinuesAfterItsPause(t *testing.T) {
 	t.Parallel()
-	for name, steps := range map[string]string{
-		"new password":    "SET UNLOCK done" + twice,
-		"stored password": "UNLOCK done " + mounttest.Password + " " + mounttest.Password,
-	} {
-		for _, domain := range []bool{false, true} {
-			runTest(t, fmt.Sprint(name, domain), func(f *fixture) {
-				if domain {
-					f.addDomain(nil)
-				}
-				mounttest.Must(f.T, f.pod.Lock(user))
-				f.Advance(6 * time.Minute) // a check finds the lock
-				f.pod.ResetLogs()
-				f.wantExit(2, "yes wait "+steps+" today yes")
-				if action := fmt.Sprint(f.Read("status/gl")["action"]); !strings.Contains(action, "change-password") {
-					f.T.Errorf("colleagues are offered %s", action)
-				}
-				f.pass(time.Hour)
-				f.wantExit(0, "test yes")
-				f.wantServed()
-				f.wantFailedLogins(0)
-			})
+	for _, reason := range []string{"", "somebody is running change-password"} { // the second is that of an earlier version
+		runTest(t, reason, func(f *fixture) {
+			f.Ok(logical.PatchOperation, "policies/default", fields{"check_period": "24h"})
+			f.wantExit(2, "yes wait SET")
+			if reason != "" {
+				f.Ok(logical.PatchOperation, "integrations/gl", fields{"pause_reason": reason})
+			}
+			f.pass(time.Hour)
+
+			f.wantExit(0, "yes wait done"+twice+"today yes")
+			f.wantServed()
+			f.wantFailedLogins(0)
+		})
+	}
+}
+
+func TestSlowChangeKeepsReasonOfItsPause(t *testing.T) {
+	t.Parallel()
+	runTest(t, "", func(f *fixture) {
+		f.Ok(logical.PatchOperation, "policies/default", fields{"check_period": "24h"})
+		f.wantExit(2, "yes wait HOURS-PASS done"+twice+"store today no quit")
+		if reason := fmt.Sprint(f.Read("integrations/gl")["pause_reason"]); !strings.Contains(reason, "change-password") {
+			f.T.Errorf("pause_reason is %s, so the status cannot tell that a change is unfinished", reason)
 		}
+	})
+}
+
+func TestLastLineGivesNewExpiry(t *testing.T) {
+	t.Parallel()
+	for _, domain := range []bool{false, true} {
+		runTest(t, fmt.Sprint(domain), func(f *fixture) {
+			if domain {
+				f.addDomain(nil)
+			}
+			f.Advance(48 * time.Hour)
+			f.wantExit(0, wholeChange)
+
+			f.Check()
+			day, _, _ := strings.Cut(clock.ReadableIn(fmt.Sprint(f.Read("status/gl")["password_expiry_time"])), ",")
+			if last := f.screen[len(f.screen)-1]; !strings.Contains(last, day) {
+				f.T.Errorf("the last line is %q, want %s in it", last, day)
+			}
+		})
+	}
+}
+
+func TestOnlyUnexplainedRefusalAdvisesToChangeNothing(t *testing.T) {
+	t.Parallel()
+	for _, domain := range []bool{false, true} {
+		runTest(t, fmt.Sprint(domain), func(f *fixture) {
+			f.lock(domain)
+			f.wantExit(1, "no")
+			if got := f.shows("If applications still work"); got == domain {
+				f.T.Errorf("the advice is shown: %t", got)
+			}
+		})
 	}
 }
 
@@ -161,7 +197,7 @@ func TestPasswordChangedDaysAgoKeepsItsDate(t *testing.T) {
 				f.Refused(400, logical.PatchOperation, "integrations/gl", fields{"password": fmt.Sprint("typo", i)})
 			}
 			if typos > 0 {
-				script += " store no test yes"
+				script += " store no test no yes"
 			}
 			f.Advance(72 * time.Hour)
 			f.wantExit(0, script)
@@ -175,7 +211,7 @@ func TestStoredPasswordKeepsItsDate(t *testing.T) {
 	t.Parallel()
 	runTest(t, "", func(f *fixture) {
 		f.SetPasswordAge(85)
-		f.wantExit(1, "yes wait done "+mounttest.Password+" "+mounttest.Password+" no")
+		f.wantExit(1, "yes wait done"+stored)
 		f.wantServed()
 		mounttest.AssertFields(f.T, "status", f.Read("status/gl"), fields{"state": "expiring"})
 	})
@@ -188,6 +224,12 @@ func TestChangeRespectsOthers(t *testing.T) {
 		f.Ok(logical.PatchOperation, "integrations/gl", pause)
 		f.wantExit(0, wholeChange)
 		mounttest.AssertFields(f.T, "the pause", f.Read("integrations/gl"), pause)
+	})
+	runTest(t, "a pause that ends sooner is replaced", func(f *fixture) {
+		pause := fields{"paused_until": time.Now().UTC().Add(time.Minute).Format(time.RFC3339), "pause_reason": "close"}
+		f.Ok(logical.PatchOperation, "integrations/gl", pause)
+		f.wantExit(0, wholeChange)
+		f.wantFailedLogins(0)
 	})
 	runTest(t, "enabled during the wait", func(f *fixture) { f.wantExit(3, "yes COLLEAGUE-ENABLES wait") })
 	runTest(t, "a pair is left alone", func(f *fixture) {

@@ -16,6 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
@@ -25,9 +26,10 @@ type fields = map[string]any
 const (
 	user  = mounttest.User
 	fresh = "Fresh-Horse-2"
-	// twice enters the new password, and wholeChange has all answers of a change without trouble.
+	// twice enters the new password, stored enters the old one, and wholeChange has all answers of a change without trouble.
+	stored      = " " + mounttest.Password + " " + mounttest.Password + " "
 	twice       = " " + fresh + " " + fresh + " "
-	wholeChange = "yes wait SET done" + twice + "no"
+	wholeChange = "yes wait SET done" + twice
 )
 
 // A fixture is a mount in fake time, an application that obeys ttl, and a byhand.Person who follows a script.
@@ -37,6 +39,7 @@ type fixture struct {
 
 	script []string
 	screen []string
+	waited time.Duration // the length of the last countdown that was not skipped
 
 	cached      string // the application's password
 	cachedUntil time.Time
@@ -72,6 +75,9 @@ func (f *fixture) change(script string) int {
 	if strings.Contains(shown, "Horse") || !strings.Contains(last, "pplications get") {
 		f.T.Error("the output shows a password, or does not end with what applications get")
 	}
+	if clock.ReadableIn(shown) != shown {
+		f.T.Error("the output has a time in RFC 3339 outside a command")
+	}
 	if disabled := f.Read("status/gl")["disabled"] == true; !strings.Contains(last, "not known") && strings.Contains(last, "get nothing") != disabled {
 		f.T.Errorf("disabled is %t, but the last line is %q", disabled, last)
 	}
@@ -89,7 +95,7 @@ func (f *fixture) wantExit(want int, script string) {
 // wantServed asserts that the application gets in, has never been refused, and that checks run.
 func (f *fixture) wantServed() {
 	f.T.Helper()
-	if !f.call() || f.refused > 0 || f.Read("integrations/gl")["paused_until"] != nil {
+	if !f.call() || f.refused > 0 || f.Read("integrations/gl")["pause_reason"] != nil {
 		f.T.Errorf("the application had %d failed logins, and the status is: %v", f.refused, f.Read("status/gl")["message"])
 	}
 }
@@ -105,6 +111,11 @@ func (f *fixture) wantFailedLogins(want int) {
 	if failed != want {
 		f.T.Errorf("Oracle refused %d logins, want %d", failed, want)
 	}
+}
+
+// shows reports whether the command has shown the text.
+func (f *fixture) shows(text string) bool {
+	return strings.Contains(strings.Join(f.screen, "\n"), text)
 }
 
 func (f *fixture) request(operation logical.Operation, path string, data fields) (fields, []string, error) {
@@ -156,6 +167,10 @@ func (f *fixture) next() (string, error) {
 		case "SET":
 			mounttest.Must(f.T, f.pod.SetPassword(user, fresh))
 			f.pass(7 * time.Minute)
+		case "HOURS-PASS":
+			f.pass(2 * time.Hour)
+		case "LOCK":
+			mounttest.Must(f.T, f.pod.Lock(user))
 		case "UNLOCK":
 			mounttest.Must(f.T, f.pod.Unlock(user))
 		case "COLLEAGUE-ENABLES":
@@ -183,9 +198,18 @@ func (f *fixture) AskSecret(ctx context.Context, question string) (secret.Value,
 
 //nolint:contextcheck // the mount's requests use the test's context
 func (f *fixture) Wait(_ context.Context, length time.Duration) error {
-	_, err := f.next()
-	if err == nil {
-		f.pass(length)
+	word, err := f.next()
+	if err != nil {
+		return err
 	}
-	return err
+
+	switch word {
+	case "wait":
+		f.waited = length
+		f.pass(length)
+	case "skip":
+	default:
+		f.T.Fatalf("the command waits, but the script has %q", word)
+	}
+	return nil
 }

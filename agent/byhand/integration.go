@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -19,12 +20,21 @@ type Vault interface {
 	Patch(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 }
 
-// The reasons of the pauses that a change sets. A later run recognizes them. While one names the command, the status does not offer
-// colleagues to enable the integration.
+// The reasons of the pauses that a change sets. The engine recognizes an unfinished change by the command's name in them.
 const (
-	pauseForChange = "somebody is running change-password"
-	pauseForUnlock = "somebody has unlocked the user, and has to run change-password again then"
+	pauseForChange = "somebody has started change-password"
+	pauseForUnlock = "change-password has to wait after an unlock"
 )
+
+// The reasons that earlier versions set. Their pause after an unlock has no waitMargin.
+const (
+	oldPauseForChange = "somebody is running change-password"
+	oldPauseForUnlock = "somebody has unlocked the user, and has to run change-password again then"
+)
+
+// waitMargin is how long the pause outlasts the wait after an unlock. In that time a running command extends the pause. Otherwise the
+// pause ends, and the receivers are told that the change is not finished.
+const waitMargin = 30 * time.Second
 
 // changeTime is how long checks are paused for the person's steps. They resume by themselves if the change is abandoned.
 const changeTime = time.Hour
@@ -38,7 +48,6 @@ type integration struct {
 	status      estate.Status
 	entry       entry
 	unlockDelay time.Duration
-	unlocked    time.Time // when the person reported an unlock in this run, or zero
 }
 
 // An entry holds the settings of an integration that its status does not show.
@@ -97,67 +106,75 @@ func (i *integration) patch(ctx context.Context, fields engine.Fields) error {
 	return err
 }
 
+// patchDisabled is like patch, and keeps the integration disabled.
+func (i *integration) patchDisabled(ctx context.Context, fields engine.Fields) error {
+	fields["disabled"] = true
+	return i.patch(ctx, fields)
+}
+
 // disable disables the integration, and pauses its checks, which would send the old password.
 func (i *integration) disable(ctx context.Context) error {
 	if err := i.refresh(ctx); err != nil {
 		return err
 	}
-	fields := engine.Fields{}
-	if i.unlockEnds().IsZero() {
-		fields = i.pause(cachedFor(i.status, i.now())+changeTime, pauseForChange)
-	}
-	fields["disabled"] = true
-	if err := i.patch(ctx, fields); err != nil {
+
+	until := i.now().Add(cachedFor(i.status, i.now()) + changeTime)
+	if err := i.patchDisabled(ctx, i.pause(until, pauseForChange)); err != nil {
 		return err
 	}
 	return i.refresh(ctx)
 }
 
-// pauseAfterUnlock pauses the checks for unlock_delay. Without an identity domain, the engine does not know of the unlock.
-func (i *integration) pauseAfterUnlock(ctx context.Context) error {
-	if err := i.refresh(ctx); err != nil {
-		return err
-	}
-	i.unlocked = i.now()
-	fields := i.pause(i.unlockDelay, pauseForUnlock)
-	fields["disabled"] = true
-	return i.patch(ctx, fields)
-}
-
-// pause returns the fields that pause the checks, or none while somebody else's pause lasts.
-func (i *integration) pause(length time.Duration, reason string) engine.Fields {
-	if i.now().Before(i.entry.PausedUntil) && !i.ownsPause() {
+// pause returns the fields that pause the checks, or none if somebody else's pause lasts longer.
+func (i *integration) pause(until time.Time, reason string) engine.Fields {
+	if i.entry.PausedUntil.After(until) && !i.ownsPause() {
 		return engine.Fields{}
 	}
-	return engine.Fields{"paused_until": clock.Stamp(i.now().Add(length)), "pause_reason": reason}
+	return engine.Fields{"paused_until": clock.Stamp(until), "pause_reason": reason}
 }
 
+// pauseForWait is like pause, for a wait after an unlock. Without an identity domain, the engine does not know of the unlock.
+func (i *integration) pauseForWait(end time.Time) engine.Fields {
+	return i.pause(end.Add(waitMargin), pauseForUnlock)
+}
+
+// ownsPause reports whether a change has set the stored pause, which may have ended.
 func (i *integration) ownsPause() bool {
-	return i.entry.PauseReason == pauseForChange || i.entry.PauseReason == pauseForUnlock
+	return slices.Contains([]string{pauseForChange, pauseForUnlock, oldPauseForChange, oldPauseForUnlock}, i.entry.PauseReason)
 }
 
-// unlockEnds returns until when Oracle may refuse logins after an unlock that a person has reported, or zero if that time is over.
-func (i *integration) unlockEnds() time.Time {
-	end := i.unlocked.Add(i.unlockDelay)
-	if i.entry.PauseReason == pauseForUnlock {
-		end = i.entry.PausedUntil
+// storedWaitEnd returns the end of the wait after an unlock that the pause records, or zero if it records none.
+func (i *integration) storedWaitEnd() time.Time {
+	switch i.entry.PauseReason {
+	case pauseForUnlock:
+		return i.entry.PausedUntil.Add(-waitMargin)
+	case oldPauseForUnlock:
+		return i.entry.PausedUntil
 	}
-	if !i.now().Before(end) {
-		return time.Time{}
-	}
-	return end
+	return time.Time{}
 }
 
-// writePassword stores a password while the integration stays disabled, and reports whether it differed from the stored one.
-func (i *integration) writePassword(ctx context.Context, password secret.Value, verify bool) (differed bool, err error) {
+// writePassword stores a password, and reports whether it differed from the stored one. The same write renews the pause, and records
+// the wait after an unlock if waitEnds is ahead, so that a later run never verifies the previous password after that wait.
+func (i *integration) writePassword(ctx context.Context, password secret.Value, verify bool, waitEnds time.Time) (differed bool, err error) {
 	if err := i.refresh(ctx); err != nil {
 		return false, err
 	}
+
+	fields := i.pause(i.now().Add(changeTime), pauseForChange)
+	if i.now().Before(waitEnds) {
+		fields = i.pauseForWait(waitEnds)
+	}
+	fields["password"] = password
+	fields["verify_connection"] = verify
+	fields["retry_refused"] = verify
+
 	before := i.status.Version
-	err = i.patch(ctx, engine.Fields{"password": password, "verify_connection": verify, "retry_refused": verify, "disabled": true})
+	err = i.patchDisabled(ctx, fields)
 	return i.status.Version != before, err
 }
 
+// writeDate sends no other field, because only then does the engine accept a date before that of the previous password.
 func (i *integration) writeDate(ctx context.Context, set time.Time) error {
 	return i.patch(ctx, engine.Fields{"password_set_time": clock.Stamp(set)})
 }
@@ -176,7 +193,7 @@ func (i *integration) logIn(ctx context.Context, path string, fields engine.Fiel
 	return warnings, err
 }
 
-// enable enables the integration, and ends the pause that a change has set.
+// enable enables the integration, and removes the pause that a change has set, together with its reason.
 func (i *integration) enable(ctx context.Context) error {
 	fields := engine.Fields{"disabled": false}
 	if i.ownsPause() {

@@ -3,7 +3,6 @@ package byhand
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -22,11 +21,14 @@ type Person interface {
 	Ask(ctx context.Context, question string) (string, error)
 	// AskSecret is like Ask, but does not show the answer.
 	AskSecret(ctx context.Context, question string) (secret.Value, error)
-	// Wait shows a countdown, which the person can skip.
+	// Wait shows a countdown. It returns early if the person enters skip.
 	Wait(ctx context.Context, length time.Duration) error
 }
 
-func (c *change) sayf(format string, values ...any) { c.person.Say(fmt.Sprintf(format, values...)) }
+// sayf shows a paragraph. It makes the times in the engine's texts readable.
+func (c *change) sayf(format string, values ...any) {
+	c.person.Say(clock.ReadableIn(fmt.Sprintf(format, values...)))
+}
 
 // choose asks until the answer is one of the words. There is no default, because a stray Enter must decide nothing. It never repeats a
 // wrong answer, which may be a password.
@@ -36,11 +38,26 @@ func (c *change) choose(ctx context.Context, question string, words ...string) (
 		if err != nil {
 			return "", err
 		}
-		if word := strings.ToLower(strings.TrimSpace(answer)); slices.Contains(words, word) {
-			return word, nil
+
+		for _, word := range meanings(answer) {
+			if slices.Contains(words, word) {
+				return word, nil
+			}
 		}
 		question = "Please enter one of these words."
 	}
+}
+
+// meanings returns the words for which an answer can stand.
+func meanings(answer string) []string {
+	word := strings.ToLower(strings.TrimSpace(answer))
+	switch word {
+	case "y", "yes":
+		return []string{"yes", "done"}
+	case "n":
+		return []string{"no"}
+	}
+	return []string{word}
 }
 
 func (c *change) confirm(ctx context.Context, question string) (bool, error) {
@@ -84,18 +101,6 @@ func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
 		}
 		c.sayf("The two differ, so nothing was sent.")
 	}
-}
-
-// askUnlocked reports whether Oracle may still refuse the right password after an unlock. The status may not have shown the lock.
-func (c *change) askUnlocked(ctx context.Context) (bool, error) {
-	if c.unlockDelay == 0 {
-		return false, nil
-	}
-	period := "minute"
-	if c.unlockDelay > time.Minute {
-		period = fmt.Sprintf("%.0f minutes", math.Ceil(c.unlockDelay.Minutes()))
-	}
-	return c.confirm(ctx, "Was the user unlocked in the last "+period+"?")
 }
 
 // askDate asks when the password was set in Fusion.

@@ -28,13 +28,14 @@ func (c *change) conclude(ctx context.Context, err error) int {
 	defer cancel()
 	again := "run `" + shell.Mount(c.mount).ChangePassword(c.name) + "`"
 	if err := c.refresh(ctx); err != nil {
-		c.person.Step(fmt.Sprintf("It is not known what applications get from %s (%v). To continue, %s.", c.name, err, again))
+		cause := clock.ReadableIn(err.Error())
+		c.person.Step(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
 		return output.ExitUnknown
 	}
 	s := c.status
 	if s.Disabled {
-		if until := c.unlockEnds(); !until.IsZero() {
-			again += " after " + clock.Stamp(until) + ", and choose test"
+		if end := c.storedWaitEnd(); c.now().Before(end) {
+			again += ", which waits until " + clock.Readable(end)
 		}
 		c.person.Step(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
 		return output.ExitCritical
@@ -55,12 +56,17 @@ func (c *change) concludeEnabled() int {
 	if !s.OK() {
 		c.sayf("The state is %s: %s", s.State, s.Message)
 	}
+
+	served := "the verified password"
 	if !c.verified {
-		c.person.Step(fmt.Sprintf("Applications get version %d of the password, which this command has not verified.", s.Version))
-		return output.ExitWarning
+		served = "an unverified password"
 	}
-	c.person.Step(fmt.Sprintf("Applications get version %d of the password, which Oracle has accepted.", s.Version))
-	if !s.OK() {
+	if s.Expiry != nil {
+		served += ", which expires on " + clock.Readable(*s.Expiry)
+	}
+	c.person.Step("Applications get " + served + ".")
+
+	if !c.verified || !s.OK() {
 		return output.ExitWarning
 	}
 	return output.ExitOK

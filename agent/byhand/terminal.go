@@ -3,6 +3,7 @@ package byhand
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -58,7 +59,14 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 		return secret.Value{}, fmt.Errorf("turn the terminal's echo off: %w", err)
 	}
 	defer term.Restore(int(t.in.Fd()), state) //nolint:errcheck // it fails only if the terminal is gone
-	text, err := t.await(ctx, readAside(func() (string, error) { return t.hidden.ReadPassword(indent + question + " ") }))
+
+	text, err := t.await(ctx, readAside(func() (string, error) {
+		text, err := t.hidden.ReadPassword(indent + question + " ")
+		if errors.Is(err, term.ErrPasteIndicator) { // the line is valid, and was pasted with its line break
+			return text, nil
+		}
+		return text, err
+	}))
 	return secret.New(text), err
 }
 
@@ -67,7 +75,6 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	const lineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
 	end, over, tick := time.Now().Add(length), time.After(length), time.Tick(time.Second)
 	left := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
-	t.Say("If no application is running, enter skip to stop waiting.")
 	fmt.Fprintln(t.out, left())
 	for waiting := true; waiting; {
 		select {

@@ -25,6 +25,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
+// served begins the last line of a change that has succeeded.
+const served = "Applications get the verified password, which expires on "
+
 // A transcript collects text that a test reads in order.
 type transcript struct {
 	mu     sync.Mutex
@@ -70,6 +73,11 @@ type dialogue struct {
 }
 
 func startChange(m e2etest.Mount) *dialogue {
+	m.T.Helper()
+	return startChangeWith(m, m.Token(e2etest.OperatorPolicy, false))
+}
+
+func startChangeWith(m e2etest.Mount, token string) *dialogue {
 	t := m.T
 	t.Helper()
 	keyboard, tty, err := pty.Open()
@@ -77,7 +85,7 @@ func startChange(m e2etest.Mount) *dialogue {
 	state, err := term.GetState(int(tty.Fd()))
 	e2etest.MustDo(t, err)
 	cmd := exec.CommandContext(t.Context(), e2etest.AgentProgram(t), "change-password", "gl", "--mount", m.Path)
-	cmd.Env = []string{"HOME=" + t.TempDir(), "VAULT_ADDR=" + m.Client.Address(), "VAULT_TOKEN=" + m.Token(e2etest.OperatorPolicy, false)}
+	cmd.Env = []string{"HOME=" + t.TempDir(), "VAULT_ADDR=" + m.Client.Address(), "VAULT_TOKEN=" + token}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	e2etest.MustDo(t, cmd.Start())
@@ -200,8 +208,8 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	d.screen.await(t, "(done/quit)")
 	password := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	e2etest.Pause(t, 6*time.Second) // long enough for each program to lock the account
-	d.answer("", "done", "Password:", password, "Once more:", password, "unlocked", "no")
-	d.wantEnd(0, "Applications get version 2")
+	d.answer("", "done", "Password:", password, "Once more:", password)
+	d.wantEnd(0, served)
 	wantWorking()
 	mails.await(t, "[resolved]")
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
@@ -213,7 +221,7 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	password := e2etest.NewPassword()
-	steps := []string{"(yes/no)", "yes", " left", "skip", "(done/quit)", "done", "Password:", password, "Once more:", password, "unlocked", "no"}
+	steps := []string{"(yes/no)", "yes", " left", "skip", "(done/quit)", "done", "Password:", password, "Once more:", password}
 	ctrlC := func(d *dialogue) { fmt.Fprint(d.keyboard, "\x03") }
 	terminate := func(d *dialogue) { e2etest.MustDo(t, d.cmd.Process.Signal(syscall.SIGTERM)) }
 	for _, interrupt := range []func(*dialogue){ctrlC, terminate} {
@@ -228,14 +236,14 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 			}
 			d.wantEnd(2, "Applications get nothing")
 			d = startChange(m)
-			d.answer("What next?", "test")
+			d.answer("(yes/no)", "no", "What next?", "test")
 			d.screen.await(t, "Enable gl?")
 			interrupt(d)
 			d.wantEnd(2, "Applications get nothing")
 			m.Read("creds/gl").Want(http.StatusForbidden)
 			d = startChange(m)
-			d.answer("What next?", "test", "Enable gl?", "yes")
-			d.wantEnd(0, "Applications get version 1")
+			d.answer("(yes/no)", "no", "What next?", "test", "Enable gl?", "yes")
+			d.wantEnd(0, served)
 		}
 	}
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
@@ -248,20 +256,31 @@ func TestChangePasswordAfterUnlockWithEarlierDate(t *testing.T) {
 	const lag = 3 * time.Second
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	e2etest.MustDo(t, pod.Pod().SetSwitches(oraclesim.Switches{APILockLag: lag}))
+	m.Write("policies/default", e2etest.Fields{"unlock_delay": lag.String()}).Want(http.StatusNoContent)
 	password, date := e2etest.ChangeInOracle(t, pod, e2etest.User), time.Now().AddDate(0, 0, -5).Format(time.DateOnly)
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
 	m.Write("check/gl", nil).Has(e2etest.Fields{"state": "rejected"})
 	d := startChange(m)
 	d.answer("(yes/no)", "yes", " left", "skip")
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	d.answer("(done/quit)", "done", "Password:", password, "Once more:", password, "YYYY-MM-DD)", date, "unlocked", "yes")
-	d.wantEnd(2, "choose test")
-	e2etest.Pause(t, lag)
-	d = startChange(m)
-	d.answer("What next?", "test", "Enable gl?", "yes")
-	d.wantEnd(0, "Applications get version 2")
+	d.answer("(done/quit)", "done", "Password:", password, "Once more:", password, "YYYY-MM-DD)", date, "unlock the user", "yes")
+	d.wantEnd(0, served)
 	m.Read("status/gl").Has(e2etest.Fields{"state": "ok", "password_set_time": date + "T00:00:00Z"})
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("Oracle refused %d logins, want only that of the check", n)
 	}
+}
+
+func TestChangePasswordTakesPasteWithLineBreak(t *testing.T) {
+	t.Parallel()
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	d := startChange(m)
+	d.answer("(yes/no)", "y", " left", "skip", "(done/quit)", "y")
+
+	password := e2etest.ChangeInOracle(t, pod, e2etest.User)
+	for _, prompt := range []string{"Password:", "Once more:"} {
+		d.screen.await(t, prompt)
+		fmt.Fprint(d.keyboard, "\x1b[200~"+password+"\r\x1b[201~")
+	}
+	d.wantEnd(0, served)
 }

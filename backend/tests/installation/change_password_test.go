@@ -64,13 +64,13 @@ func (c *changer) Ask(_ context.Context, question string) (string, error) {
 	case asks("When was"):
 		state, _ := w.pod.State(c.user)
 		return state.PasswordSet.Format(time.RFC3339), nil
-	case asks("Was the user unlocked") && !c.unlocked:
+	case asks("Did somebody unlock") && !c.unlocked:
 		return "no", nil
 	case asks("/store/"):
 		return "store", nil
-	case asks("/test/") && c.tested:
+	case asks("test/") && c.tested:
 		return "", io.EOF
-	case asks("/test/"):
+	case asks("test/"):
 		c.tested = true
 		return "test", nil
 	}

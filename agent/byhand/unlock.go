@@ -1,0 +1,113 @@
+package byhand
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// noteTrouble remembers a refusal, a lock or an unlock that the status shows. Later statuses may not: the reason of a disabled
+// integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
+func (c *change) noteTrouble() {
+	s := c.status
+	if s.PasswordRefused || s.Refused > 0 || s.Held || s.View.Locked {
+		c.troubled = true
+	}
+
+	if s.View.Locked && s.Held && s.HeldUntil == nil { // a directory may still show a lock that has ended by time
+		c.locked = true
+	}
+	if s.Reason == account.ReasonUnlockedWaiting && s.HeldUntil != nil {
+		c.waitEnds = *s.HeldUntil
+	}
+}
+
+// mustWait reports whether Oracle may still refuse the right password after an unlock.
+func (c *change) mustWait() bool { return c.now().Before(c.waitEnds) }
+
+// askUnlock begins the wait if the user was unlocked within unlock_delay. It asks only after a refusal or a lock.
+func (c *change) askUnlock(ctx context.Context) error {
+	if !c.troubled || c.unlockDelay == 0 {
+		return nil
+	}
+
+	period := "minute"
+	if c.unlockDelay > time.Minute {
+		period = fmt.Sprintf("%.0f minutes", math.Ceil(c.unlockDelay.Minutes()))
+	}
+	c.sayf("Oracle can refuse the right password of a user who was just unlocked.")
+	unlocked, err := c.confirm(ctx, "Did somebody unlock the user in the last "+period+"?")
+	if err != nil {
+		return err
+	}
+
+	if c.locked && !unlocked {
+		c.sayf("The directory has shown a lock. Unlock the user if it is still locked.")
+		if answer, err := c.choose(ctx, "Is that done?", "done", "quit"); answer != "done" {
+			return cmp.Or(err, context.Canceled) // quit ends the run as Ctrl-C does
+		}
+		unlocked = true
+	}
+
+	if unlocked {
+		c.waitEnds = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second) // a pause has whole seconds
+		c.locked = false
+	}
+	return nil
+}
+
+// beginWait records the wait in Vault, for a password that is already stored.
+func (c *change) beginWait(ctx context.Context) (step, error) {
+	if err := c.refresh(ctx); err != nil {
+		return nil, err
+	}
+	return c.awaitUnlock, c.patchDisabled(ctx, c.pauseForWait(c.waitEnds))
+}
+
+// awaitUnlock waits until Oracle accepts logins after an unlock, and then verifies the stored password.
+func (c *change) awaitUnlock(ctx context.Context) (step, error) {
+	if err := c.refresh(ctx); err != nil {
+		return nil, err
+	}
+	version := c.status.Version
+	reason := c.entry.PauseReason
+
+	if c.mustWait() {
+		c.sayf("The login follows at %s. Keep the applications stopped.", clock.Readable(c.waitEnds))
+		c.sayf("You can leave with Ctrl-C and run the command again, or enter skip for other choices.")
+		if err := c.person.Wait(ctx, c.waitEnds.Sub(c.now())); err != nil {
+			return nil, err
+		}
+	}
+	if c.waitEnds.Sub(c.now()) > time.Second { // the person has skipped the wait
+		return c.decide, nil
+	}
+
+	if err := c.refresh(ctx); err != nil {
+		return nil, err
+	}
+	if !c.status.Disabled || c.status.Version != version || c.entry.PauseReason != reason {
+		return nil, errors.New("somebody else has changed the integration during the wait")
+	}
+
+	// The new pause covers the login. Its reason keeps a later run from repeating a login that fails.
+	if err := c.patchDisabled(ctx, c.pause(c.now().Add(estate.PlannedFor), pauseForChange)); err != nil {
+		return nil, err
+	}
+	c.waitEnds = time.Time{}
+	c.locked = false
+	return c.verify(ctx, true)
+}
+
+// refusedSince reports whether Oracle has refused the stored password in a check at or after the given time.
+func (c *change) refusedSince(at time.Time) bool {
+	s := c.status
+	return s.PasswordRefused && s.LastCheck != nil && !s.LastCheck.Before(at)
+}
