@@ -131,7 +131,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	}
 	switch {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
-		return fail(Denied, "the agent's Vault token is no longer valid: the daemon logs in again by itself; if you ran a command, run it again")
+		return fail(Denied, "the agent's Vault token is no longer valid: if you ran a command, log in to Vault and run it again")
 	case response.StatusCode == http.StatusForbidden:
 		return fail(Denied, "Vault denied the agent's token the capability %s on %s: "+
 			"give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",

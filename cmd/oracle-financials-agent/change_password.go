@@ -1,31 +1,44 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/output"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // changePasswordTime is the default time limit of change-password, which mostly waits for a person.
 const changePasswordTime = 24 * time.Hour
 
+// If the Vault token cannot be renewed, change-password refuses to begin with less than shortChange left, and warns with less than
+// longChange, which includes the default wait after an unlock.
+const (
+	shortChange = 5 * time.Minute
+	longChange  = 2 * time.Hour
+)
+
 const changeHelp = `Leads you through changing a password in Fusion by hand, so that no application locks the account
 with the old one. It disables the integration, waits until applications have dropped the password,
 and tells you when to set the new one. It then stores that, and enables the integration when Oracle
 has accepted a login. Applications get no credential in between. Use it too after you have unlocked
-a user, or if somebody has already changed the password.
+a user, or if somebody has already changed the password. After an unlock it waits for the policy's
+unlock_delay before it logs in.
 
 The last line says what applications get. If you interrupt the command, the integration stays
 disabled, and running it again continues. It stops after 24h, or after the time in --timeout.
 
-The command needs a terminal and an operator's token (deploy/policies/operator.hcl).
+The command needs a terminal and an operator's token (deploy/policies/operator.hcl). It renews the
+token while it runs.
 
 Exit code:
   0  applications get a password that Oracle has accepted, and the status is ok
@@ -58,6 +71,13 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 		return err
 	}
 	defer cancel()
+
+	stop, err := c.keepLoggedIn(ctx)
+	if err != nil {
+		return err
+	}
+	defer stop()
+
 	var t targets
 	if t.all, err = c.readMounts(ctx); err != nil {
 		return err
@@ -68,10 +88,34 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	if len(t.selected) > 1 {
 		return fmt.Errorf("change-password changes one integration at a time: choose one of %s", t)
 	}
+
 	width, isTerminal := terminalWidth(s.proc.out)
 	person := byhand.NewTerminal(s.proc.in, s.proc.out, width, isTerminal && s.proc.environ("TERM") != "dumb")
 	if code := byhand.Change(ctx, c.engine, person, t.selected[0], t.vaultTime()); code != output.ExitOK {
 		return exitError(code)
 	}
 	return nil
+}
+
+// keepLoggedIn renews the Vault token until stop is called. It returns an error if the token would end during even a short change.
+func (c *connection) keepLoggedIn(ctx context.Context) (stop func(), err error) {
+	if end := c.session.Extend(ctx, longChange); !end.IsZero() {
+		ends := "Vault token ends at " + clock.Readable(end) + " and cannot be renewed"
+		if time.Until(end) < shortChange {
+			return nil, errors.New("nothing was changed, because your " + ends + ": log in to Vault again")
+		}
+		c.warn("Your %s. If the change takes longer, log in and run the command again.", ends)
+	}
+
+	if c.log.GetLevel() == hclog.Info { // routine lines would interrupt the questions
+		c.log.SetLevel(hclog.Warn)
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { c.session.Run(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}, nil
 }

@@ -135,9 +135,11 @@ func (s *settings) logger(c config.Config) hclog.Logger {
 // connection holds the state of a command that has logged in to Vault.
 type connection struct {
 	*settings
-	config config.Config
-	engine *engine.Engine
-	format output.Format
+	config  config.Config
+	session *login.Session
+	log     hclog.Logger // the session's logger
+	engine  *engine.Engine
+	format  output.Format
 }
 
 // connect loads the configuration and logs in to Vault. The returned context ends after limit, or after --timeout if that is
@@ -151,7 +153,8 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	session, err := login.NewWithTransport(loaded.Vault, s.logger(loaded), s.proc.wrap)
+	log := s.logger(loaded)
+	session, err := login.NewWithTransport(loaded.Vault, log, s.proc.wrap)
 	if err != nil {
 		return nil, nil, nil, err
 	}
@@ -173,7 +176,14 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		cancel()
 		session.Leave(ctx)
 	}
-	return &connection{settings: s, config: loaded, engine: engine.New(session).WaitForQuota(limit, onPause), format: format}, bounded, leave, nil
+	return &connection{
+		settings: s,
+		config:   loaded,
+		session:  session,
+		log:      log,
+		engine:   engine.New(session).WaitForQuota(limit, onPause),
+		format:   format,
+	}, bounded, leave, nil
 }
 
 // cacheDir returns the directory in which commands record refused Vault logins, or "" if the user has no cache directory.

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/creack/pty"
+	"github.com/hashicorp/vault/api"
 	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
@@ -283,4 +284,46 @@ func TestChangePasswordTakesPasteWithLineBreak(t *testing.T) {
 		fmt.Fprint(d.keyboard, "\x1b[200~"+password+"\r\x1b[201~")
 	}
 	d.wantEnd(0, served)
+}
+
+func TestChangePasswordWithShortToken(t *testing.T) {
+	t.Parallel()
+	const ttl = 6 * time.Second
+	for name, tt := range map[string]struct {
+		request api.TokenCreateRequest
+		refused bool
+		warned  bool
+	}{
+		"renewable":            {request: api.TokenCreateRequest{TTL: ttl.String()}},
+		"periodic":             {request: api.TokenCreateRequest{Period: ttl.String()}},
+		"far from its maximum": {request: api.TokenCreateRequest{TTL: ttl.String(), ExplicitMaxTTL: "30m"}, warned: true},
+		"near its maximum":     {request: api.TokenCreateRequest{TTL: "1m", ExplicitMaxTTL: "2m"}, refused: true},
+		"not renewable":        {request: api.TokenCreateRequest{TTL: "1m", Renewable: new(false)}, refused: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+			e2etest.AgentProgram(t) // the build must not use up the token's time
+			e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), m.Path, m.ShippedPolicy(e2etest.OperatorPolicy)))
+			tt.request.Policies = []string{m.Path}
+			token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &tt.request)
+			e2etest.MustDo(t, err)
+
+			d := startChangeWith(m, token.Auth.ClientToken)
+			if tt.refused {
+				d.wantEnd(3, "cannot be renewed")
+				m.Read("creds/gl").Want(http.StatusOK)
+				return
+			}
+
+			d.answer("(yes/no)", "yes", " left", "skip")
+			password := e2etest.ChangeInOracle(t, pod, e2etest.User)
+			e2etest.Pause(t, ttl+time.Second)
+			d.answer("(done/quit)", "done", "Password:", password, "Once more:", password)
+			d.wantEnd(0, served)
+			if warned := strings.Contains(d.screen.String(), "Vault token"); warned != tt.warned {
+				t.Errorf("the screen mentions the token: %t, want %t", warned, tt.warned)
+			}
+		})
+	}
 }

@@ -1,0 +1,36 @@
+package login
+
+import (
+	"context"
+	"time"
+)
+
+// Extend asks Vault to keep the token valid for at least d. If the token ends sooner, and Run can neither renew nor replace it, Extend
+// returns the time of its end. Otherwise it returns zero. It must be called after Login and before Run.
+func (s *Session) Extend(ctx context.Context, d time.Duration) time.Time {
+	current := *s.currentToken()
+	if !s.method.external || current.renewedElsewhere(s.method) {
+		return time.Time{}
+	}
+	if !current.expires || time.Until(current.expiry) >= d {
+		return time.Time{}
+	}
+	if !current.renewable {
+		return current.expiry
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	response, err := s.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), int(d.Seconds()))
+	if err != nil || response == nil || response.Auth == nil {
+		return current.expiry
+	}
+	current = current.withTTL(time.Now(), response.Auth.LeaseDuration)
+	s.setToken(current)
+
+	// A periodic token gets only its period, but can be renewed again. Vault warns if the maximum TTL has shortened the renewal.
+	if len(response.Warnings) > 0 && response.Auth.LeaseDuration < int(d.Seconds()) {
+		return current.expiry
+	}
+	return time.Time{}
+}
