@@ -64,8 +64,12 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 	c.person.Step("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
-	c.sayf("Recent readers: %s.", readerNames(s.Usage.RecentReaders(c.now())))
-	c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
+	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
+	if s.PasswordRefused {
+		c.sayf("Stop every application now, unless it uses the proxy: each login with the refused password brings a lock closer.")
+	} else {
+		c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
+	}
 	if c.resumed {
 		return c.resume, nil
 	}

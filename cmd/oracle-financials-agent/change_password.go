@@ -12,6 +12,7 @@ import (
 	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -87,6 +88,10 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	}
 	if len(t.selected) > 1 {
 		return fmt.Errorf("change-password changes one integration at a time: choose one of %s", t)
+	}
+
+	if advice, refused := estate.PodRefusal(t.all.All(), t.selected[0]); refused {
+		c.warn("%s", advice.Message)
 	}
 
 	width, isTerminal := terminalWidth(s.proc.out)
