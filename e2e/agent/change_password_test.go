@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,6 +24,7 @@ import (
 	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/mailbox"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -79,14 +82,21 @@ func startChange(m e2etest.Mount) *dialogue {
 }
 
 func startChangeWith(m e2etest.Mount, token string) *dialogue {
+	m.T.Helper()
+	return startPasted(m, token, "oracle-financials-agent change-password gl --mount "+m.Path)
+}
+
+// startPasted runs a command line in a shell that has the agent on its path.
+func startPasted(m e2etest.Mount, token, line string) *dialogue {
 	t := m.T
 	t.Helper()
 	keyboard, tty, err := pty.Open()
 	e2etest.MustDo(t, err)
 	state, err := term.GetState(int(tty.Fd()))
 	e2etest.MustDo(t, err)
-	cmd := exec.CommandContext(t.Context(), e2etest.AgentProgram(t), "change-password", "gl", "--mount", m.Path)
+	cmd := exec.CommandContext(t.Context(), "/bin/sh", "-c", "exec "+line)
 	cmd.Env = []string{"HOME=" + t.TempDir(), "VAULT_ADDR=" + m.Client.Address(), "VAULT_TOKEN=" + token}
+	cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(e2etest.AgentProgram(t)))
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = tty, tty, tty
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
 	e2etest.MustDo(t, cmd.Start())
@@ -201,10 +211,14 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	mails := mailTo(m)
 	e2etest.Await(t, updateLimit, "a scheduled check", func() bool { return m.Read("status/gl").Text("last_success_time") != written })
 	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": time.Now().AddDate(0, 0, -80).Format(time.RFC3339)}).Want(http.StatusOK)
-	mails.await(t, "oracle-financials-agent change-password gl --mount "+m.Path)
+	mails.await(t, "Subject: [warning] gl: ")
+	commands := regexp.MustCompile(`(?m)^ {4}\S.*`).FindAllString(mails.String(), -1)
+	if len(commands) != 1 {
+		t.Fatalf("the mail has the commands %q, want one", commands)
+	}
 	wantWorking()
 
-	d := startChange(m)
+	d := startPasted(m, m.Token(e2etest.OperatorPolicy, false), strings.TrimSpace(commands[0]))
 	d.answer("(yes/no)", "yes", " left", "") // a stray Enter does not end the wait
 	d.screen.await(t, "(done/quit)")
 	password := e2etest.ChangeInOracle(t, pod, e2etest.User)
@@ -212,7 +226,12 @@ func TestMainJobWithoutDirectory(t *testing.T) {
 	d.answer("", "done", "Password:", password, "Once more:", password)
 	d.wantEnd(0, served)
 	wantWorking()
-	mails.await(t, "[resolved]")
+	mails.await(t, "Subject: [resolved] gl: ")
+	mails.await(t, clock.ReadableIn(m.Read("status/gl").Text("password_expiry_time")))
+	e2etest.Pause(t, 10*time.Second) // for a third mail
+	if n := strings.Count(mails.String(), "Subject: "); n != 2 {
+		t.Errorf("got %d mails, want 2", n)
+	}
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
 		t.Errorf("Oracle refused %d logins", n)
 	}

@@ -1,0 +1,3 @@
+// Package inbox is a gallery of the mails that people get. Its test plays stories with the engine, the agent's notifier and a simulated pod,
+// and compares every mail with the files in testdata.
+package inbox

@@ -1,0 +1,285 @@
+//go:build sim
+
+package inbox_test
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// A story is something that happens to an installation, with the most mails that it may send, ends included.
+type story struct {
+	name     string // of its file in testdata
+	mails    int
+	critical int
+	// earlier is the number of integrations, from the first, that have a problem of their own. Mails about only these are not counted.
+	earlier int
+	// unrepaired is set if the story ends while a problem is open.
+	unrepaired bool
+	play       func(*site)
+}
+
+var stories = []story{
+	{name: "password-expires", mails: 2, play: passwordExpires},
+	{name: "pod-down", mails: 2, critical: 1, play: podDown},
+	{name: "pod-down-with-directory", mails: 2, critical: 1, play: podDownWithDirectory},
+	{name: "pod-down-after-one-unreachable", mails: 2, critical: 1, earlier: 1, unrepaired: true, play: podDownAfterOneUnreachable},
+	{name: "pod-refuses", mails: 7, critical: 4, play: podRefuses},
+	{name: "pod-refuses-with-domain", mails: 7, critical: 4, play: podRefusesWithDomain},
+	{name: "pod-refuses-after-three-refused", mails: 7, critical: 4, earlier: 3, unrepaired: true, play: podRefusesAfterThreeRefused},
+	{name: "module-fails", mails: 7, play: moduleFails},
+	{name: "lock-repaired", mails: 3, critical: 2, play: lockRepaired},
+	{name: "locked-each-hour", mails: 1, critical: 1, unrepaired: true, play: lockedEachHour},
+	{name: "directory-expires", mails: 6, critical: 2, play: directoryExpires},
+	{name: "foreign-failures", mails: 8, play: foreignFailures},
+
+	{name: "expiry-ignored", mails: 7, critical: 3, play: expiryIgnored},
+	{name: "eleven-expire", mails: 2, play: elevenExpire},
+	{name: "pod-released", mails: 7, critical: 4, unrepaired: true, play: podReleased},
+	{name: "refusal", mails: 2, critical: 1, play: refusal},
+	{name: "lock-with-domain", mails: 2, critical: 1, play: lockWithDomain},
+	{name: "four-locks", mails: 8, critical: 4, play: fourLocks},
+	{name: "pair-with-copies", mails: 2, play: pairWithCopies},
+	{name: "abandoned-change", mails: 4, critical: 2, play: abandonedChange},
+	{name: "namespace", mails: 4, critical: 2, play: inNamespace},
+}
+
+// installWithOldPassword is like install, but the password of the first integration has the given age.
+func (s *site) installWithOldPassword(age time.Duration) {
+	s.add(1, 1, age, nil)
+	s.add(2, integrations, 0, nil)
+}
+
+func passwordExpires(s *site) {
+	s.installWithOldPassword(59 * day)
+	s.changePassword(s.awaitMail(2*day), 1, false)
+	s.pass(2 * day)
+}
+
+// expiryIgnored lets nobody act before Oracle refuses the password.
+func expiryIgnored(s *site) {
+	s.installWithOldPassword(59 * day)
+	s.pass(31*day - time.Hour)
+	s.changePassword(s.awaitMail(2*time.Hour), 1, false)
+	s.pass(2 * time.Hour)
+}
+
+func elevenExpire(s *site) {
+	s.add(1, 11, 59*day, nil)
+	s.add(12, integrations, 0, nil)
+
+	m := s.awaitMail(2 * day)
+	for n := 1; n <= 11; n++ {
+		m.Members = m.Members[min(1, n-1):]
+		s.changePassword(m, n, false)
+	}
+	s.pass(2 * time.Hour)
+}
+
+func (s *site) failFor(length time.Duration, fault oraclesim.Fault) {
+	s.must(s.pod.Inject(fault))
+	s.pass(length)
+	s.pod.ClearFaults()
+}
+
+func podDown(s *site) {
+	s.install(nil)
+	s.failFor(3*time.Hour, mounttest.Unavailable)
+	s.pass(6 * time.Hour)
+}
+
+func podDownWithDirectory(s *site) {
+	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+	s.install(fields{"directory": "fusion"})
+	s.failFor(3*time.Hour, mounttest.Unavailable)
+	s.pass(6 * time.Hour)
+}
+
+func podDownAfterOneUnreachable(s *site) {
+	s.install(nil)
+	broken := mounttest.Unavailable
+	broken.User = userOf(1)
+	s.must(s.pod.Inject(broken))
+	s.pass(2*day + 6*time.Hour)
+
+	s.failFor(3*time.Hour, mounttest.Unavailable)
+	s.must(s.pod.Inject(broken))
+	s.pass(6 * time.Hour)
+}
+
+var refusesLogins = oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}
+
+// refuseEverybody lets the pod answer 401 for an hour. Nobody releases a hold, so the engine waits for hold_period.
+func (s *site) refuseEverybody() {
+	s.failFor(time.Hour, refusesLogins)
+	s.pass(day + 6*time.Hour)
+}
+
+func podRefuses(s *site) {
+	s.install(nil)
+	s.refuseEverybody()
+}
+
+// podReleased follows the pod's advice while somebody has left the change of one password unfinished.
+func podReleased(s *site) {
+	s.install(nil)
+	s.failFor(time.Hour, refusesLogins)
+	s.changePassword(s.received()[0], 1, true)
+
+	before, err := s.pod.State(userOf(1))
+	s.must(err)
+	s.paste(s.received()[2])
+	if after, _ := s.pod.State(userOf(1)); after.FailedInARow != before.FailedInARow {
+		s.T.Errorf("the release has sent the replaced password of %s", userOf(1))
+	}
+	s.pass(10 * time.Minute)
+}
+
+func podRefusesWithDomain(s *site) {
+	s.installWithDomain()
+	s.refuseEverybody()
+}
+
+func podRefusesAfterThreeRefused(s *site) {
+	s.install(nil)
+	for n := 1; n <= 3; n++ {
+		s.must(s.pod.SetPassword(userOf(n), newPassword))
+	}
+	s.pass(5 * time.Hour)
+	s.refuseEverybody()
+}
+
+func moduleFails(s *site) {
+	s.install(fields{"modules": "GL,AP"})
+	fault := mounttest.Unavailable
+	fault.Path = "/fscmRestApi/resources/11.13.18.05/invoices"
+	s.failFor(time.Hour, fault)
+	s.pass(6 * time.Hour)
+}
+
+// lock lets another program lock the user of an integration.
+func (s *site) lock(n int) { s.FailLogins(userOf(n), oraclesim.DefaultLockThreshold) }
+
+// keepLocks turns the pod's automatic unlock off.
+func (s *site) keepLocks() {
+	switches := s.pod.Switches()
+	switches.LockDuration = day
+	s.must(s.pod.SetSwitches(switches))
+}
+
+func lockRepaired(s *site) {
+	s.keepLocks()
+	s.install(nil)
+	s.lock(1)
+	s.changePassword(s.awaitMail(time.Hour), 1, false)
+	s.pass(3 * time.Hour)
+}
+
+func lockedEachHour(s *site) {
+	s.installWithDomain()
+	s.must(s.pod.SetPassword(userOf(1), newPassword))
+	for range 12 {
+		s.lock(1)
+		s.pass(time.Hour + 10*time.Minute)
+	}
+}
+
+func directoryExpires(s *site) {
+	set := time.Now().Add(-59 * day)
+	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(fields{"password_set_time": clock.Stamp(set)}))
+	s.add(1, integrations, 0, fields{"directory": "fusion"})
+	s.pass(30*day - time.Hour)
+	s.paste(s.awaitMail(2 * time.Hour))
+	s.pass(2 * time.Hour)
+}
+
+func foreignFailures(s *site) {
+	s.installWithDomain()
+	for range 7 * 4 {
+		s.FailLogins(userOf(1), 1)
+		s.pass(6 * time.Hour)
+	}
+	s.pass(day)
+}
+
+// refusal lets a colleague change a password in Fusion.
+func refusal(s *site) {
+	s.install(nil)
+	s.must(s.pod.SetPassword(userOf(1), newPassword))
+	s.changePassword(s.awaitMail(time.Hour), 1, false)
+	s.pass(2 * time.Hour)
+}
+
+// lockVisibly locks a user whose identity domain shows that, and returns the mail, which has to name the integration within minutes.
+func (s *site) lockVisibly(n int) receiver.Message {
+	s.lock(n)
+	m := s.awaitMail(7 * time.Minute)
+	if m.Name != nameOf(n) {
+		s.T.Errorf("the mail after the lock of %s is %q", nameOf(n), m.Title)
+	}
+	return m
+}
+
+func lockWithDomain(s *site) {
+	s.keepLocks()
+	s.installWithDomain()
+	m := s.lockVisibly(1)
+	s.must(s.pod.Unlock(userOf(1)))
+	s.paste(m)
+	s.pass(3 * time.Hour)
+}
+
+func fourLocks(s *site) {
+	s.keepLocks()
+	s.installWithDomain()
+	for n := 1; n <= 4; n++ {
+		s.lockVisibly(n)
+		s.pass(25 * time.Minute)
+	}
+
+	for n := 1; n <= 4; n++ {
+		s.must(s.pod.Unlock(userOf(n)))
+	}
+	s.pass(3 * time.Hour)
+}
+
+func pairWithCopies(s *site) {
+	s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+	s.add(1, 1, 59*day, fields{
+		"directory":        "fusion",
+		"auto_rotate":      false,
+		"standby_username": mounttest.StandbyUser,
+		"standby_password": mounttest.StandbyPassword,
+	})
+	s.add(2, integrations, 0, nil)
+	s.paste(s.awaitMail(2 * day))
+	s.pass(2 * time.Hour)
+}
+
+// abandonedChange lets a colleague finish a change whose operator has left after the step in Fusion.
+func abandonedChange(s *site) {
+	s.installWithOldPassword(59 * day)
+	s.changePassword(s.awaitMail(2*day), 1, true)
+	s.awaitMail(15 * time.Minute)
+	s.changePassword(s.awaitMail(time.Hour), 1, false)
+	s.pass(3 * time.Hour)
+}
+
+// inNamespace has a mail with a command of the agent, and one with a vault command.
+func inNamespace(s *site) {
+	s.namespace = "finance"
+	refusal(s)
+
+	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessDenied))
+	m := s.awaitMail(time.Hour)
+	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessGranted))
+	s.paste(m)
+	s.pass(time.Hour)
+}
