@@ -171,10 +171,13 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	return d
 }
 
-// changeBegun reports whether change-password has disabled the integration. Its pause names the command, and the reason of a pause stays
-// stored until the command has finished.
+// IsChangePause reports whether change-password has set the pause with the given reason.
+func IsChangePause(reason string) bool { return strings.Contains(reason, "change-password") }
+
+// changeBegun reports whether change-password has disabled the integration. The reason of its pause stays stored until the integration
+// is enabled.
 func (s Snapshot) changeBegun() bool {
-	return s.changeApplies() && strings.Contains(s.Integration.PauseReason, "change-password")
+	return s.changeApplies() && IsChangePause(s.Integration.PauseReason)
 }
 
 // disabled returns the diagnosis for an integration that an operator has disabled. Enabling it is the action only if applications

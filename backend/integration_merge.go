@@ -232,7 +232,7 @@ func mergePause(m *integrationDraft, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
 	if f.has("disabled") && !untilSent && !reasonSent {
-		if !m.Entry.Disabled && strings.Contains(m.Entry.PauseReason, "change-password") { // the reason marks an unfinished change
+		if !m.Entry.Disabled && account.IsChangePause(m.Entry.PauseReason) { // the reason marks an unfinished change
 			m.Entry.PausedUntil = time.Time{}
 			m.Entry.PauseReason = ""
 		}
