@@ -200,3 +200,19 @@ func TestWaitEndsWithoutLoginAfterColleaguesChange(t *testing.T) {
 		f.wantExit(3, untilWait+"COLLEAGUE-ENABLES wait")
 	})
 }
+
+func TestRefusedPasswordExemptsOnlyTheProxy(t *testing.T) {
+	t.Parallel()
+	for _, refused := range []bool{false, true} {
+		runTest(t, fmt.Sprint(refused), func(f *fixture) {
+			if refused {
+				f.lock(false)
+			}
+
+			f.change("no")
+			if exempt := f.shows("reads Vault each minute"); exempt == refused {
+				f.T.Errorf("exempts applications that obey ttl: %t, want %t", exempt, !refused)
+			}
+		})
+	}
+}

@@ -66,7 +66,7 @@ func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []
 // PodAdvice returns the advice for a pod that refuses the passwords of several users, and reports whether the reason is such a refusal.
 // The advice of each integration would have people change passwords that may be right. The first of them has the given name.
 func PodAdvice(mount, serverURL, first string, reason account.Reason) (account.Advice, bool) {
-	const shown = " The command shows the next step for the first one."
+	const shown = " For each of them, status NAME shows the next step."
 	show := Command("status", mount, first)
 
 	switch reason { //nolint:exhaustive // the others concern one user, or no password

@@ -291,6 +291,26 @@ func TestChangePasswordAfterUnlockWithEarlierDate(t *testing.T) {
 	}
 }
 
+func TestChangePasswordWarnsIfThePodRefusesSeveralUsers(t *testing.T) {
+	t.Parallel()
+	m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	for _, name := range []string{"ap", "ar"} {
+		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
+		m.Write("integrations/"+name, e2etest.Integration(pod, name, password)).Want(http.StatusOK)
+	}
+	e2etest.MustDo(t, pod.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized}))
+
+	for i, name := range []string{"gl", "ap", "ar"} {
+		m.Write("check/"+name, nil).Has(e2etest.Fields{"state": "rejected"})
+		d := startChange(m)
+		d.answer("(yes/no)", "no")
+		d.wantEnd(1, "gl is enabled")
+		if warned := strings.Contains(d.screen.String(), "several users"); warned != (i == 2) {
+			t.Errorf("after %d refusals, the command has warned: %t", i+1, warned)
+		}
+	}
+}
+
 func TestChangePasswordTakesPasteWithLineBreak(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
