@@ -1,5 +1,5 @@
-SHELL := bash
-.SHELLFLAGS := -euo pipefail -c
+# The options are part of SHELL, because make 3.81, which macOS has, ignores .SHELLFLAGS.
+SHELL := bash -euo pipefail
 .DEFAULT_GOAL := help
 
 VERSION ?= $(shell scripts/version.sh)
@@ -29,8 +29,8 @@ vault: ## Find a Vault to test with, or get one, once: from conda-forge with mic
 # Modules beside the main one. Their tests need no race detector.
 MODULES = tools/chart tools/openapi tools/release tools/bench tools/browser
 TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-browser
-# The packages with smoke tests, which the other tiers skip.
-SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' --exclude-dir='.?*' '^func TestSmoke' .)))
+# The packages with smoke tests, which the other tiers skip. ./* leaves out hidden folders, which --exclude-dir cannot do on macOS.
+SMOKE = $(sort $(dir $(shell grep -rl --include='*_test.go' '^func TestSmoke' ./*)))
 
 # These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
 # Tests open thousands of short connections, and post-quantum key exchanges would take a seventh of their time.
@@ -153,10 +153,7 @@ consumers: ## Run the examples for Python, Java, Vault Agent, Vault Proxy, OpenT
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME (20s)
-	grep -ro --include='*_test.go' --exclude-dir='.?*' '^func Fuzz[[:alnum:]_]*' . | sort | while IFS=': ' read -r file _ target; do \
-		echo "fuzz $${file%/*} $$target for $(FUZZTIME)"; \
-		go test -vet=off -run '^$$' -fuzz "^$$target\$$" -fuzztime '$(FUZZTIME)' "$${file%/*}" </dev/null; \
-	done
+	@scripts/fuzz.sh '$(FUZZTIME)'
 
 .PHONY: pod-test
 pod-test: ## Run the pod test from the source (ARGS=--help says how)

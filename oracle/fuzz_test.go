@@ -30,7 +30,7 @@ func FuzzUsers(f *testing.F) {
 		counted(`{"userName":"` + someone + `","userName":"x"}`),
 		counted(domainUser(`,"active":1,"id":"..","roles":[1,{}]`, `"locked":true,"loginAttempts":1e9`, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`)),
 		counted(`{"userName":"` + someone + `","id":"` + password + `","roles":[{"value":"` + accessToken + `"}]}`),
-		`{"detail":"` + accessToken + `"}`, "<html>",
+		`{"detail":"` + accessToken + `"}`, "<html>", `{"itemsPerPage":0,"startIndex":1,"Resourcse":[]}`,
 	} {
 		for _, status := range []int{200, 400, 403} {
 			f.Add(status, "application/json", []byte(text), someone)
@@ -74,7 +74,12 @@ func wantStatusInBody(
 	var said map[string]any
 	_ = json.Unmarshal(body, &said)
 	resources, isList := said["Resources"].([]any)
-	told := status == 200 && strings.HasSuffix(media, "json") && isList
+	count, hasTotal := said["totalResults"]
+	if !hasTotal {
+		count = said["itemsPerPage"]
+	}
+	omitsEmptyList := said["Resources"] == nil && count == 0.0
+	told := status == 200 && strings.HasSuffix(media, "json") && (isList || omitsEmptyList)
 	switch answer.Outcome {
 	case oracle.NoRows:
 		if !told || len(resources) != 0 {

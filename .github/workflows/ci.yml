@@ -1,4 +1,4 @@
-# Runs what .ci/run runs, with one job for each tier.
+# Runs what .ci/run runs, with one job for each tier, and the README's test command on macOS.
 name: CI
 
 on:
@@ -50,3 +50,22 @@ jobs:
           path: ~/.cache/vault-plugin-secrets-oracle-financials
           key: tools-${{ matrix.target }}-${{ hashFiles('tools/vault/**', 'tools/lint/**', 'scripts/tool*.sh') }}
       - run: make ${{ matrix.target }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/go.sum"
+      - uses: actions/cache@v4
+        with:
+          path: ~/.cache/vault-plugin-secrets-oracle-financials
+          key: tools-macos-${{ hashFiles('tools/vault/**', 'scripts/tool*.sh') }}
+      # Apple's make, bash and grep come first, as on a Mac without Homebrew.
+      - run: PATH="$(go env GOROOT)/bin:/usr/bin:/bin:/usr/sbin:/sbin" make test

@@ -189,7 +189,7 @@ func showsCanary(text string) bool {
 }
 
 func FuzzPasswordIsUnchanged(f *testing.F) {
-	for _, password := range []string{`"a"`, `a,b;c`, "=1+1", "'007", "1.23E+11", "u\u0308", " a", `\"`} {
+	for _, password := range []string{`"a"`, `a,b;c`, "=1+1", "'007", "1.23E+11", "u\u0308", " a", `\"`, "#", "N/A", "{REF:P@I:1}"} {
 		f.Add(password)
 	}
 	f.Fuzz(func(t *testing.T, password string) {
@@ -201,7 +201,8 @@ func FuzzPasswordIsUnchanged(f *testing.F) {
 			t.Fatal(err)
 		}
 		u := read(t, file.String(), options()).Users[0]
-		valid := password != "" && password == strings.TrimSpace(password)
+		placeholder := mask.MatchString(password) || spreadsheetError.MatchString(password) || keePassReference.MatchString(password)
+		valid := password != "" && password == strings.TrimSpace(password) && !placeholder
 		if valid != (u.Err == nil) || valid && u.get(fieldPassword) != password {
 			t.Errorf("%q became %q: %v", password, u.get(fieldPassword), u.Err)
 		}
