@@ -26,8 +26,10 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version-file: tools/release/go.mod # another Go would give other checksums
+          go-version: "1.26"
+          check-latest: true # the newest patch, instead of the one that the runner has
           cache: false
+      - run: make vuln
       - run: make test
       - run: make release VERSION="$GITHUB_REF_NAME"
       - name: Remove the unpacked programs, which the archives contain
