@@ -16,15 +16,25 @@ func PlainKeys() []string {
 // Variable returns the name of the environment variable for one of PlainKeys.
 func Variable(key string) string { return variablePrefix + strings.ToUpper(key) }
 
-// Set parses text as the value of one of PlainKeys; mounts are separated by commas. The source argument, such as "--listen", tells
-// error messages where the value came from. Call Check afterwards to validate the value.
-func (c *Config) Set(source, key, text string) error {
-	if problem := c.set(key, text); problem != "" {
-		return invalid(Fault{Place: source, Key: key, Text: problem})
+// A Flag gives one of PlainKeys a value on the command line. Mounts are separated by commas.
+type Flag struct {
+	Name string // for error messages, such as "--listen"
+	Key  string
+	Text string
+}
+
+// readFlags applies the flags. It follows fillDefaults, because --mount does not change the mount of a proxy.
+func (c *Config) readFlags(flags []Flag) []Fault {
+	var faults []Fault
+	for _, flag := range flags {
+		if problem := c.set(flag.Key, flag.Text); problem != "" {
+			faults = append(faults, Fault{Place: flag.Name, Key: flag.Key, Text: problem})
+			continue
+		}
+		c.origin.sources[flag.Key] = flag.Name
 	}
-	c.origin = c.origin.with(key, source)
 	c.normalize()
-	return nil
+	return faults
 }
 
 // set assigns text to key. It returns a description of the problem, or "" on success.

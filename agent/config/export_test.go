@@ -5,6 +5,9 @@ import "reflect"
 // Parse is like Load, but takes the file's content.
 var Parse = parse
 
+// IsFile lets a test check the paths of another operating system.
+var IsFile = isFile
+
 // MaxSize is the size limit of a file, in bytes.
 const MaxSize = maxSize
 

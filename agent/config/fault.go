@@ -2,7 +2,6 @@ package config
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -84,16 +83,6 @@ func (o *origin) place(key string) string {
 		}
 	}
 	return o.file
-}
-
-// with returns a copy of o that records source as the origin of the key.
-func (o *origin) with(key, source string) *origin {
-	changed := origin{sources: map[string]string{}}
-	if o != nil {
-		changed.file, changed.lines, changed.sources = o.file, o.lines, maps.Clone(o.sources)
-	}
-	changed.sources[key] = source
-	return &changed
 }
 
 // parent returns the section that contains key, such as "vault.auth" for "vault.auth.method", or "" for a top-level key.

@@ -61,8 +61,8 @@ func TestListLengthIsLimited(t *testing.T) {
 	if errorText(err) != "agent.yaml:1: mounts: "+want {
 		t.Errorf("got %.200s", errorText(err))
 	}
-	c := config.Defaults()
-	if got := errorText(c.Set("--mount", "mounts", strings.Repeat("a,", 1000)+"a")); got != "--mount: mounts: "+want {
-		t.Errorf("got %.200s", got)
+	_, err = config.Load("", noEnvironment, flagFor("mounts", strings.Repeat("a,", 1000)+"a"))
+	if errorText(err) != "--mounts: mounts: "+want {
+		t.Errorf("got %.200s", errorText(err))
 	}
 }

@@ -18,9 +18,9 @@ import (
 const maxSize = 256 << 10
 
 // Load reads the configuration from the file at path. An empty path means that there is no file. Missing keys come from the
-// environment, then from the defaults. The error lists every Fault. Load does not open the files that the configuration names,
-// because a token file may be created after the agent starts.
-func Load(path string, environ func(string) string) (Config, error) {
+// environment, then from the defaults, and flags override them all. The error lists every Fault. Load does not open the files that the
+// configuration names, because a token file may be created after the agent starts.
+func Load(path string, environ func(string) string, flags ...Flag) (Config, error) {
 	var text []byte
 	if path != "" {
 		var err error
@@ -28,7 +28,7 @@ func Load(path string, environ func(string) string) (Config, error) {
 			return Config{}, err
 		}
 	}
-	return parse(path, text, environ)
+	return parse(path, text, environ, flags...)
 }
 
 func read(path string) ([]byte, error) {
@@ -50,13 +50,14 @@ func read(path string) ([]byte, error) {
 }
 
 // parse implements Load for the contents of a file.
-func parse(file string, text []byte, environ func(string) string) (Config, error) {
+func parse(file string, text []byte, environ func(string) string, flags ...Flag) (Config, error) {
 	c := Defaults()
 	c.origin = &origin{file: file, lines: map[string]int{}, sources: map[string]string{}}
 	faults := c.readFile(text)
 	faults = append(faults, c.readEnvironment(environ)...)
 	c.normalize()
 	c.fillDefaults()
+	faults = append(faults, c.readFlags(flags)...)
 	faults = append(faults, independentFaults(faults, c.faults())...)
 	if err := invalid(faults...); err != nil {
 		return Config{}, err

@@ -213,7 +213,7 @@ func TestEnvironmentErrorNamesVariable(t *testing.T) {
 ORACLE_FINANCIALS_AGENT_INTERVAL: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day
 ORACLE_FINANCIALS_AGENT_LISTEN: listen: has no value: set one, or remove the setting
 ORACLE_FINANCIALS_AGENT_MOUNTS: mounts[1]: is not a valid Vault path: use letters, digits and . _ ~ @ : = + - with single slashes between the parts
-ORACLE_FINANCIALS_AGENT_WEB_CONFIG_FILE: web_config_file: must be a path that begins with /, ./ or ../: ` +
+ORACLE_FINANCIALS_AGENT_WEB_CONFIG_FILE: web_config_file: must be an absolute path, or begin with ./ or ../: ` +
 		"if this is the secret itself, put it into a file and name that file"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("got %s", diff)

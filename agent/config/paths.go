@@ -3,6 +3,8 @@ package config
 import (
 	"fmt"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"strings"
 )
 
@@ -39,20 +41,28 @@ func (c *Config) paths() []namedPath {
 	return paths
 }
 
-// isFile reports whether text looks like a path: it starts with "/", "./" or "../" and has no control characters. This rejects a secret
-// that was pasted in place of a path. An error from os.Open would otherwise reveal the secret.
-func isFile(text string) bool {
-	begins := strings.HasPrefix(text, "/") || strings.HasPrefix(text, "./") || strings.HasPrefix(text, "../")
-	return begins && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r == 0x7f })
+// A path is absolute or begins with a dot and a separator, and has no control characters. On Windows, both slashes are separators.
+var (
+	unixPath    = regexp.MustCompile(`^\.{0,2}/[^\x00-\x1f\x7f]*$`)
+	windowsPath = regexp.MustCompile(`^(\.{0,2}|[A-Za-z]:)[/\\][^\x00-\x1f\x7f]*$`)
+)
+
+// isFile reports whether text looks like a path on the operating system goos. This rejects a secret that was pasted in place of a path.
+// An error from os.Open would otherwise reveal the secret.
+func isFile(text, goos string) bool {
+	if goos == "windows" {
+		return windowsPath.MatchString(text)
+	}
+	return unixPath.MatchString(text)
 }
 
 func (c Config) pathFaults() []Fault {
 	var faults []Fault
 	for _, path := range c.paths() {
-		if *path.value != "" && !isFile(*path.value) {
+		if *path.value != "" && !isFile(*path.value, runtime.GOOS) {
 			faults = append(faults, Fault{
 				Key:  path.key,
-				Text: "must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file",
+				Text: "must be an absolute path, or begin with ./ or ../: if this is the secret itself, put it into a file and name that file",
 			})
 		}
 	}

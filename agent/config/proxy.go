@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -108,7 +109,7 @@ const socketPrefix = "unix:"
 
 func isSocket(text string) bool {
 	path, is := strings.CutPrefix(text, socketPrefix)
-	return is && isFile(path)
+	return is && isFile(path, runtime.GOOS)
 }
 
 func (c Config) proxyFaults() []Fault {

@@ -97,8 +97,8 @@ receivers:
 	if got, err := config.Load(writeConfig(t, strings.ReplaceAll(text, "%", "")), noEnvironment); err != nil || !got.Equal(want) {
 		t.Errorf("%v\ngot  %+v\nwant %+v", err, got, want)
 	}
-	got := must(config.Load("", environment(map[string]string{"LOG_LEVEL": "WARN"})))(t)
-	if err := got.Set("--log-format", "log_format", "JSON"); err != nil || got.LogLevel != "warn" || got.LogFormat != "json" {
-		t.Errorf("from elsewhere: %v, %s, %s", err, got.LogLevel, got.LogFormat)
+	got := must(config.Load("", environment(map[string]string{"LOG_LEVEL": "WARN"}), flagFor("log_format", "JSON")))(t)
+	if got.LogLevel != "warn" || got.LogFormat != "json" {
+		t.Errorf("from elsewhere: %s, %s", got.LogLevel, got.LogFormat)
 	}
 }

@@ -201,7 +201,7 @@ func TestInvalidPathIsNotAlsoReportedMissing(t *testing.T) {
 	t.Parallel()
 	c := config.Defaults()
 	c.StateDir, c.WebConfigFile = "/none/none", "whsec_CANARY"
-	want := `web_config_file: must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file
+	want := `web_config_file: must be an absolute path, or begin with ./ or ../: if this is the secret itself, put it into a file and name that file
 state_dir: neither the folder nor its parent exists: create it, or correct the path`
 	if got := errorText(c.Validate()); got != want {
 		t.Errorf("got %s", got)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"runtime"
 	"sync"
 	"time"
 
@@ -95,7 +96,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	}
 
 	width, isTerminal := terminalWidth(s.proc.out)
-	person := byhand.NewTerminal(s.proc.in, s.proc.out, width, isTerminal && s.proc.environ("TERM") != "dumb")
+	person := byhand.NewTerminal(s.proc.in, s.proc.out, width, isTerminal && takesEscapes(runtime.GOOS, s.proc.environ))
 	if code := byhand.Change(ctx, c.engine, person, t.selected[0], t.vaultTime()); code != output.ExitOK {
 		return exitError(code)
 	}

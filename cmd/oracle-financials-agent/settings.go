@@ -81,7 +81,7 @@ func texts[T ~string](list []T) []string {
 
 // load reads the configuration. Flags override the file and the environment.
 func (s *settings) load() (config.Config, error) {
-	loaded, err := config.Load(s.config, s.proc.environ)
+	loaded, err := config.Load(s.config, s.proc.environ, s.overrides()...)
 	if err != nil {
 		return config.Config{}, err
 	}
@@ -91,18 +91,6 @@ func (s *settings) load() (config.Config, error) {
 	if s.flags.Changed("namespace") {
 		loaded.Vault.Namespace = strings.Trim(s.namespace, "/")
 	}
-	if s.flags.Changed("mount") {
-		if err := loaded.Set("--mount", "mounts", strings.Join(s.mounts, ",")); err != nil {
-			return config.Config{}, err
-		}
-	}
-	for flag, key := range configFlags() {
-		if given := s.flags.Lookup(flag); given != nil && given.Changed && given.Annotations[localFlag] == nil {
-			if err := loaded.Set("--"+flag, key, given.Value.String()); err != nil {
-				return config.Config{}, err
-			}
-		}
-	}
 	if err := loaded.Check(); err != nil {
 		return loaded, err
 	}
@@ -111,6 +99,20 @@ func (s *settings) load() (config.Config, error) {
 		s.warnOfEnvironment(loaded)
 	}
 	return loaded, nil
+}
+
+// overrides returns the given flags that override keys of the configuration.
+func (s *settings) overrides() []config.Flag {
+	var flags []config.Flag
+	if s.flags.Changed("mount") {
+		flags = append(flags, config.Flag{Name: "--mount", Key: "mounts", Text: strings.Join(s.mounts, ",")})
+	}
+	for name, key := range configFlags() {
+		if given := s.flags.Lookup(name); given != nil && given.Changed && given.Annotations[localFlag] == nil {
+			flags = append(flags, config.Flag{Name: "--" + name, Key: key, Text: given.Value.String()})
+		}
+	}
+	return flags
 }
 
 // warnOfEnvironment logs the environment variables that do not have the effect that their author expects.

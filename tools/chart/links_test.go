@@ -89,6 +89,25 @@ func TestCronJobScheduleIsPredictable(t *testing.T) {
 	}
 }
 
+func TestLongNameFitsTheCronJobAndRenamesNothingElse(t *testing.T) {
+	name := strings.Repeat("a", 45) + "-bcde"
+	files := rendered(t, "cronJob: {enabled: true}\nfullnameOverride: "+name)
+	job := decode(t, files["cronjob.yaml"]).(*batch.CronJob).Name
+	if len(job) > 52 || strings.Contains(job, "--") || !strings.Contains(files["NOTES.txt"], "cronjob/"+job+" ") {
+		t.Errorf("the CronJob is %s, and the notes say:\n%s", job, files["NOTES.txt"])
+	}
+	if !strings.Contains(files["persistentvolumeclaim.yaml"], "name: "+name) {
+		t.Errorf("the volume is renamed:\n%s", files["persistentvolumeclaim.yaml"])
+	}
+}
+
+// A parent chart passes the value of its dependency's condition on.
+func TestEnabledIsAccepted(t *testing.T) {
+	if _, err := render(t, values(t, "enabled: true")); err != nil {
+		t.Error(err)
+	}
+}
+
 // The agent's service account token has Vault as its audience, so it is useless elsewhere.
 func TestVaultTokenHasVaultAudience(t *testing.T) {
 	for _, method := range []string{"kubernetes", "jwt", "approle"} {

@@ -14,6 +14,11 @@
 {{- end -}}
 {{- end -}}
 
+{{/* Kubernetes allows only 52 characters in the name of a CronJob. */}}
+{{- define "agent.cronJobName" -}}
+{{- include "agent.fullname" . | trunc 46 | trimSuffix "-" -}}-sweep
+{{- end -}}
+
 {{- define "agent.serviceAccountName" -}}
 {{- if .Values.serviceAccount.create -}}
 {{- default (include "agent.fullname" .) .Values.serviceAccount.name -}}

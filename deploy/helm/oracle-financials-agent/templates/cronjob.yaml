@@ -2,7 +2,7 @@
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ include "agent.fullname" . }}-sweep
+  name: {{ include "agent.cronJobName" . }}
   labels:
     {{- include "agent.labels" . | nindent 4 }}
     app.kubernetes.io/component: sweep

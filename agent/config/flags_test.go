@@ -10,38 +10,42 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
+func flagFor(key, text string) config.Flag {
+	return config.Flag{Name: "--" + key, Key: key, Text: text}
+}
+
 func TestFlagOverridesFileAndIsNamedInErrors(t *testing.T) {
 	t.Parallel()
-	before := must(config.Load("../../deploy/agent/config.example.yaml", noEnvironment))(t)
-	kept := before
-	c := before
-	for key, text := range map[string]string{
-		"mounts": "/a/,b", "interval": "2s", "listen": ":1", "external_url": "https://b/",
-		"web_config_file": "./w", "state_dir": "/s", "log_level": "error", "log_format": "json",
-	} {
-		if err := c.Set("--"+key, key, text); err != nil {
-			t.Errorf("%s: %v", key, err)
-		}
-	}
-	want := before
+	got := must(config.Load(exampleFile, noEnvironment,
+		flagFor("mounts", "/a/,b"), flagFor("interval", "2s"), flagFor("listen", ":1"), flagFor("external_url", "https://b/"),
+		flagFor("web_config_file", "./w"), flagFor("state_dir", "/s"), flagFor("log_level", "error"), flagFor("log_format", "JSON"),
+	))(t)
+	want := must(config.Load(exampleFile, noEnvironment))(t)
 	want.Mounts = []string{"a", "b"}
 	want.Interval = 2 * time.Second
 	want.Listen = ":1"
 	want.WebConfigFile = "./w"
 	want.StateDir = "/s"
 	want.ExternalURL, want.LogLevel, want.LogFormat = "https://b", "error", "json"
-	if !c.Equal(want) || c.Check() != nil {
-		t.Errorf("got %+v, %v", c, c.Check())
+	if !got.Equal(want) {
+		t.Errorf("got %+v", got)
 	}
-	if !before.Equal(kept) || before.Mounts[0] != "oracle-financials" {
-		t.Errorf("the copy that was not set changed: %+v", before)
-	}
-	if err := c.Set("--listen", "listen", "9720"); err != nil {
-		t.Fatal(err)
-	}
+
+	_, err := config.Load(exampleFile, noEnvironment, flagFor("listen", "9720"))
 	if diff := cmp.Diff("--listen: listen: must be host:port, such as 127.0.0.1:9720, "+
-		"or :9720 for all addresses of this machine, or none to disable HTTP", errorText(c.Check())); diff != "" {
+		"or :9720 for all addresses of this machine, or none to disable HTTP", errorText(err)); diff != "" {
 		t.Error(diff)
+	}
+}
+
+func TestFlagSuppliesStateDirForReceivers(t *testing.T) {
+	t.Parallel()
+	file := []byte("receivers: [{name: ops, type: alertmanager, url: 'https://alerts.example.com'}]\n")
+	if _, err := config.Parse("agent.yaml", file, noEnvironment); !strings.Contains(errorText(err), "state_dir") {
+		t.Errorf("without the flag: %v", err)
+	}
+	if c, err := config.Parse("/etc/agent.yaml", file, noEnvironment, flagFor("state_dir", "./state")); err != nil || c.StateDir != "./state" {
+		t.Errorf("with the flag: %q, %v", c.StateDir, err)
 	}
 }
 
@@ -52,7 +56,7 @@ func errorText(err error) string {
 	return err.Error()
 }
 
-func TestSetRejectsInvalidFlag(t *testing.T) {
+func TestInvalidFlagIsRejected(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct{ key, text, want string }{
 		"a key that only a file can set": {"receivers", "x", "--flag: receivers: can be set in the configuration file only"},
@@ -62,12 +66,9 @@ func TestSetRejectsInvalidFlag(t *testing.T) {
 		"no unit":                        {"interval", "90", "--flag: interval: is a number without a unit: write 60s for sixty seconds, or 24h for a day"},
 		"no number":                      {"interval", "soon", "--flag: interval: must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day"},
 	} {
-		c := config.Defaults()
-		if got := errorText(c.Set("--flag", row.key, row.text)); got != row.want {
-			t.Errorf("%s: got %s", name, got)
-		}
-		if !c.Equal(config.Defaults()) {
-			t.Errorf("%s: is set to %+v", name, c)
+		_, err := config.Load("", noEnvironment, config.Flag{Name: "--flag", Key: row.key, Text: row.text})
+		if errorText(err) != row.want {
+			t.Errorf("%s: got %v", name, err)
 		}
 	}
 }
@@ -76,12 +77,9 @@ func TestListenNoneDisablesHTTP(t *testing.T) {
 	t.Parallel()
 	for text, serves := range map[string]bool{"none": false, ":0": true, "localhost:9720": true, "[::]:9720": true} {
 		file := must(config.Parse("agent.yaml", []byte("listen: \""+text+"\"\n"), noEnvironment))(t)
-		flag := config.Defaults()
-		if err := flag.Set("--listen", "listen", text); err != nil {
-			t.Fatal(err)
-		}
-		if file.Serves() != serves || flag.Serves() != serves || (file.Listen == "") == serves || file.Check() != nil || flag.Check() != nil {
-			t.Errorf("%s: %v, %v", text, file.Check(), flag.Check())
+		flagged := must(config.Load("", noEnvironment, flagFor("listen", text)))(t)
+		if file.Serves() != serves || flagged.Serves() != serves || (file.Listen == "") == serves || file.Check() != nil || flagged.Check() != nil {
+			t.Errorf("%s: %v, %v", text, file.Check(), flagged.Check())
 		}
 	}
 	if (config.Config{Listen: config.ListenNone}).Serves() {
@@ -101,22 +99,5 @@ log_format: must be standard or json`
 	}
 	if diff := cmp.Diff(want, errorText(config.Config{}.Validate())); diff != "" {
 		t.Error(diff)
-	}
-}
-
-func TestSetOnCopyLeavesOriginalUnchanged(t *testing.T) {
-	t.Parallel()
-	kept := must(config.Parse("agent.yaml", []byte("listen: \":1\"\n"), noEnvironment))(t)
-	kept.Mounts = []string{"/a/"}
-	c := kept
-	if err := c.Set("--listen", "listen", ":2"); err != nil {
-		t.Fatal(err)
-	}
-	if kept.Mounts[0] != "/a/" || c.Mounts[0] != "a" || kept.Listen != ":1" {
-		t.Errorf("got %+v from %+v", c, kept)
-	}
-	kept.Mounts, kept.Listen = []string{"a"}, "a"
-	if got := errorText(kept.Check()); !strings.HasPrefix(got, "agent.yaml:1: listen: ") {
-		t.Errorf("got %s", got)
 	}
 }
