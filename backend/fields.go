@@ -3,10 +3,12 @@ package backend
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -20,6 +22,9 @@ var aliases = map[string]string{
 	"oracle-financials-timeout":        "timeout",
 	"oracle-financials-retry-attempts": "retry_attempts",
 }
+
+// secretFields lists the fields of requests that hold a secret.
+var secretFields = []string{"password", "standby_password", "client_secret"}
 
 // fields holds the values of a request, converted to the types in the path's schema. A nil value stands for JSON's null.
 type fields map[string]any
@@ -40,6 +45,9 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 		target := name
 		if original, isAlias := aliases[name]; isAlias {
 			target = original
+		}
+		if text, isText := value.(string); isText && slices.Contains(secretFields, target) {
+			value = secret.TrimLineBreaks(text)
 		}
 		if other, twice := read[target]; twice && !sameValue(other, value) {
 			return nil, usererror.BadRequest("%s was sent under two names with different values: send it once", target)

@@ -128,10 +128,7 @@ func positionOf(text string, at int) string {
 
 // remedy returns advice on how to remove an invisible character.
 func remedy(char rune) string {
-	switch char {
-	case '\n', '\r':
-		return "write the file without a line break at its end (as printf %s does)"
-	case utf8.RuneError:
+	if char == utf8.RuneError {
 		return "it replaces text that is not UTF-8, so save the file as UTF-8"
 	}
 	return "remove it, because it probably comes from a file or a web page"

@@ -21,7 +21,7 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 	m.Write(map[string]any{"directory": "fusion"})
 	m.Sim.Pod().ResetLogs()
 	for char, name := range map[string]string{
-		"\u00A0": "U+00A0", "\u200B": "U+200B", "\uFEFF": "U+FEFF", "\uFFFD": "U+FFFD", "\n": "a line break",
+		"\u00A0": "U+00A0", "\u200B": "U+200B", "\uFEFF": "U+FEFF", "\uFFFD": "U+FFFD", "\nx": "a line break",
 	} {
 		for what, sent := range map[string]struct {
 			operation logical.Operation
@@ -53,6 +53,28 @@ func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 	}
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("Oracle was asked: %v", requests)
+	}
+}
+
+func TestLineBreaksAtTheEndOfASecretAreRemoved(t *testing.T) {
+	t.Parallel()
+	for _, end := range []string{"\n", "\r\n", "\r", "\n\n", "\r\n  \r\n"} {
+		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword}))
+		m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(map[string]any{"password": mounttest.AdminSecret + end}))
+		m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"client_secret": mounttest.ClientKey + end}))
+		m.Write(map[string]any{
+			"password": mounttest.Password + end, "directory": "fusion",
+			"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword + end,
+		})
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"oracle-financials-password": mounttest.Password + end})
+		mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
+
+		m.ChangePassword("Second-Horse-2")
+		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": "Second-Horse-2" + end})
+		mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": "Second-Horse-2"})
+
+		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"password": end}, "empty")
 	}
 }
 

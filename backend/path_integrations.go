@@ -176,9 +176,8 @@ func pathIntegrations(b *backend) *framework.Path {
 		HelpDescription: `
 A write verifies the user first: the engine logs in and reads one row from each selected
 module. If Oracle refuses the login, nothing is stored. Keep the password off the command
-line: write it to a file without a line break at its end, and name the file with @. If you
-replace the stored user by another one, add cas or replace_user=true, because the engine then
-deletes the old user's password.
+line: write it to a file, and name the file with @. If you replace the stored user by another
+one, add cas or replace_user=true, because the engine then deletes the old user's password.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER \

@@ -42,7 +42,7 @@ var refusals = map[string]struct {
 	},
 	"a password as a list":         {"integrations/gl", map[string]any{"password": []any{mounttest.Canary}}, usererror.Invalid, "password"},
 	"a password as a number":       {"integrations/gl", map[string]any{"password": json.Number("7799551133")}, usererror.Invalid, "password"},
-	"a password with a line break": {"integrations/gl", map[string]any{"password": mounttest.Canary + "\n"}, usererror.Invalid, "password"},
+	"a password with a line break": {"integrations/gl", map[string]any{"password": mounttest.Canary + "\nx"}, usererror.Invalid, "password"},
 	"a null password":              {"integrations/gl", map[string]any{"password": nil}, usererror.Invalid, "password"},
 	"a password under two names":   {"integrations/gl", map[string]any{"oracle-financials-password": mounttest.Canary}, usererror.Invalid, "password"},
 	"an alias of the wrong type": {

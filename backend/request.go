@@ -105,7 +105,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return answer, err
 	case err == nil:
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
-	case slices.ContainsFunc([]string{"password", "standby_password", "client_secret"}, func(name string) bool { return sent[name] != nil }):
+	case slices.ContainsFunc(secretFields, sent.has):
 		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
 		b.Logger().Info("a write with a password was refused", "path", req.Path, "actor", parsed.actor)
 		err = usererror.WithFileHint(err)

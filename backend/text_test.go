@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/hashicorp/vault/sdk/framework"
 )
 
 // asUTF16 returns what Vault reads, as UTF-8, from a file in which text was saved as UTF-16.
@@ -34,11 +36,13 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 		"in UTF-16, little-endian":             {asUTF16(right, binary.LittleEndian, true), nil},
 		"in UTF-16, big-endian":                {asUTF16(right, binary.BigEndian, true), nil},
 		"in UTF-16 without a mark":             {asUTF16(right, binary.LittleEndian, false), nil},
-		"in UTF-16, with a line break":         {asUTF16(right+"\r\n", binary.LittleEndian, true), []string{"a line break", "at its end", "printf %s"}},
+		"in UTF-16, with a line break":         {asUTF16(right+"\r\n", binary.LittleEndian, true), nil},
 		"in UTF-16, with an umlaut":            {asUTF16("Grün-12345", binary.LittleEndian, true), []string{"U+FFFD", "save the file as UTF-8"}},
-		"with a line break":                    {right + "\n", []string{"a line break", "at its end", "printf %s"}},
-		"with Windows' line break":             {right + "\r\n", []string{"a line break", "at its end", "printf %s"}},
-		"after a mark, with a line break":      {"\uFEFF" + right + "\r\n", []string{"a line break", "at its end", "printf %s"}},
+		"with a line break":                    {right + "\n", nil},
+		"with Windows' line break":             {right + "\r\n", nil},
+		"after a mark, with a line break":      {"\uFEFF" + right + "\r\n", nil},
+		"with a second line":                   {right + "\nx\n", []string{"a line break", "as character 12"}},
+		"with a space before its line break":   {right + " \n", []string{"begin or end with a space"}},
 		"after two byte-order marks":           {"\uFEFF\uFEFF" + right, []string{"a byte-order mark (U+FEFF)", "at its beginning"}},
 		"with a byte-order mark at the end":    {right + "\uFEFF", []string{"a byte-order mark (U+FEFF)", "at its end"}},
 		"with a no-break space":                {right + "\u00A0", []string{"a no-break space (U+00A0)", "at its end"}},
@@ -55,8 +59,12 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 		"after a space":                        {" " + right, []string{"begin or end with a space"}},
 		"too long":                             {strings.Repeat("x", 501), []string{"at most 500 bytes"}},
 	} {
-		read := normalizeText(test.sent)
-		err := checkSecret("client_secret", read)
+		sent, err := readFields(map[string]*framework.FieldSchema{"client_secret": {Type: framework.TypeString}}, fields{"client_secret": test.sent})
+		if err != nil {
+			t.Fatal(err)
+		}
+		read := get(sent, "client_secret", "")
+		err = checkSecret("client_secret", read)
 		switch {
 		case len(test.says) == 0:
 			if err != nil || test.says == nil && read != right || test.says != nil && read != test.sent {

@@ -59,7 +59,7 @@ var directoryRefusals = map[string]struct {
 	"an empty password":            {"fusion", map[string]any{"password": ""}, usererror.Invalid, "password"},
 	"a user name with a colon":     {"fusion", map[string]any{"username": "a:" + mounttest.Canary}, usererror.Invalid, "username"},
 	"a user name with a quote":     {"fusion", map[string]any{"username": `O"` + mounttest.Canary}, usererror.Invalid, "username"},
-	"a password with a line break": {"fusion", map[string]any{"password": mounttest.Canary + "\n"}, usererror.Invalid, "password"},
+	"a password with a line break": {"fusion", map[string]any{"password": mounttest.Canary + "\nx"}, usererror.Invalid, "password"},
 	"a password too long":          {"fusion", map[string]any{"password": strings.Repeat("x", 501)}, usererror.Invalid, "password"},
 	"a password as a number":       {"fusion", map[string]any{"password": json.Number("7799551133")}, usererror.Invalid, "password"},
 	"a password as an object":      {"fusion", map[string]any{"password": map[string]any{mounttest.Canary: mounttest.Canary}}, usererror.Invalid, "password"},
@@ -68,7 +68,7 @@ var directoryRefusals = map[string]struct {
 	"a password for a domain":      {"identity_domain", map[string]any{"password": mounttest.Canary}, usererror.Invalid, "client_id"},
 	"an empty client":              {"identity_domain", map[string]any{"client_id": ""}, usererror.Invalid, "client_id"},
 	"a client with a line break":   {"identity_domain", map[string]any{"client_id": mounttest.Canary + "\n"}, usererror.Invalid, "client_id"},
-	"a secret with a line break":   {"identity_domain", map[string]any{"client_secret": mounttest.Canary + "\n"}, usererror.Invalid, "client_secret"},
+	"a secret with a line break":   {"identity_domain", map[string]any{"client_secret": mounttest.Canary + "\nx"}, usererror.Invalid, "client_secret"},
 	"a secret as a list":           {"identity_domain", map[string]any{"client_secret": []any{mounttest.Canary}}, usererror.Invalid, "client_secret"},
 	"no hosts":                     {"identity_domain", map[string]any{"allowed_server_hosts": ""}, usererror.Invalid, "allowed_server_hosts"},
 	"a url for a host": {

@@ -115,6 +115,12 @@ func (o Options) newUser(r record) User {
 	if !o.usesTitle() {
 		delete(r.fields, fieldName)
 	}
+	for field, c := range r.fields {
+		if isSecret(field) {
+			c.text = secret.TrimLineBreaks(c.text)
+			r.fields[field] = c
+		}
+	}
 	for _, field := range []string{fieldOwner, fieldDescription} { // these show in status and in the auditor's export
 		if c := r.fields[field]; mentionsLogin(c.text) || mentionsPassword(c.text) {
 			delete(r.fields, field)

@@ -49,3 +49,9 @@ func TestFreeTextNamesAndNotes(t *testing.T) {
 		t.Errorf("the ignored column is not named: %q", source.Notes)
 	}
 }
+
+func TestLineBreaksAtTheEndOfAPasswordAreRemoved(t *testing.T) {
+	const text = "user,password,standby user,standby password,directory\nA,\"a1\n\",B,\"b1\r\n\r\n\",d\nC,\"c1\nc2\",,,\nD,\"\n\",,,\n"
+	got := values(read(t, text, options()), "password", "standby_password")
+	equal(t, got, "a1 b1", "error row 3 column B", "error row 4 column B")
+}

@@ -49,7 +49,7 @@ func tokenMethod(openBao bool) (method, error) {
 }
 
 func vaultToken() (*cliToken, error) {
-	source := &cliToken{fromEnv: secret.New(os.Getenv(api.EnvVaultToken))}
+	source := &cliToken{fromEnv: secret.New(secret.TrimLineBreaks(os.Getenv(api.EnvVaultToken)))}
 	if home, err := os.UserHomeDir(); err == nil && source.fromEnv.IsZero() {
 		helper, err := cliconfig.DefaultTokenHelper()
 		if external, ok := helper.(*tokenhelper.ExternalTokenHelper); ok {

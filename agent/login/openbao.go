@@ -83,7 +83,7 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 // openBaoToken returns the token source of the bao command. It never uses Vault's token helper. The default token file is
 // ~/.vault-token, which the bao and vault commands share.
 func openBaoToken() (*cliToken, error) {
-	if token := secret.New(os.Getenv("BAO_TOKEN")); !token.IsZero() {
+	if token := secret.New(secret.TrimLineBreaks(os.Getenv("BAO_TOKEN"))); !token.IsZero() {
 		return &cliToken{fromEnv: token}, nil
 	}
 	configFile, tokenFile := os.Getenv("BAO_CONFIG_PATH"), os.Getenv("BAO_TOKEN_PATH")

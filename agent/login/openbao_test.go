@@ -77,6 +77,11 @@ func (c serverCase) run(t *testing.T) {
 	}
 }
 
+func TestLineBreakAtTheEndOfATokenIsRemoved(t *testing.T) {
+	t.Run("Vault", serverCase{env: "VAULT_ADDR=$vault VAULT_TOKEN=v\r\n", want: "vault:v:"}.run)
+	t.Run("OpenBao", serverCase{env: bao + "BAO_TOKEN=b\n", want: "bao:b:"}.run)
+}
+
 func TestVaultTokenIsNotSentToBaoAddr(t *testing.T) {
 	setEnvironment(t, "VAULT_TOKEN=v BAO_ADDR=http://bao.test")
 	var transport hostRecorder
@@ -106,7 +111,7 @@ func setEnvironment(t *testing.T, assignments string) {
 		}
 	}
 	t.Setenv("HOME", t.TempDir())
-	for variable := range strings.FieldsSeq(assignments) {
+	for variable := range strings.FieldsFuncSeq(assignments, func(r rune) bool { return r == ' ' }) {
 		name, value, _ := strings.Cut(variable, "=")
 		t.Setenv(name, value)
 	}

@@ -26,8 +26,8 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	m := e2etest.NewMount(t, server, "")
 	dir := t.TempDir()
 	for name, content := range map[string]string{
-		"password.txt": password, "ca.pem": string(pod.CACertPEM()), "broken.txt": password + "\n",
-		"notepad.txt": "\uFEFF" + password, "powershell.txt": inUTF16(password),
+		"password.txt": password, "ca.pem": string(pod.CACertPEM()), "editor.txt": password + "\n",
+		"notepad.txt": "\uFEFF" + password, "powershell.txt": inUTF16(password + "\r\n"),
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
 			t.Fatal(err)
@@ -37,14 +37,9 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	gl := m.Path + "/integrations/gl"
 	written := []string{"server_url=" + pod.URL(), "username=" + e2etest.User, "ca_cert=@ca.pem", "modules=GL,Accounts Payable", "timeout=10s"}
 
-	// A line break at the end of the file would make the password wrong, so the engine refuses it without a login.
-	vault(false, append([]string{"write", gl, "password=@broken.txt"}, written...)...)
-	if n := len(pod.Pod().Requests()); n > 0 {
-		t.Errorf("a password with a line break was sent to the pod")
-	}
-	vault(true, append([]string{"write", gl, "password=@password.txt"}, written...)...)
+	vault(true, append([]string{"write", gl, "password=@editor.txt"}, written...)...)
 	// The password is the same in each encoding that an editor may use.
-	for _, file := range []string{"notepad.txt", "powershell.txt"} {
+	for _, file := range []string{"password.txt", "notepad.txt", "powershell.txt"} {
 		vault(true, append([]string{"write", gl, "password=@" + file}, written...)...)
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
@@ -68,7 +63,7 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	vault(true, "delete", gl)
 }
 
-// inUTF16 encodes text as Windows PowerShell writes it to a file, but without the line break.
+// inUTF16 encodes text as Windows PowerShell writes it to a file.
 func inUTF16(text string) string {
 	saved := []byte{0xFF, 0xFE}
 	for _, unit := range utf16.Encode([]rune(text)) {

@@ -29,6 +29,9 @@ var (
 //
 // Run returns nil if the run was complete and nothing differs. An error other than [ErrDiffers] and [ErrEnded] is about a setting or a file.
 func Run(ctx context.Context, from Source, path, program string, out io.Writer) (err error) {
+	if setting := from.settingOfFile(path); setting != "" {
+		return fmt.Errorf("the report would overwrite the file that %s names: give -o another file", setting)
+	}
 	set, err := readSettings(from)
 	if err != nil {
 		return err

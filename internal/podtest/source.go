@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // standardInput is the file name that stands for standard input.
@@ -38,8 +39,8 @@ func (s Source) hasSecret(name string) bool {
 	return s.Value(name) != "" || s.Value(name+"_FILE") != ""
 }
 
-// blankEdges matches the line breaks and blank lines that editors leave around a file's only line, but no space in that line.
-var blankEdges = regexp.MustCompile(`^\s*[\r\n]|[\r\n]\s*$`)
+// blankStart matches the blank lines before a file's only line, but no space in that line.
+var blankStart = regexp.MustCompile(`^\s*[\r\n]`)
 
 // secret returns a secret from its variable or its file, or "" if neither is given.
 func (s Source) secret(name string) (string, error) {
@@ -51,13 +52,13 @@ func (s Source) secret(name string) (string, error) {
 	case text != "" && s.Value(file) != "":
 		return "", fmt.Errorf("set %s or %s, not both", s.Label(name), s.Label(file))
 	case text != "":
-		return checkedSecret(s.Label(name), text)
+		return checkedSecret(s.Label(name), secret.TrimLineBreaks(text))
 	}
 	text, err := s.file(file)
 	if err != nil {
 		return "", err
 	}
-	text = blankEdges.ReplaceAllString(text, "")
+	text = secret.TrimLineBreaks(blankStart.ReplaceAllString(text, ""))
 	where := "the file that " + s.Label(file) + " names"
 	if len(text) > 1 && text[0] == text[len(text)-1] && strings.ContainsAny(text[:1], `"'`) {
 		return "", fmt.Errorf("%s has quotes around the secret: remove them, or set %s if they belong to it", where, s.Label(name))
@@ -111,6 +112,27 @@ func (s Source) file(name string) (string, error) {
 		return "", fmt.Errorf("read the file that %s names: %w", s.Label(name), withoutPath(err))
 	}
 	return string(config.Text(raw)), nil
+}
+
+// settingOfFile returns the label of the setting that names the file at path, or "" if there is none.
+func (s Source) settingOfFile(path string) string {
+	wanted, err := os.Stat(path)
+	if err != nil || !wanted.Mode().IsRegular() {
+		return ""
+	}
+
+	for _, name := range []string{
+		"PASSWORD_FILE", "DIRECTORY_PASSWORD_FILE", "DIRECTORY_CLIENT_SECRET_FILE", "TOKEN_FILE", "ENDED_TOKEN_FILE", "NEW_PASSWORD_FILE", "CA_CERT",
+	} {
+		named, err := os.Stat(s.Value(name))
+		if stdin, isFile := s.Stdin.(*os.File); isFile && s.Value(name) == standardInput {
+			named, err = stdin.Stat()
+		}
+		if err == nil && os.SameFile(wanted, named) {
+			return s.Label(name)
+		}
+	}
+	return ""
 }
 
 // maxFile limits a file's size in bytes. A bundle of all public certificate authorities has about a quarter of it.

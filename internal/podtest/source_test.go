@@ -1,6 +1,8 @@
 package podtest
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -84,6 +86,39 @@ func TestPasswordFileAsEditorsSaveIt(t *testing.T) {
 			t.Errorf("%s: read %q", name, set.user.secret.Reveal())
 		case err != nil && strings.Contains(err.Error(), password):
 			t.Errorf("%s: the error repeats the password", name)
+		}
+	}
+}
+
+func TestLineBreakAtTheEndOfAVariableIsRemoved(t *testing.T) {
+	t.Parallel()
+	set, err := readSettings(sourceOf(given("PASSWORD", password+"\r\n")))
+	if err != nil || set.user.secret.Reveal() != password {
+		t.Errorf("read %q, %v", set.user.secret.Reveal(), err)
+	}
+}
+
+func TestReportOverwritesNoFileOfASetting(t *testing.T) {
+	t.Parallel()
+	for _, setting := range []string{
+		"PASSWORD_FILE", "DIRECTORY_PASSWORD_FILE", "DIRECTORY_CLIENT_SECRET_FILE", "TOKEN_FILE", "ENDED_TOKEN_FILE", "NEW_PASSWORD_FILE", "CA_CERT",
+	} {
+		for _, piped := range []bool{false, true} {
+			path := write(t, password)
+			from := sourceOf(given(setting, path))
+			if piped {
+				file, err := os.Open(path)
+				must(t, err)
+				t.Cleanup(func() { must(t, file.Close()) })
+				from = sourceOf(given(setting, standardInput))
+				from.Stdin = file
+			}
+
+			got := runFrom(t, from, filepath.Dir(path)+"/./"+filepath.Base(path))
+			left, err := os.ReadFile(path)
+			if !got.rejected() || !strings.Contains(got.err.Error(), "overwrite the file that "+setting) || string(left) != password {
+				t.Errorf("%s, piped %t: the run ends with %v, and leaves %q, %v", setting, piped, got.err, left, err)
+			}
 		}
 	}
 }

@@ -9,6 +9,7 @@ package secret
 import (
 	"crypto/subtle"
 	"fmt"
+	"strings"
 )
 
 const redacted = "[redacted]"
@@ -27,6 +28,15 @@ func New(text string) Value {
 		return Value{}
 	}
 	return Value{text: &text}
+}
+
+// TrimLineBreaks returns the text of a secret without the line breaks and blank lines that editors and shells add at its end. No valid
+// secret has a line break.
+func TrimLineBreaks(text string) string {
+	if end := strings.IndexAny(text, "\r\n"); end >= 0 && strings.TrimSpace(text[end:]) == "" {
+		return text[:end]
+	}
+	return text
 }
 
 // Reveal returns the secret in clear text. Call it only to store the secret or to send it to its intended recipient.
