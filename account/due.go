@@ -119,18 +119,19 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 func (s Snapshot) RotationBasis() RotationBasis {
 	i := s.Integration
 	set, _ := s.PasswordSet()
-	var standbyExpiry time.Time
+	basis := RotationBasis{
+		Name:    i.Name,
+		Last:    i.BecameCurrent,
+		Rotated: !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent),
+		Set:     set,
+		Expiry:  s.Expiry(),
+		Own:     i.Rotation.Own,
+	}
 	if s.Standby != nil {
-		standbyExpiry = s.Standby.Expiry()
+		basis.StandbyExpiry = s.Standby.Expiry()
+		basis.StandbyOwn = s.Standby.Integration.Rotation.Own
 	}
-	return RotationBasis{
-		StandbyExpiry: standbyExpiry,
-		Name:          i.Name,
-		Last:          i.BecameCurrent,
-		Rotated:       !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent),
-		Set:           set,
-		Expiry:        s.Expiry(),
-	}
+	return basis
 }
 
 // ResumeAt returns when a rotation in progress resumes. It ignores pauses, because the engine must learn which password is valid.

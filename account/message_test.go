@@ -428,7 +428,10 @@ func TestExpiringPasswordMessages(t *testing.T) {
 		"the engine, in time":             {[]accounttest.Change{monthly}, "so there is nothing to do. <>"},
 		"the engine, but not by schedule": {[]accounttest.Change{way, rotatedBefore}, "set rotate_before_expiry in the policy. <vault write -f erp/rotate/gl>"},
 		"the engine, but only after it": {
-			[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }},
+			[]accounttest.Change{monthly, func(s *account.Snapshot) {
+				s.Policy.RotationPeriod = 300 * account.Day
+				s.Integration.Rotation.Own = true
+			}},
 			"<vault write -f erp/rotate/gl>",
 		},
 		"the engine, but not while stopped": {

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // crons holds frequent and rare schedules, both regular and irregular.
@@ -50,6 +51,7 @@ func anyRotation(rt *rapid.T) account.Policy {
 // anyBasis draws a password's rotation basis and a current time, as a clock that never jumps would produce them.
 func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
 	b := account.RotationBasis{Name: rapid.SampledFrom(someNames()).Draw(rt, "name"), Rotated: rapid.Bool().Draw(rt, "rotated")}
+	b.Own = rapid.Bool().Draw(rt, "own")
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
 	b.Last = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
 	now := b.Last.Add(drawDuration(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
@@ -101,8 +103,14 @@ func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, ne
 	}
 	if p.RotationPeriod > 0 && p.RotateBeforeExpiry == 0 {
 		ideal := b.Last.Add(p.RotationPeriod)
-		if next.Before(ideal.Add(-p.RotationPeriod/10)) || next.After(ideal) && next.After(from) {
-			rt.Fatalf("%v is not within a tenth before %v", next, ideal)
+		earliest := ideal.Add(-p.RotationPeriod / 10)
+		const lead = 3 * account.Day
+		if latest := b.Expiry.Add(-lead); !b.Own && latest.After(b.Last) {
+			ideal = clock.Earlier(ideal, latest)
+			earliest = clock.Earlier(earliest, latest.Add(-lead/10))
+		}
+		if next.Before(earliest) || next.After(ideal) && next.After(from) {
+			rt.Fatalf("%v is not from %v to %v", next, earliest, ideal)
 		}
 	}
 	if p.RotationSchedule == "" || p.RotateBeforeExpiry != 0 {

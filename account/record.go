@@ -56,6 +56,7 @@ type RotationStatus struct {
 	Detail        string
 	// KnownUser is set once any stored password of this user has worked. LoggedIn is set once the password stored now has worked.
 	KnownUser, LoggedIn bool
+	Own                 bool // the engine generated the stored password
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
 	Standby             bool      // this is the standby account of a pair

@@ -181,6 +181,8 @@ const (
 	cronHorizon = 4 // years
 	// longestCronGap exceeds the longest gap between two cron times, which is from 29 February 2096 to 29 February 2104.
 	longestCronGap = 9 * 366 * Day
+	// firstRotationLead is how long before its expiry a rotation_period replaces a password that the engine did not set, at the latest.
+	firstRotationLead = 3 * Day
 	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to cache a credential. A shorter time would only load
 	// Vault, and a longer one would hide a manual rotation for more than an hour.
 	MinCredentialTTL = time.Minute
@@ -200,6 +202,8 @@ type RotationBasis struct {
 	Expiry time.Time
 	// StandbyExpiry is when the standby password of a pair expires, or zero.
 	StandbyExpiry time.Time
+	// Own and StandbyOwn are true if the engine generated that password.
+	Own, StandbyOwn bool
 	// NotBefore is the end of a pause or backoff, or zero.
 	NotBefore time.Time
 }
@@ -251,11 +255,26 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 	return err == nil && !slotAfter(schedule, next.Add(-maxCronSpread)).After(now) && slotAfter(schedule, now).After(next)
 }
 
+// byPeriod returns the end of the period. That counts from storing, so a password that was older by then is rotated before it expires.
 func (p Policy) byPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
 	}
-	return b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
+	next := b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
+	if p.RotateBeforeExpiry != 0 {
+		return next
+	}
+
+	// A password that was stored in its last days is left to a person, because storing it must not end it at once.
+	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.Last) > firstRotationLead }
+	lead := firstRotationLead + spreadDays(b.Name, firstRotationLead/spreadDivisor)
+	if !b.Own && storedInTime(b.Expiry) {
+		next = clock.Earlier(next, b.Expiry.Add(-lead))
+	}
+	if !b.StandbyOwn && storedInTime(b.StandbyExpiry) {
+		next = clock.Earlier(next, b.beforeStandbyExpiry(lead))
+	}
+	return next
 }
 
 // byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has
@@ -298,17 +317,22 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the offset never moves the rotation to before the password was set
 }
 
-// byStandbyExpiry returns when to replace the standby password of a pair. Applications may still be using that password after the
-// accounts swap, so it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
+// byStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.
 func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
 		return time.Time{}
 	}
+	return b.beforeStandbyExpiry(p.RotateBeforeExpiry)
+}
+
+// beforeStandbyExpiry returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
+// it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
+func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
 	grace := max(b.StandbyExpiry.Sub(b.Last)/2, 2*MaxCredentialTTL)
 	if !b.Rotated {
 		grace = 0
 	}
-	return clock.Later(b.StandbyExpiry.Add(-p.RotateBeforeExpiry), b.Last.Add(grace))
+	return clock.Later(b.StandbyExpiry.Add(-lead), b.Last.Add(grace))
 }
 
 // spreadDays hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ

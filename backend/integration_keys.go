@@ -109,9 +109,8 @@ func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now
 		}
 		m.NewStandby = otherPassword || standby.Username != old.Standby.Username
 		before := cmp.Or(old.Standby, &store.PasswordsEntry{})
-		other := account.IDOf(before.Username, old.ServerURL) != account.IDOf(standby.Username, m.Entry.ServerURL)
 		var date account.PasswordDate
-		date, m.standbyDate = dateRequest(*before, standby.Password, other).Date(now)
+		date, m.standbyDate = accountDateRequest(old, *before, standby, m.Entry.ServerURL).Date(now)
 		standby.PasswordSetTime = date.Set
 		standby.PasswordSetSource = date.Source
 	}

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"time"
 
@@ -85,6 +86,9 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 		return integrationDraft{}, err
 	}
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
+		if exchangesUsers(old, m.Entry) { // the usual advice to set a password in Oracle would break the pair
+			err = errExchangedUsers(usererror.SecretRequired, fmt.Sprintf("both passwords and cas=%d", old.CredentialVersion))
+		}
 		return integrationDraft{}, err
 	}
 	if err := checkPhase(name, &m, old); err != nil {
@@ -263,7 +267,7 @@ func mergePause(m *integrationDraft, f fields, now time.Time) error {
 }
 
 func mergePasswordTime(m *integrationDraft, old store.IntegrationEntry, f fields, now time.Time) error {
-	request, err := withStatedDate(dateRequest(old.PasswordsEntry, m.Entry.Password, m.Entry.Account() != old.Account()), f, now)
+	request, err := withStatedDate(accountDateRequest(old, old.PasswordsEntry, m.Entry.PasswordsEntry, m.Entry.ServerURL), f, now)
 	if err != nil {
 		return err
 	}

@@ -24,6 +24,16 @@ func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount 
 	return r
 }
 
+// accountDateRequest is like dateRequest for next, an account at serverURL that takes the place of replaced in the integration old. If old
+// has the same password for the same user name, that decides the date, whatever its address and its place in a pair.
+func accountDateRequest(old store.IntegrationEntry, replaced, next store.PasswordsEntry, serverURL string) account.DateRequest {
+	if same, found := old.AccountWith(next); found {
+		return dateRequest(same, next.Password, false)
+	}
+	otherAccount := account.IDOf(replaced.Username, old.ServerURL) != account.IDOf(next.Username, serverURL)
+	return dateRequest(replaced, next.Password, otherAccount)
+}
+
 // withStatedDate returns r with the request's password_set_time.
 func withStatedDate(r account.DateRequest, f fields, now time.Time) (account.DateRequest, error) {
 	value, sent := f["password_set_time"]

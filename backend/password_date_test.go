@@ -135,3 +135,67 @@ func TestDomainThatCancelsALimitOfThePolicyIsNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestPasswordKeepsItsDateAtAnotherAddressAndAsTheStandby(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_server_hosts": "localhost,127.0.0.1"}))
+	m.SetPasswordAge(83)
+	first := m.Read("status/gl")["password_expiry_time"]
+	accounts := func(user, password, standby, standbyPassword string) map[string]any {
+		return map[string]any{
+			"username": user, "password": password, "standby_username": standby, "standby_password": standbyPassword,
+			"directory": "domain", "replace_user": true, "verify_connection": false,
+		}
+	}
+	inOrder := accounts(mounttest.User, mounttest.Password, mounttest.StandbyUser, mounttest.StandbyPassword)
+	exchanged := accounts(mounttest.StandbyUser, mounttest.StandbyPassword, mounttest.User, mounttest.Password)
+
+	for i, step := range []struct {
+		accounts map[string]any
+		address  string
+	}{
+		{inOrder, mounttest.Alias(m.Sim.URL())},
+		{exchanged, mounttest.Alias(m.Sim.URL())},
+		{exchanged, m.Sim.URL()},
+		{mounttest.Merge(inOrder, map[string]any{"password_set_time": ""}), m.Sim.URL()},
+	} {
+		m.Write(step.accounts, map[string]any{"server_url": step.address})
+		status := m.Read("status/gl")
+		if status["username"] != mounttest.User {
+			status = status["standby"].(map[string]any)
+		}
+		if status["password_expiry_time"] != first {
+			t.Errorf("after write %d the password expires on %v, and not on %v", i+1, status["password_expiry_time"], first)
+		}
+	}
+
+	m.Ok(logical.PatchOperation, "integrations/gl", mounttest.Merge(inOrder, map[string]any{
+		"server_url": mounttest.Alias(m.Sim.URL()), "password_set_time": nil,
+	}))
+	if m.Read("status/gl")["password_expiry_time"] == first {
+		t.Error("null has not reset the date")
+	}
+}
+
+func TestOnlyAPersonsPasswordShortensThePeriod(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	m.SetPasswordAge(65)
+	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "200d"})
+	wantRotationIn := func(from, to int, what string) {
+		t.Helper()
+		if next := m.Read("status/gl")["next_rotation_time"].(string); next < daysAgo(-from) || next > daysAgo(-to) {
+			t.Errorf("%s: the next rotation is on %s, want it in %d to %d days", what, next, from, to)
+		}
+	}
+	wantRotationIn(21, 22, "the person's password is current")
+	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	wantRotationIn(21, 22, "it is the standby's")
+	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	wantRotationIn(180, 200, "the engine has set both")
+
+	m.ChangePassword("Second-Horse-2")
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-2"})
+	wantRotationIn(86, 87, "a person has replaced the current one")
+}

@@ -192,10 +192,11 @@ effect at once.
 
 A policy rotates passwords only if it has rotation_period, rotation_schedule or
 rotate_before_expiry. If it has several, the earliest time counts. rotation_period also
-starts again after a rotation by a person. Integrations with the same policy rotate at
-slightly different times, so that the load is spread. If Vault was down at the time of a
-rotation, the engine rotates once soon afterwards. With a rotation_window that has ended, it
-waits for the next time instead.
+starts again after a rotation by a person. Without rotate_before_expiry, it ends at the latest
+three days before a password that a person has stored expires. Integrations with the same
+policy rotate at slightly different times, so that the load is spread. If Vault was down at
+the time of a rotation, the engine rotates once soon afterwards. With a rotation_window that
+has ended, it waits for the next time instead.
 
 On Vault Enterprise, the engine also registers rotation_period and rotation_schedule with
 Vault's rotation manager. If that fails, the write returns a warning, and the engine's own

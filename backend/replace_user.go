@@ -5,6 +5,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/framework"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -24,12 +25,20 @@ func checkSameUsers(old, next store.IntegrationEntry, found bool, f fields) erro
 	}
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
 	err := checkSameLogins(old, next, f, confirmation)
-	if err != nil && old.Standby != nil && old.Accounts()[1] == next.Account() {
-		return usererror.New(usererror.ReplacesUser,
-			"nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
-				"omit both user names and their passwords, or send %s to replace them", confirmation)
+	if err != nil && exchangesUsers(old, next) {
+		return errExchangedUsers(usererror.ReplacesUser, confirmation)
 	}
 	return err
+}
+
+// exchangesUsers reports whether a write names a pair's standby as username, as one does that was written before the last rotation.
+func exchangesUsers(old, next store.IntegrationEntry) bool {
+	return old.Standby != nil && account.IDOf(old.Standby.Username, "") == account.IDOf(next.Username, "")
+}
+
+func errExchangedUsers(code usererror.Code, confirmation string) error {
+	return usererror.New(code, "nothing was stored, because username is now the standby account of this pair, "+
+		"as rotations exchange the two accounts: omit both user names and their passwords, or send %s to replace them", confirmation)
 }
 
 // checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error

@@ -114,7 +114,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 	}
 	if look.Login == oracle.LoginRefused && directory.Written && directory.Fingerprint != "" {
-		w.noteRefusal(ctx, directory.Account(), m.Entry.Passwords(), directory.Fingerprint)
+		w.noteRefusal(ctx, store.IntegrationEntry{}, m.Entry.Passwords(), m.Entry.URL, directory.Fingerprint)
 	}
 	return &look, directoryRefusal(m.Entry, look)
 }

@@ -20,7 +20,8 @@ import (
 type passwordChange struct {
 	old, next       store.PasswordsEntry
 	oldURL, nextURL string
-	storedRefused   bool // Oracle refuses the password in old
+	storedRefused   bool                   // Oracle refuses the password in old
+	integration     store.IntegrationEntry // as it is stored; zero for a directory
 }
 
 // checkNotReplaced returns an error if the write would restore a replaced password of an integration. It sends no login.
@@ -32,14 +33,14 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 	if p.NewPassword {
 		decision, err := w.replaced(ctx, p.Write, passwordChange{
 			old: p.old.PasswordsEntry, oldURL: p.old.ServerURL, next: p.Entry.PasswordsEntry, nextURL: p.Entry.ServerURL,
-			storedRefused: stored.Refusal().Refused,
+			storedRefused: stored.Refusal().Refused, integration: p.old,
 		})
 		if err != nil || decision.Denial != account.Allowed {
 			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
 		}
 	}
 	if p.NewStandby {
-		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL}
+		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL, integration: p.old}
 		if p.old.Standby != nil {
 			change.old = *p.old.Standby
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
@@ -68,7 +69,7 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 	}
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", replacedText(req, decision))
+			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", replacedText(req, decision, false))
 	}
 	if old.Kind == oracle.IdentityDomain {
 		return usererror.New(usererror.PasswordReplaced,
@@ -80,7 +81,7 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 	}
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
 		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
-		replacedText(req, decision), override, req.Name)
+		replacedText(req, decision, false), override, req.Name)
 }
 
 // replaced returns DenyReplaced if the write must not store or try its password. The decision has a time if a rotation replaced the
@@ -114,27 +115,52 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 			return account.Decision{}, nil
 		}
 	case !previous:
-		if earlier, err := w.isEarlier(ctx, ledger, c.next, fingerprint); !earlier {
+		if earlier, err := w.isEarlier(ctx, c.integration, c.next, c.nextURL); !earlier {
 			return account.Decision{}, err
 		}
 	}
 	return denied, nil
 }
 
-// isEarlier reports whether a password that is being written has worked or was stored before.
-func (w *Writer) isEarlier(ctx context.Context, ledger account.Ledger, written store.PasswordsEntry, fingerprint account.Fingerprint) (bool, error) {
-	if ledger.WorkedEarlier(fingerprint) {
+// isEarlier reports whether a password that is being written for a user at serverURL is an earlier one. Rotations exchange the accounts of
+// a pair, so that a repeated write sends the password of the other account. If stored is a pair, that account's passwords count too.
+func (w *Writer) isEarlier(ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string) (bool, error) {
+	earlier, err := w.userHad(ctx, written, serverURL)
+	other, paired := stored.OtherAccount(written.Username)
+	if earlier || err != nil || !paired {
+		return earlier, err
+	}
+
+	// A person may give both accounts the same password, so the other's present one counts only if a rotation has set or outlasted it.
+	if other.Password.Equal(written.Password) {
+		return other.Own || other.Age.HeldSince.Before(stored.Rotation.LastRotation), nil
+	}
+	other.Password = written.Password
+	return w.userHad(ctx, other, stored.ServerURL)
+}
+
+// userHad reports whether the password of login has worked or was stored for its user before.
+func (w *Writer) userHad(ctx context.Context, login store.PasswordsEntry, serverURL string) (bool, error) {
+	user := account.IDOf(login.Username, serverURL)
+	fingerprint, err := w.store.Fingerprint(ctx, user, login.Password.Value)
+	if err != nil {
+		return false, err
+	}
+	if w.cache.LedgerOf(user).WorkedEarlier(fingerprint) {
 		return true, nil
 	}
-	return w.store.WasStored(ctx, written)
+	return w.store.WasStored(ctx, login)
 }
 
 // noteRefusal is called after Oracle has refused a written password. If that is an earlier one, it has had its try.
-func (w *Writer) noteRefusal(ctx context.Context, user account.ID, written store.PasswordsEntry, fingerprint account.Fingerprint) {
+func (w *Writer) noteRefusal(
+	ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string, fingerprint account.Fingerprint,
+) {
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	earlier, err := w.isEarlier(ctx, w.cache.LedgerOf(user), written, fingerprint)
+	earlier, err := w.isEarlier(ctx, stored, written, serverURL)
 	if earlier {
+		user := account.IDOf(written.Username, serverURL)
 		err = w.verifier.update(ctx, user, func(l account.Ledger) account.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
 	}
 	if err != nil {
@@ -143,14 +169,19 @@ func (w *Writer) noteRefusal(ctx context.Context, user account.ID, written store
 }
 
 // replacedText returns why a write of a replaced password is denied.
-func replacedText(req Write, d account.Decision) string {
+func replacedText(req Write, d account.Decision, pair bool) string {
+	earlier := "this is an earlier password of the account"
+	if pair {
+		earlier += ", or a password of the pair's other account"
+	}
+
 	switch {
 	case !d.Since.IsZero():
 		return account.Denied(d)
 	case req.Verify:
-		return "this is an earlier password of the account, and Oracle refused it when it was written again"
+		return earlier + ", and Oracle refused it when it was written again"
 	}
-	return "this is an earlier password of the account, and Oracle has not refused the stored one"
+	return earlier + ", and Oracle has not refused the stored one"
 }
 
 // errReplaced returns the error for writing a replaced password of an integration. The message says how to store the password anyway.
@@ -169,5 +200,5 @@ func errReplaced(req Write, d account.Decision, field, name string, old store.In
 	}
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
 		"if somebody set the old one again in Oracle, add %s, or run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`",
-		replacedText(req, d), field, override, name)
+		replacedText(req, d, old.Standby != nil), field, override, name)
 }

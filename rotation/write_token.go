@@ -65,8 +65,8 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
 				"To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
 	}
-	if err := checkPrivileges("token", f, modulesAssumed); err != nil {
-		return nil, err
+	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
+		return nil, errNoPrivilege("token", f, modulesAssumed)
 	}
 	return &verified, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -195,12 +196,23 @@ func (w *Writer) verifyAccount(
 		return &verification, nil
 	}
 	if verification.Refused() && subject == (account.Subject{}) {
-		w.noteRefusal(ctx, integration.Account(), passwords, fingerprint)
+		w.noteRefusal(ctx, p.old, passwords, integration.ServerURL, fingerprint)
 	}
 	if err := refusal(verification, policy, p.Entry.ServerURL); err != nil {
 		return &verification, err
 	}
-	return &verification, checkPrivileges("login", verification.Findings, p.ModulesAssumed)
+	// A module that the account had before must not keep its valid password from being stored.
+	isNew := func(module string) bool { return !p.hadModule(integration.Account(), module) }
+	if slices.ContainsFunc(modulesWith(verification.Findings, oracle.NoPrivilege), isNew) {
+		return &verification, errNoPrivilege("login", verification.Findings, p.ModulesAssumed)
+	}
+	return &verification, nil
+}
+
+// hadModule reports whether the stored integration checks the module for this account, and with the same probe as the written one.
+func (p plannedWrite) hadModule(user account.ID, module string) bool {
+	sameProbe := p.old.Probes[module] == p.Entry.Probes[module]
+	return sameProbe && slices.Contains(p.old.Modules, oracle.Module(module)) && slices.Contains(p.old.Accounts(), user)
 }
 
 // attemptKind returns the kind of the password logins of a write to an integration.
@@ -294,12 +306,8 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 	return nil
 }
 
-// checkPrivileges returns an error if a module answered 403 to a valid login or token, which proof names.
-func checkPrivileges(proof string, f oracle.Findings, modulesAssumed bool) error {
-	forbidden := modulesWith(f, oracle.NoPrivilege)
-	if len(forbidden) == 0 {
-		return nil
-	}
+// errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
+func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error {
 	var tried []string
 	for _, finding := range f.Modules {
 		tried = append(tried, string(finding.Module))
@@ -310,7 +318,7 @@ func checkPrivileges(proof string, f oracle.Findings, modulesAssumed bool) error
 	}
 	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",
 		proof, account.MissingPrivileges(f.Modules), selection)
-	if len(forbidden) == len(f.Modules) {
+	if len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules) {
 		text += ". " + account.LocationAdvice + " " + account.FileTransferAdvice
 	}
 	return usererror.New(usererror.NoPrivilege, "%s", text)
@@ -335,6 +343,10 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 
 func moduleWarnings(f oracle.Findings) []string {
 	var warnings []string
+	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
+		warnings = append(warnings, fmt.Sprintf("the login works, but Oracle answers 403, so the user has no privilege for %s: "+
+			"give it the privilege in Fusion, or deselect the module", account.MissingPrivileges(f.Modules)))
+	}
 	if names := modulesWith(f, oracle.Missing); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("this pod has no REST resource for %s: "+
 			"deselect the module, or set probes to a resource that the pod has", strings.Join(names, ", ")))

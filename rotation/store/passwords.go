@@ -171,7 +171,7 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	return account.RotationStatus{
 		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
 		Retry: e.Retry, CandidateWait: e.CandidateWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
-		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Previous: !passwords.Previous.IsZero(),
+		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Own: passwords.Own, Previous: !passwords.Previous.IsZero(),
 		Candidates: passwords.CandidateCount(), FullUntil: account.FullUntil(passwords.ToAccount().Candidates),
 	}
 }
@@ -189,6 +189,30 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 		cred.Standby = &other
 	}
 	return cred
+}
+
+// AccountWith returns the current account or the standby, if it has the user name and the password of wanted.
+func (e IntegrationEntry) AccountWith(wanted PasswordsEntry) (PasswordsEntry, bool) {
+	for _, held := range e.passwords() {
+		if wanted.samePassword(held) {
+			return *held, true
+		}
+	}
+	return PasswordsEntry{}, false
+}
+
+// OtherAccount returns the account that forms a pair with the named user.
+func (e IntegrationEntry) OtherAccount(username string) (PasswordsEntry, bool) {
+	if e.Standby == nil {
+		return PasswordsEntry{}, false
+	}
+	switch account.IDOf(username, "") {
+	case e.anyPod():
+		return *e.Standby, true
+	case e.Standby.anyPod():
+		return e.PasswordsEntry, true
+	}
+	return PasswordsEntry{}, false
 }
 
 // CarryPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed. The caller sets

@@ -267,6 +267,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration.Rotation.Standby = true
 	integration.Rotation.Candidates = e.Standby.CandidateCount()
 	integration.Rotation.LoggedIn = e.Standby.LoggedIn
+	integration.Rotation.Own = e.Standby.Own
 	integration.Rotation.Previous = !e.Standby.Previous.IsZero()
 	return integration
 }
@@ -292,6 +293,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	state.Pair = e.Standby != nil
 	state.Candidates = e.CandidateCount()
 	state.LoggedIn = e.LoggedIn
+	state.Own = e.Own
 	state.Previous = !e.Previous.IsZero()
 	return state
 }

@@ -1,0 +1,39 @@
+package account_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+)
+
+func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
+	t.Parallel()
+	day := func(n int) time.Time { return accounttest.Start.AddDate(0, 0, n) }
+	for name, test := range map[string]struct {
+		basis    account.RotationBasis
+		lead     time.Duration // rotate_before_expiry
+		from, to int           // days after storing
+	}{
+		"a new password":                   {basis: account.RotationBasis{Expiry: day(90)}, from: 54, to: 60},
+		"an old password":                  {basis: account.RotationBasis{Expiry: day(25)}, from: 21, to: 22},
+		"stored in its last three days":    {basis: account.RotationBasis{Expiry: day(2)}, from: 54, to: 60},
+		"a password that never expires":    {from: 54, to: 60},
+		"the engine's own password":        {basis: account.RotationBasis{Expiry: day(25), Own: true}, from: 54, to: 60},
+		"with rotate_before_expiry":        {basis: account.RotationBasis{Expiry: day(25)}, lead: account.Day, from: 23, to: 24},
+		"an older standby":                 {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(10)}, from: 6, to: 7},
+		"an expired standby":               {basis: account.RotationBasis{Expiry: day(25), StandbyExpiry: day(-1)}, from: 21, to: 22},
+		"the engine's own standby":         {basis: account.RotationBasis{Own: true, StandbyExpiry: day(10), StandbyOwn: true}, from: 54, to: 60},
+		"a standby that was just in use":   {basis: account.RotationBasis{Own: true, Rotated: true, StandbyExpiry: day(4)}, from: 2, to: 2},
+		"a standby that has weeks to live": {basis: account.RotationBasis{Own: true, Rotated: true, StandbyExpiry: day(25)}, from: 21, to: 22},
+	} {
+		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
+		for _, test.basis.Name = range names("int-%d", 20) {
+			test.basis.Last = day(0)
+			if next := policy.NextRotation(test.basis, day(0)); next.Before(day(test.from)) || next.After(day(test.to)) {
+				t.Errorf("%s: %s rotates after %v, want %d to %d days", name, test.basis.Name, next.Sub(day(0)), test.from, test.to)
+			}
+		}
+	}
+}
