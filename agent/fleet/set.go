@@ -64,7 +64,7 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &stored); err != nil {
 			return Failure(err)
 		}
-		changed := changedFields(stored, fields)
+		changed := ChangedFields(stored, fields)
 		if len(changed) == 0 {
 			return Resultf(Unchanged, "has these values already")
 		}
@@ -102,9 +102,9 @@ func planSet(s estate.Status, fields engine.Fields, changed []string) Result {
 	return result
 }
 
-// changedFields returns the sorted names of the fields whose values differ from the stored values. It compares text, so "1m"
+// ChangedFields returns the sorted names of the fields whose values differ from the stored values. It compares text, so "1m"
 // differs from "60". Such a false difference only causes a harmless patch.
-func changedFields(stored, fields engine.Fields) []string {
+func ChangedFields(stored, fields engine.Fields) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(fields)), func(field string) bool {
 		value := fields[field]
 		switch old := stored[field].(type) {

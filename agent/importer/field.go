@@ -33,6 +33,7 @@ const (
 	fieldPassword        = "password"
 	fieldStandbyUsername = "standby_username"
 	fieldStandbyPassword = "standby_password"
+	fieldDate            = "password_set_time"
 	fieldSigner          = "signer"
 	fieldOwner           = "owner"
 	fieldDescription     = "description"
@@ -51,7 +52,7 @@ func (o Options) fields() []field {
 		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
-		{"password_set_time", "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
+		{fieldDate, "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
 		{fieldOwner, "", parseLine},
 		{fieldDescription, "", parseLine},
 		{"modules", "module", parseModules},

@@ -83,8 +83,8 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
 	field := u.passwordField(a.id)
 	body := engine.Fields{a.field: u.values[field], "if_refused": true, "cas": s.Version}
-	if set := u.get("password_set_time"); set != "" && field == fieldPassword && a.field == fieldPassword {
-		body["password_set_time"] = set
+	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.field == fieldPassword {
+		body[fieldDate] = set
 	}
 	result := t.send(ctx, t.engine.Patch, u, s.Name, body, dryRun)
 	switch result.Outcome {

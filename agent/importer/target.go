@@ -102,7 +102,10 @@ func (t *target) integrationOf(u User) (estate.Status, bool) {
 // action returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
 func (t *target) action(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
 	if s, found := t.integrationOf(u); found {
-		return func(ctx context.Context, dryRun bool) fleet.Result { return t.update(ctx, u, s, dryRun) }
+		return func(ctx context.Context, dryRun bool) fleet.Result {
+			updated := t.update(ctx, u, s, dryRun)
+			return fleet.Combine([]fleet.Result{updated, t.ignoredFields(ctx, u, s)})
+		}
 	}
 	if u.Err == nil {
 		u.Err = t.names.claim(u)

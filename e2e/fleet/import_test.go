@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
@@ -57,6 +58,37 @@ func TestRepeatedImportChangesOnlyFailedRows(t *testing.T) {
 	s.Read("integrations/api_gl").Has(e2etest.Fields{"username": "API_B", "credential_version": 2})
 	if n := e2etest.Refusals(pod, "API_AP") + e2etest.Refusals(pod, "API_B"); n != 1 {
 		t.Errorf("Oracle refused %d logins, want 1", n)
+	}
+}
+
+func TestRepeatedImportNamesWhatItDoesNotStore(t *testing.T) {
+	t.Parallel()
+	s, password := newShell(t, "1"), e2etest.NewPassword()
+	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password})
+	s.writeFile("ca.pem", string(pod.CACertPEM()))
+	warnings := func(date, owner string) string {
+		s.writeFile("users.csv", fmt.Sprintf("user,password,password_set_time,owner,modules,timeout\nGL,%s,%s,%s,GL;AP,20s\n", password, date, owner))
+		out := s.run("operator", "oracle-financials-agent import users.csv -o json --set ca_cert=@ca.pem --set server_url="+pod.URL(), 0)
+		var report fleet.Report
+		e2etest.MustDo(t, json.Unmarshal([]byte(out), &report))
+		return strings.Join(report.Results[0].Warnings, "\n")
+	}
+	warnings("", "Treasury")
+	if said := warnings("", "Treasury"); said != "" {
+		t.Errorf("the same file again: %s", said)
+	}
+
+	date := time.Now().AddDate(0, 0, -85).Format(time.DateOnly)
+	said := warnings(date, "Payables")
+	if !strings.Contains(said, "values for owner, which") || strings.Contains(said, "Payables") || strings.Count(said, "`") != 4 {
+		t.Fatalf("another date and owner: %s", said)
+	}
+	s.Read("status/gl").Has(e2etest.Fields{"state": "ok", "owner": "Treasury"})
+
+	s.run("operator", strings.Split(said, "`")[1], 0)
+	s.Read("status/gl").Has(e2etest.Fields{"state": "expiring"})
+	if said := warnings(date, "Treasury"); said != "" {
+		t.Errorf("after the command: %s", said)
 	}
 }
 

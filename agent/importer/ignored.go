@@ -1,0 +1,57 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// ignoredFields returns a result that warns of the values in which a stored user differs from the source. An import does not store them,
+// because the source may be older than a change in Vault.
+func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fleet.Result {
+	result := fleet.Result{Outcome: fleet.Unchanged}
+	if u.hasOtherDate(s) {
+		command := estate.Command("set", t.mount, s.Name, fieldDate+"="+u.get(fieldDate))
+		result.Warnings = append(result.Warnings, fmt.Sprintf("%s was not stored, so the password's age still counts from %s: "+
+			"if the source has the date of the stored password, run `%s`", fieldDate, clock.Stamp(*s.PasswordSet), command))
+	}
+
+	settings := engine.Fields{}
+	for field := range u.values {
+		if field != fieldDate && slices.Contains(fleet.SettableFields(), field) {
+			settings[field] = u.get(field)
+		}
+	}
+	if len(settings) == 0 {
+		return result
+	}
+
+	var stored engine.Fields
+	if err := t.engine.Read(ctx, t.mount, "integrations/"+s.Name, nil, &stored); err != nil {
+		return fleet.Failure(err)
+	}
+	// The values are not shown, because a password may be in the wrong column.
+	if differing := fleet.ChangedFields(stored, settings); len(differing) > 0 {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("the source has other values for %s, which were not stored: to change one, run `%s FIELD=VALUE`",
+			strings.Join(differing, ", "), estate.Command("set", t.mount, s.Name)))
+	}
+	return result
+}
+
+// hasOtherDate reports whether the source dates the stored password differently, and neither the engine nor a directory knows better.
+// For a refused password, the date belongs to the one that the source offers in its place.
+func (u User) hasOtherDate(s estate.Status) bool {
+	isCurrent := u.passwordField(account.IDOf(s.Username, s.ServerURL)) == fieldPassword
+	known := s.SetSource == account.SetByEngine || s.SetSource == account.SetByDirectory
+	if !isCurrent || known || s.PasswordRefused || s.PasswordSet == nil || u.get(fieldDate) == "" {
+		return false
+	}
+	return u.get(fieldDate) != clock.Stamp(*s.PasswordSet)
+}
