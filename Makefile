@@ -53,7 +53,7 @@ test-all: test ## Run the tests of every tier
 	$(MAKE) --no-print-directory test-slow
 
 test-slow: ## Run what test-all adds to test: test-sim, test-e2e and test-browser
-	scripts/tool.sh vault promtool prometheus chromium axe -- $(MAKE) --no-print-directory -j3 test-browser test-e2e test-sim
+	scripts/tool.sh vault promtool prometheus jq chromium axe -- $(MAKE) --no-print-directory -j3 test-browser test-e2e test-sim
 
 # One package more than there are processors, because some tests wait.
 test-unit:
@@ -70,7 +70,7 @@ test-sim: ## Run the tests with the tag sim: seeded searches, crash points, year
 
 # Four packages at a time, because they mostly wait.
 test-e2e: ## Run the tests with the tag e2e, which start Vault, Prometheus or a build, and those of the tools
-	scripts/tool.sh vault promtool prometheus -- scripts/test-tag.sh e2e -vet=off $(SHORT) -skip '^TestSmoke' -p 4 -count=1 -timeout 30m
+	scripts/tool.sh vault promtool prometheus jq -- scripts/test-tag.sh e2e -vet=off $(SHORT) -skip '^TestSmoke' -p 4 -count=1 -timeout 30m
 	for dir in $(filter-out tools/chart tools/browser,$(MODULES)); do go test -C "$$dir" -vet=off -count=1 -timeout 20m ./...; done
 
 # CHROMIUM_VERSION makes the test cache notice another browser.
@@ -141,7 +141,7 @@ vault-check: ## Check the module tools/vault, and build Vault from it, as the te
 
 .PHONY: shell-check
 shell-check: ## Check the shell scripts, if shellcheck is installed
-	if command -v shellcheck >/dev/null; then shellcheck scripts/*.sh .ci/run; else echo "shellcheck is not installed: skipped"; fi
+	if command -v shellcheck >/dev/null; then shellcheck scripts/*.sh deploy/copies/*.sh .ci/run; else echo "shellcheck is not installed: skipped"; fi
 
 .PHONY: docs
 docs: ## Write docs/paths.md, docs/openapi.json and docs/codes.md from the code
@@ -164,7 +164,7 @@ pod-test: ## Run the pod test from the source (ARGS=--help says how)
 compat: ## Run the tests that need a Vault on each version in COMPAT, from conda-forge, or on the program that VAULT_BIN names
 	failed=; for vault in $(if $(VAULT_BIN),vault,$(addprefix vault-,$(COMPAT))); do \
 		echo "compat $$vault"; \
-		scripts/tool.sh "$$vault" promtool prometheus -- \
+		scripts/tool.sh "$$vault" promtool prometheus jq -- \
 			go test -vet=off -tags e2e -p 4 -count=1 -timeout 30m ./e2e/... ./agent/engine ./agent/login ./internal/vaultdev || \
 			failed="$$failed $$vault"; \
 	done; \

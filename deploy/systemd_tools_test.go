@@ -92,12 +92,13 @@ func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 		return len(links)
 	}
 	for _, arguments := range []string{
-		"enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service",
+		"enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer " +
+			"oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service",
 		disable[1],
 	} {
 		before := enabled()
 		output, err := exec.CommandContext(t.Context(), program, append([]string{"--root=" + root}, strings.Fields(arguments)...)...).CombinedOutput()
-		if err != nil || enabled() != 4-before {
+		if err != nil || enabled() != 5-before {
 			t.Fatalf("systemctl %s leaves %d units enabled: %v\n%s", arguments, enabled(), err, output)
 		}
 	}

@@ -48,6 +48,15 @@ describe() {
         title=OpenTofu variable=TOFU_BIN commands=tofu
         conda opentofu 1.11.5 tofu
         ;;
+    terraform)
+        title=Terraform variable=TERRAFORM_BIN commands=terraform
+        conda terraform 1.15.5 terraform
+        ;;
+    ansible)
+        title=Ansible variable=ANSIBLE_PLAYBOOK_BIN commands=ansible-playbook
+        needs=ansible-playbook packages=ansible-core
+        ;;
+    jq) title=jq commands=jq needs=jq packages=jq ;;
     terraform-provider-vault)
         title='Vault provider' variable=TERRAFORM_PROVIDER_VAULT
         conda "$1" 5.9.0 "$1_v5.9.0"

@@ -14,6 +14,7 @@ const (
 	TokenPolicy       = "application-token"
 	AgentPolicy       = "agent"
 	OperatorPolicy    = "operator"
+	CopiesPolicy      = "copies"
 	AdminPolicy       = "administrator"
 )
 

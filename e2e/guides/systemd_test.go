@@ -3,6 +3,7 @@
 package guides_test
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -54,7 +55,10 @@ journalctl --sync
 journalctl --unit $proxy | grep 'did you mean listen?'
 cp /tmp/right /etc/oracle-financials-agent/proxy-gl-prod.yaml
 systemctl restart $proxy
-systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer $proxy
+systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-copies@gl-prod.timer $proxy
+journalctl --unit oracle-financials-copies@gl-prod.service | grep -F 'The copy of gl-prod has the login of API_USER.'
+echo DAYS=0 >> /etc/oracle-financials-agent/copies-gl-prod-environment
+systemctl start oracle-financials-copies@gl-prod.service
 `
 
 const removalChecks = `
@@ -73,15 +77,22 @@ func TestServicesUnderSystemd(t *testing.T) {
 	r := newReader(t, vaultdev.StartDev)
 	daemon := r.setUp()
 	r.storeWithFusion()
+	r.follow(section(t, r.steps("docs/rotation.md"), "Pairs"))
 	e2etest.MustDo(t, r.oracle.Pod().Lock("INT_AP"))
 	r.as("operator").Write("check/ap-prod", e2etest.Fields{"force": true}).Has(e2etest.Fields{"state": "rejected"})
 
 	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
 	var heartbeats atomic.Int64
+	var copied atomic.Pointer[map[string]string]
 	monitor := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
-		if request.URL.Path == "/heartbeat" {
+		switch {
+		case request.URL.Path == "/heartbeat":
 			heartbeats.Add(1)
-		} else if !strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod") {
+		case request.URL.Path == "/connections/fusion":
+			var login map[string]string
+			_ = json.NewDecoder(request.Body).Decode(&login) // an empty login fails the test below
+			copied.Store(&login)
+		case !strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] ap-prod"):
 			w.WriteHeader(http.StatusNotFound)
 		}
 	}))
@@ -98,6 +109,9 @@ func TestServicesUnderSystemd(t *testing.T) {
 	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
 	if heartbeats.Load() == 0 {
 		t.Error("the monitor got no heartbeat")
+	}
+	if login := copied.Load(); login == nil || !r.oracle.Pod().HasPassword("API_USER_B", (*login)["password"]) {
+		t.Error("the job for copies has not delivered the password of the second account")
 	}
 }
 
@@ -121,7 +135,8 @@ func runUnderSystemd(t *testing.T, work, script string) {
 func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) string {
 	var script strings.Builder
 	script.WriteString("trap 'test -e /work/well || journalctl --lines 40' EXIT\n" +
-		"cd /work; export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
+		"cd /work; cp bin/vault /usr/local/bin\n" +
+		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
 	for _, s := range daemon {
 		answer := r.password
 		if s.heading == "Set up the heartbeat" {
@@ -151,6 +166,7 @@ func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) strin
 	}
 	return strings.NewReplacer(
 		"https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer, "MONITOR", monitor,
+		"https://service.example.com", monitor,
 		"mounts: [oracle-financials]", "mounts: [oracle-financials]\nlisten: "+addresses[0], "127.0.0.1:9720", addresses[0],
 		"listen: 127.0.0.1:9721", "listen: "+addresses[1]+"\n    server_ca_cert: /etc/oracle-financials-agent/ca.pem", "PROXY", addresses[1],
 	).Replace(script.String())

@@ -45,7 +45,11 @@ func (r release) contents(t target, source string) ([]entry, error) {
 				return err
 			}
 			name, err := filepath.Rel(source, path)
-			files = append(files, entry{filepath.ToSlash(name), path, 0o644})
+			mode := fs.FileMode(0o644)
+			if filepath.Ext(path) == ".sh" {
+				mode = 0o755
+			}
+			files = append(files, entry{filepath.ToSlash(name), path, mode})
 			return err
 		})
 		if err != nil {

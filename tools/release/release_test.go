@@ -58,6 +58,7 @@ func TestReleaseOfThisPlatform(t *testing.T) {
 		for _, name := range []string{
 			"bin/" + here.file(agent), "bin/" + here.file(podTest), "bin/" + here.file(simulator), "LICENSE", noticesFile, sbomFile,
 			"README.md", "SECURITY.md", "docs/install.md", "deploy/policies/application.hcl", "deploy/systemd/oracle-financials-agent.service",
+			"deploy/copies/rotate.sh",
 		} {
 			if files[here.folder("v9.8.7")+"/"+name] == "" {
 				t.Errorf("it lacks %s", name)
@@ -149,6 +150,9 @@ func unpacked(t *testing.T, path string) map[string]string {
 		text, err := io.ReadAll(archive)
 		if err != nil {
 			t.Fatal(err)
+		}
+		if bytes.HasPrefix(text, []byte("#!")) && header.Mode != 0o755 {
+			t.Errorf("the script %s has the mode %o", header.Name, header.Mode)
 		}
 		files[header.Name] = string(text)
 	}

@@ -1,0 +1,14 @@
+# The job deploy/copies/rotate.sh rotates one pair of accounts, and reads its login for a service that keeps a copy.
+# Replace gl-prod with the integration's name.
+
+path "oracle-financials/status/gl-prod" {
+  capabilities = ["read"]
+}
+
+path "oracle-financials/creds/gl-prod" {
+  capabilities = ["read"]
+}
+
+path "oracle-financials/rotate/gl-prod" {
+  capabilities = ["update"]
+}
