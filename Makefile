@@ -148,7 +148,7 @@ docs: ## Write docs/paths.md, docs/openapi.json and docs/codes.md from the code
 	go run ./scripts/reference
 
 .PHONY: consumers
-consumers: ## Run the examples for Python, Java, Vault Agent, Vault Proxy, OpenTofu, Alertmanager and Mailpit, and SOAP clients
+consumers: ## Run the examples for Python, Java, Vault Agent, Vault Proxy, Terraform, OpenTofu, Ansible, Alertmanager and Mailpit, and SOAP clients
 	scripts/consumers.sh
 
 .PHONY: fuzz

@@ -16,7 +16,7 @@ import (
 
 // ErrNoPlugin means that the mount exists, but that Vault cannot run its plugin.
 var ErrNoPlugin = errors.New("the plugin of this mount is not running: check on every Vault node that the plugin's file is in " +
-	"plugin_directory, is executable and has the checksum that is registered in the catalog; if the error stays, run " +
+	"plugin_directory and is executable, and that the catalog has the mount's version with that file's checksum; if the error stays, run " +
 	"vault operator step-down or restart the active node")
 
 // ErrNotVault means that the response came from another server, such as a load balancer in front of Vault.

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Runs the shipped examples on Vault Agent, Vault Proxy, OpenTofu, Alertmanager and Mailpit, and zeep, node-soap and JAX-WS
-# through the proxy. It also runs the Python and Java programs of docs/consumers.md. It gets what is missing, and fails if it cannot.
+# Runs the shipped examples on Vault Agent, Vault Proxy, Terraform, OpenTofu, Ansible, Alertmanager and Mailpit, and zeep,
+# node-soap and JAX-WS through the proxy. It also runs the Python and Java programs of docs/consumers.md. It gets what is missing, and
+# fails if it cannot.
 #
 # zeep and JAX-WS come from Debian's packages. On other systems, set ZEEP_PYTHON to a Python that has zeep and JAXWS_JAR to the
 # absolute path of jaxws-rt.jar (version 2.3), and put wsimport on the PATH. node-soap is installed into bin/node-soap.
@@ -34,6 +35,7 @@ mkdir -p bin/node-soap
 cp e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
 npm ci --prefix bin/node-soap --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund >&2
 
-exec scripts/tool.sh vault tofu terraform-provider-vault prometheus alertmanager mailpit -- go test -tags e2e -count=1 -timeout 30m -v \
-    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|OpenTofu|ExamplePrograms|SOAPClients|RealAlertmanager|RealMailpit)' \
+exec scripts/tool.sh vault terraform tofu terraform-provider-vault ansible prometheus alertmanager mailpit -- \
+    go test -tags e2e -count=1 -timeout 30m -v \
+    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|Ansible|ExamplePrograms|SOAPClients|RealAlertmanager|RealMailpit)' \
     ./e2e/consumers ./e2e/agent

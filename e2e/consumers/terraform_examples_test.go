@@ -20,27 +20,38 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// tofu runs OpenTofu in a directory with files from docs/examples/terraform.
+// tofu runs OpenTofu or Terraform in a directory with files from docs/examples/terraform.
 type tofu struct {
 	*vaultProgram
 	binary string
 	env    []string
 }
 
-// newTofu returns a tofu with a token of a shipped policy. It skips the test without the programs, which make consumers gets.
-func newTofu(m e2etest.Mount, server *vaultdev.Server, policy string, examples ...string) tofu {
-	m.T.Helper()
-	binary, provider := os.Getenv("TOFU_BIN"), os.Getenv("TERRAFORM_PROVIDER_VAULT")
-	if binary == "" || provider == "" {
-		m.T.Skip("TOFU_BIN and TERRAFORM_PROVIDER_VAULT name no programs: make consumers runs this test")
+// forTofuAndTerraform runs test with each of the two programs. It skips one that is missing, which make consumers gets.
+func forTofuAndTerraform(t *testing.T, test func(t *testing.T, binary string)) {
+	t.Helper()
+	for name, variable := range map[string]string{"tofu": "TOFU_BIN", "terraform": "TERRAFORM_BIN"} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if os.Getenv(variable) == "" || os.Getenv("TERRAFORM_PROVIDER_VAULT") == "" {
+				t.Skipf("%s and TERRAFORM_PROVIDER_VAULT name no programs: make consumers runs this test", variable)
+			}
+			test(t, os.Getenv(variable))
+		})
 	}
+}
+
+// newTofu returns a tofu that runs binary with the given Vault token.
+func newTofu(m e2etest.Mount, server *vaultdev.Server, binary, token string, examples ...string) tofu {
+	m.T.Helper()
+	provider := os.Getenv("TERRAFORM_PROVIDER_VAULT")
 	run := tofu{vaultProgram: &vaultProgram{Mount: m, dir: m.T.TempDir()}, binary: binary}
 	plugins := m.T.TempDir()
 	e2etest.MustDo(m.T, os.Symlink(provider, filepath.Join(plugins, "terraform-provider-vault")))
 	config := run.writeFile("tofurc", `provider_installation { dev_overrides { "hashicorp/vault" = "`+plugins+`" } }`)
 	run.env = []string{
 		"HOME=" + run.dir, "PATH=" + os.Getenv("PATH"), "TF_CLI_CONFIG_FILE=" + config, "TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1",
-		"VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + m.Token(policy, false),
+		"VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + token,
 	}
 	for _, name := range append(examples, "provider.tf") {
 		run.example(server, "terraform/"+name)
@@ -77,17 +88,21 @@ func (r tofu) wantPlan(code int, variables ...string) {
 	r.want(code, append([]string{"plan", "-detailed-exitcode", "-input=false"}, variables...)...)
 }
 
-// OpenTofu runs the examples unchanged. The password reaches Vault, but neither the state nor the plan. The other fields show no
+// Both programs run the examples unchanged. The password reaches Vault, but neither the state nor the plan. The other fields show no
 // drift before or after rotations, and an apply undoes a manual change.
-func TestOpenTofuRunsTheExamples(t *testing.T) {
+func TestTerraformRunsTheExamples(t *testing.T) {
 	t.Parallel()
+	forTofuAndTerraform(t, runExamples)
+}
+
+func runExamples(t *testing.T, binary string) {
 	server := e2etest.SharedVault(t)
 	m := e2etest.NewMount(t, server, "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	password := e2etest.NewPassword()
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
 	m.AddFusion(pod, "gl")
-	r := newTofu(m, server, e2etest.OperatorPolicy, "main.tf", "handover.tf")
+	r := newTofu(m, server, binary, m.Token(e2etest.OperatorPolicy, false), "main.tf", "handover.tf")
 	where := []string{"-var", "server_url=" + pod.URL()}
 	handover := append([]string{
 		"-var", "hand_over=true", "-var", "username=API_GL", "-var", "password=" + password, "-var", "ca_cert=" + string(pod.CACertPEM()),
@@ -124,7 +139,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 	r.wantPlan(0, where...)
 	served := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3, "timeout": 45})
 
-	reader := newTofu(m, server, e2etest.ApplicationPolicy, "read.tf")
+	reader := newTofu(m, server, binary, m.Token(e2etest.ApplicationPolicy, false), "read.tf")
 	reader.writeFile("uses.tf", `resource "terraform_data" "uses" {
   lifecycle {
     precondition {
