@@ -40,10 +40,13 @@ read_login() {
 
 is_delivered() { [[ -f $state.delivered && $(<"$state.delivered") == "$login" ]]; }
 
+check_password() {
+    holds "$creds" '.data.password_state == "usable"' || fail "the password of $name may not work: $see_status"
+}
+
 deliver() {
-    holds "$creds" '.data.password_state == "usable"' ||
-        fail "the copy was not updated, because the password of $name may not work: run \`vault read $mount/status/$name\`"
     local user input
+    check_password
     user=$(query "$creds" .data.username)
     input=$(query "$creds" '.data | {username, password}')
 
@@ -67,6 +70,7 @@ shift 2
 mount=${MOUNT:-oracle-financials}
 mount=${mount%/}
 state=$STATE_DIRECTORY/${mount//\//_}_$name
+see_status="for the next step, run \`vault read $mount/status/$name\`"
 
 for program in vault jq "$1"; do
     command -v "$program" >/dev/null || fail "there is no program $program: install it, or correct the PATH"
@@ -77,8 +81,6 @@ lock || fail "could not lock $state.lock: if another run or its command is still
 status=$(vault read -format=json "$mount/status/$name") || fail "could not read the status of $name: see above"
 holds "$status" .data.standby ||
     fail "$name is not a pair, so a rotation would end the copy's password: give it a standby_username"
-holds "$status" '.data.auto_rotate == false' ||
-    fail "a schedule could rotate $name while the copy is behind: run \`vault patch $mount/integrations/$name auto_rotate=false\`"
 
 # A run that has to catch up does not rotate. That gives a service with a cache until the next run to drop the old login.
 read_login
@@ -87,8 +89,9 @@ if ! is_delivered; then
     deliver "$@"
     caught_up=yes
 fi
-holds "$status" '.data.rotation_phase == "idle"' ||
-    fail "a rotation of $name is not finished: for the next step, run \`vault read $mount/status/$name\`"
+holds "$status" '.data.auto_rotate == false' ||
+    fail "a schedule could rotate $name while the copy is behind: run \`vault patch $mount/integrations/$name auto_rotate=false\`"
+holds "$status" '.data.rotation_phase == "idle"' || fail "a rotation of $name is not finished: $see_status"
 [[ $caught_up == no ]] || exit 0
 
 set_time=$(query "$status" '.data.password_set_time | fromdate')
@@ -96,20 +99,26 @@ age=$((($(date +%s) - set_time) / 86400))
 # Passwords that were already old when they were stored can expire sooner.
 expires_soon='.data | any(., .standby; (.days_until_expiry // 3) < 3)'
 if ((age < days)) && ! holds "$status" "$expires_soon"; then
+    check_password
     echo "The copy of $name is up to date. Its password is $age days old, and is rotated at $days."
+    exit 0
+fi
+if holds "$status" .data.paused_until; then
+    check_password
+    echo "The copy of $name is up to date. Its rotation waits for the end of the pause."
     exit 0
 fi
 
 # Unlike a schedule, a requested rotation would exchange the accounts even then.
 lacking=$(query "$status" 'def unreadable: [.modules // {} | to_entries[] | select(.value.result != "accessible") | .key];
     (.data.standby | unreadable) - (.data | unreadable) | join(", ")')
-[[ -z $lacking ]] || fail "$name was not rotated, because its standby cannot read $lacking: run \`vault read $mount/status/$name\`"
+[[ -z $lacking ]] || fail "$name was not rotated, because its standby cannot read $lacking: $see_status"
 
 # With cas, the engine refuses if anybody has rotated since the status was read. The next read shows what has happened, also if the
 # answer was lost.
 vault write -field=rotation_phase "$mount/rotate/$name" cas="$(query "$status" .data.credential_version)" >/dev/null || true
 read_login
 if is_delivered; then
-    fail "$name is not rotated yet, and the copy keeps its login: for the next step, run \`vault read $mount/status/$name\`"
+    fail "$name is not rotated yet, and the copy keeps its login: see last_rotation_error in \`vault read $mount/status/$name\`"
 fi
 deliver "$@"

@@ -131,8 +131,12 @@ func TestCopiesJobNeedsAPairWithoutASchedule(t *testing.T) {
 	j.want("30d", updates, false, 1)
 	j.Patch("integrations/gl", e2etest.Fields{"auto_rotate": true}).Want(http.StatusOK)
 	j.want("0", updates, false, 1)
+	for range 2 { // the job keeps the copy up to date all the same
+		j.Write("rotate/gl", nil).Want(http.StatusOK)
+		j.run("0", updates)
+	}
 	j.Patch("integrations/gl", e2etest.Fields{"auto_rotate": false, "standby_username": nil}).Want(http.StatusOK)
-	j.want("0", updates, false, 1)
+	j.want("0", updates, false, 3)
 }
 
 func TestCopiesJobKeepsTheCopyFromAnAccountThatDoesNotWork(t *testing.T) {
@@ -148,6 +152,21 @@ func TestCopiesJobKeepsTheCopyFromAnAccountThatDoesNotWork(t *testing.T) {
 	e2etest.ChangeInOracle(t, j.pod, "API_GL_B")
 	j.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "rejected"})
 	j.want("0", updates, false, 2)
+}
+
+func TestCopiesJobFailsWhileOracleRefusesTheCopy(t *testing.T) {
+	t.Parallel()
+	j := newCopiesJob(t)
+	e2etest.MustDo(t, j.pod.Pod().Lock("API_GL"))
+	j.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "rejected"})
+	j.want("41", updates, false, 1)
+}
+
+func TestCopiesJobWaitsForAPause(t *testing.T) {
+	t.Parallel()
+	j := newCopiesJob(t)
+	j.Patch("integrations/gl", e2etest.Fields{"paused_until": "2099-01-31", "pause_reason": "month end"}).Want(http.StatusOK)
+	j.want("0", updates, true, 1)
 }
 
 func TestCopiesJobWaitsForAnUnfinishedRotation(t *testing.T) {
