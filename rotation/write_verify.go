@@ -344,8 +344,7 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 func moduleWarnings(f oracle.Findings) []string {
 	var warnings []string
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
-		warnings = append(warnings, fmt.Sprintf("the login works, but Oracle answers 403, so the user has no privilege for %s: "+
-			"give it the privilege in Fusion, or deselect the module", account.MissingPrivileges(f.Modules)))
+		warnings = append(warnings, "the login works, but Oracle answers 403, so the user has no privilege for "+account.MissingPrivileges(f.Modules))
 	}
 	if names := modulesWith(f, oracle.Missing); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("this pod has no REST resource for %s: "+

@@ -3,7 +3,7 @@
 package consumers_test
 
 import (
-	"encoding/json"
+	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -24,20 +24,17 @@ func TestAnsibleRunsThePlaybook(t *testing.T) {
 	server := e2etest.SharedVault(t)
 	m := e2etest.NewMount(t, server, "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
-	password := e2etest.NewPassword()
+	password := e2etest.NewPassword() + "{#x"
 	e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: "API_GL", Password: password}))
 	m.AddFusion(pod, "gl")
 
 	p := &vaultProgram{Mount: m, dir: t.TempDir()}
 	playbook := p.example(server, "ansible/integration.yaml")
 	token := m.Token(e2etest.OperatorPolicy, true)
-	play := func(password, want string) {
+	play := func(passwordInYAML, want string) {
 		t.Helper()
-		login, err := json.Marshal(map[string]string{
-			"oracle_url": pod.URL(), "oracle_username": "API_GL", "oracle_password": password, "oracle_ca_cert": string(pod.CACertPEM()),
-		})
-		e2etest.MustDo(t, err)
-		cmd := exec.CommandContext(t.Context(), binary, "-vvv", playbook, "--extra-vars", "@"+p.writeFile("login.yaml", string(login)))
+		login := fmt.Sprintf("oracle_url: %s\noracle_username: API_GL\noracle_password: %s\noracle_ca_cert: %q\n", pod.URL(), passwordInYAML, pod.CACertPEM())
+		cmd := exec.CommandContext(t.Context(), binary, "-vvv", playbook, "--extra-vars", "@"+p.writeFile("login.yaml", login))
 		cmd.Env = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH"), "LC_ALL=C.UTF-8", "VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + token}
 		out, err := cmd.CombinedOutput()
 		if !strings.Contains(string(out), want) || (err == nil) != strings.HasPrefix(want, "changed=") {
@@ -48,14 +45,16 @@ func TestAnsibleRunsThePlaybook(t *testing.T) {
 		}
 	}
 
-	play(password+"wrong", "Oracle refused")
-	play(password, "changed=1")
+	literal := "!unsafe '" + password + "'"
+	play("'{{ undefined_variable }}'", "No request was sent")
+	play("!unsafe '"+password+"wrong'", "Oracle refused")
+	play(literal, "changed=1")
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "modules": []string{"GL", "AP"}, "timeout": 45})
 
 	m.Patch("integrations/gl", e2etest.Fields{"directory": "gl", "timeout": 20}).Want(http.StatusOK)
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"rotated": true})
-	play(password, "changed=1")
-	play(password, "changed=0")
+	play(literal, "changed=1")
+	play(literal, "changed=0")
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "timeout": 45})
 	if n := e2etest.Refusals(pod, "API_GL"); n != 1 {
 		t.Errorf("Oracle refused %d logins, want only that with the wrong password", n)

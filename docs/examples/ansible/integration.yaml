@@ -3,8 +3,15 @@
 #
 #     ansible-playbook integration.yaml --extra-vars @login.yaml
 #
-# login.yaml sets oracle_url, oracle_username and oracle_password; encrypt it with ansible-vault. The playbook reads VAULT_ADDR and
-# VAULT_TOKEN, and if they are set VAULT_NAMESPACE and VAULT_CACERT. The token needs the Vault policy deploy/policies/operator.hcl.
+# Write login.yaml as follows, and encrypt it with ansible-vault. Without !unsafe, Ansible treats braces in the password as a
+# template, and may change the password or print it.
+#
+#     oracle_url: https://abcd.fa.us2.oraclecloud.com
+#     oracle_username: API_GL
+#     oracle_password: !unsafe 'PASSWORD'
+#
+# The playbook reads VAULT_ADDR and VAULT_TOKEN, and if they are set VAULT_NAMESPACE and VAULT_CACERT. The token needs the Vault policy
+# deploy/policies/operator.hcl. With --check, Ansible skips both writes, and so reports no change.
 
 - name: Manage the integration gl-prod
   hosts: localhost
@@ -54,7 +61,10 @@
           when: stored.status == 200 and stored.json.data != stored.json.data | combine(settings)
           changed_when: true
       rescue:
+        # Only the result of a request is shown, because an error about a variable can quote the password.
         - name: Show the error that no_log hides
           no_log: false
           ansible.builtin.fail:
-            msg: "{{ ansible_failed_result.json.errors | default(ansible_failed_result.msg) }}"
+            msg: >-
+              {{ ansible_failed_result.json.errors | default(ansible_failed_result.msg) if 'status' in ansible_failed_result
+                 else 'No request was sent: check VAULT_ADDR and the variables in login.yaml.' }}
