@@ -39,7 +39,7 @@ func TestRealMailpitGetsLockoutAndItsEndInOneThread(t *testing.T) {
 	status := m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "locked"})
 	first := pit.await("[critical] gl: locked")
 	t.Logf("Subject: %s\n\n%s", first.Subject, first.Text)
-	for _, want := range []string{status.Text("message"), "\n" + status.Text("action") + "\r\n", e2etest.User, owner, m.Path + "/status/gl"} {
+	for _, want := range []string{status.Text("message"), "\n    " + status.Text("action") + "\r\n", e2etest.User, owner, m.Path + "/status/gl"} {
 		if !strings.Contains(first.Text, want) {
 			t.Errorf("the message lacks %q", want)
 		}
