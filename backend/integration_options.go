@@ -19,7 +19,11 @@ func hidePasswords(old store.IntegrationEntry, f fields) store.IntegrationEntry 
 		old.Password = secret.NewStored(rand.Text())
 		old.Previous = hidden(old.Previous)
 	}
-	if f["standby_password"] != nil && old.Standby != nil {
+
+	// A write that ends a pair may send the standby's password as the current one.
+	name, sent := f["standby_username"]
+	endsPair := sent && (name == nil || name == "")
+	if old.Standby != nil && (f["standby_password"] != nil || endsPair) {
 		old.Standby.Password = secret.NewStored(rand.Text())
 		old.Standby.Previous = hidden(old.Standby.Previous)
 	}

@@ -85,27 +85,45 @@ func TestDryRunObeysLockoutGuard(t *testing.T) {
 	assertDryRunAgrees(m, usererror.LoginHeld, write, "integrations/gl", m.Fields(row))
 }
 
+// compareGuesses checks that a dry run answers a right guess in field like a wrong one.
+func compareGuesses(m *mounttest.Mount, field, right string, options fields) {
+	m.T.Helper()
+	var answers [2]struct {
+		Status   int
+		Text     string
+		Warnings []string
+	}
+	for i, guess := range []string{right, "Guessed-Horse-1"} {
+		request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
+		answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request)
+		if answers[i].Status == http.StatusOK {
+			answers[i].Warnings = m.Ok(patch, "integrations/gl", request).Warnings
+		}
+	}
+	if diff := cmp.Diff(answers[0], answers[1]); diff != "" {
+		m.T.Errorf("%s with %v: a right and a wrong guess get different answers:\n%s", field, options, diff)
+	}
+}
+
+func TestDryRunDoesNotRevealPasswordOfOtherAccount(t *testing.T) {
+	t.Parallel()
+	m := newRotatedPair(t, 1)
+	current := m.Read("creds/gl")["password"].(string)
+	compareGuesses(m, "password", mounttest.Password, noLogin)
+	compareGuesses(m, "standby_password", current, noLogin)
+
+	// The date of a password follows it to the other place of the pair.
+	compareGuesses(m, "password", mounttest.Password,
+		fields{"username": mounttest.User, "standby_username": nil, "replace_user": true, "verify_connection": false})
+}
+
 func TestDryRunDoesNotRevealStoredPassword(t *testing.T) {
 	t.Parallel()
 	for field, stored := range map[string]string{"password": mounttest.Password, "standby_password": mounttest.StandbyPassword} {
 		m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 		compare := func(options fields) {
 			t.Helper()
-			var answers [2]struct {
-				Status   int
-				Text     string
-				Warnings []string
-			}
-			for i, guess := range []string{stored, "Guessed-Horse-1"} {
-				request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
-				answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request)
-				if answers[i].Status == http.StatusOK {
-					answers[i].Warnings = m.Ok(patch, "integrations/gl", request).Warnings
-				}
-			}
-			if diff := cmp.Diff(answers[0], answers[1]); diff != "" {
-				t.Errorf("%s with %v: a right and a wrong guess get different answers:\n%s", field, options, diff)
-			}
+			compareGuesses(m, field, stored, options)
 		}
 		compare(fields{"verify_connection": false})
 		compare(fields{"if_refused": true})

@@ -30,17 +30,22 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 		return nil
 	}
 	stored, _ := w.cache.Snapshot(p.Name)
+	integration := p.old
+	if p.DryRun { // the cached entry has no passwords, so the answer cannot confirm a guess of the other account's
+		integration, _ = w.cache.EntryOf(p.Name)
+	}
+
 	if p.NewPassword {
 		decision, err := w.replaced(ctx, p.Write, passwordChange{
 			old: p.old.PasswordsEntry, oldURL: p.old.ServerURL, next: p.Entry.PasswordsEntry, nextURL: p.Entry.ServerURL,
-			storedRefused: stored.Refusal().Refused, integration: p.old,
+			storedRefused: stored.Refusal().Refused, integration: integration,
 		})
 		if err != nil || decision.Denial != account.Allowed {
 			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
 		}
 	}
 	if p.NewStandby {
-		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL, integration: p.old}
+		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL, integration: integration}
 		if p.old.Standby != nil {
 			change.old = *p.old.Standby
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
