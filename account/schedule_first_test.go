@@ -29,10 +29,12 @@ func TestPeriodRotatesAnOlderPasswordBeforeItExpires(t *testing.T) {
 		"a standby that has weeks to live": {basis: account.RotationBasis{Own: true, Rotated: true, StandbyExpiry: day(25)}, from: 21, to: 22},
 	} {
 		policy := account.Policy{RotationPeriod: 60 * account.Day, RotateBeforeExpiry: test.lead}
-		for _, test.basis.Name = range names("int-%d", 20) {
-			test.basis.Last = day(0)
-			if next := policy.NextRotation(test.basis, day(0)); next.Before(day(test.from)) || next.After(day(test.to)) {
-				t.Errorf("%s: %s rotates after %v, want %d to %d days", name, test.basis.Name, next.Sub(day(0)), test.from, test.to)
+		basis := test.basis
+		basis.Last = day(0)
+		for _, integration := range names("int-%d", 20) {
+			basis.Name = integration
+			if next := policy.NextRotation(basis, day(0)); next.Before(day(test.from)) || next.After(day(test.to)) {
+				t.Errorf("%s: %s rotates after %v, want %d to %d days", name, integration, next.Sub(day(0)), test.from, test.to)
 			}
 		}
 	}

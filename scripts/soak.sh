@@ -56,7 +56,7 @@ go_test() {
 }
 
 # race_test ARGS... passes -cpu 1 for the same reason as make race.
-race_test() { scripts/tool.sh cc >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
+race_test() { scripts/tool.sh cc jq >/dev/null && CGO_ENABLED=1 go_test -race -cpu 1 "$@"; }
 
 tagged_packages() {
     grep -rlE --include='*_test.go' '^//go:build (sim|e2e)' ./agent ./backend ./cmd ./e2e ./internal/podtest ./oracle ./rotation |

@@ -103,7 +103,7 @@ func planSet(s estate.Status, fields engine.Fields, changed []string) Result {
 }
 
 // ChangedFields returns the sorted names of the fields whose values differ from the stored values. It compares text, so "1m"
-// differs from "60". Such a false difference only causes a harmless patch.
+// differs from "60". Such a false difference only causes a needless patch or warning.
 func ChangedFields(stored, fields engine.Fields) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(fields)), func(field string) bool {
 		value := fields[field]

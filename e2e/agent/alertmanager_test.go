@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -47,8 +48,12 @@ func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	want[fromAgent], want[fromRules] = "firing", "firing"
 	manager.await(t, want)
 
+	// The state is rejected between the unlock and the next login. Suspend the agent, so that no poll falls into that moment.
+	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGSTOP))
+	t.Cleanup(func() { _ = a.cmd.Process.Signal(syscall.SIGCONT) }) // a suspended agent would not exit
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
 	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
+	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGCONT))
 	want[fromAgent], want[fromRules] = "resolved", "resolved"
 	manager.await(t, want)
 }
@@ -118,10 +123,6 @@ func (a *alertmanager) await(t *testing.T, want map[routedAlert]string) {
 		a.mu.Lock()
 		defer a.mu.Unlock()
 		got = maps.Clone(a.status)
-		// The state is rejected between an unlock and the next login, and a scrape may fall into that moment.
-		if brief := (routedAlert{"operators", "OracleFinancialsLoginRejected", "critical", "gl"}); got[brief] == "resolved" {
-			delete(got, brief)
-		}
 		return maps.Equal(got, want)
 	})
 }
