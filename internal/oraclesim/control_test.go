@@ -120,6 +120,7 @@ func TestControlOfSwitches(t *testing.T) {
 		`"client_credentials_for_fusion":true,"domain_audience":"generic","domain_locked_user_gets_token":true,` +
 		`"domain_token_life":"10m0s","domain_error_form":"bare","partner_certificate_enough":true,` +
 		`"domain_tokens_per_minute":9,"partner_certificate_limit":20,"console_replaces_certificate":true,` +
+		`"domain_refuses_or":true,"domain_ignores_filter_with_or":true,` +
 		`"lock_threshold":3,"lock_duration":"2h0m0s","api_lock_lag":"1d","no_api_lock_lag":true,` +
 		`"lag_after_timed_unlock":true,"locked_logins_extend_lock":true,"lock_ends_at_login":true,"password_delay":"8s","expired_accepted_until_report":true,` +
 		`"expiry_report_off":true,"daily_expiry_report":true,"forbidden_body":"html","resource_before_login":true,` +
@@ -142,6 +143,7 @@ func TestControlOfSwitches(t *testing.T) {
 		PasswordLoginsEnded: true, BearerRefusalsCount: true, LockedUserTokenRefused: true, ClientCredentialsForFusion: true,
 		DomainAudience: oraclesim.AudienceGeneric, DomainLockedUserGetsToken: true, DomainTokenLife: 10 * time.Minute,
 		DomainErrorForm: oraclesim.ErrorFormBare, PartnerCertificateEnough: true, Firewall: oraclesim.FirewallText, PolicyWithoutExpiry: true,
+		DomainRefusesOr: true, DomainIgnoresFilterWithOr: true,
 	}
 	for i, field := range reflect.ValueOf(want).Fields() {
 		if field.IsZero() {

@@ -287,6 +287,12 @@ func TestDomainList(t *testing.T) {
 		"quoted": {"?filter=" + url.QueryEscape(`userName eq "O\"NEIL\\X"`), listed(1, 1, 1), []string{`O"NEIL\X`}},
 		"none":   {"?filter=" + url.QueryEscape(`userName eq "NOBODY"`), listed(0, 0, 1), []string{}},
 		"page":   {"?count=1&startIndex=3", listed(3, 1, 3), []string{admin}},
+		"or": {
+			"?filter=" + url.QueryEscape(`userName eq "NOBODY" or userName eq "int_gl" OR userName eq "INT_GL" or userName eq "`+admin+`"`),
+			listed(2, 2, 1),
+			[]string{admin, user},
+		},
+		"or in a value": {"?filter=" + url.QueryEscape(`userName eq "NOBODY\" or userName eq \"INT_GL"`), listed(0, 0, 1), []string{}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -300,6 +306,26 @@ func TestDomainList(t *testing.T) {
 				t.Errorf("envelope (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestDomainWithoutOr(t *testing.T) {
+	t.Parallel()
+	one := domainUsers + "?filter=" + url.QueryEscape(`userName eq "INT_GL"`)
+	two := one + url.QueryEscape(` or userName eq "NOBODY"`)
+
+	refusing := startSCIM(t, oraclesim.Switches{DomainRefusesOr: true})
+	if got := inDomain(t, refusing, "GET", two, ""); got.status != http.StatusBadRequest {
+		t.Errorf("a domain that refuses or answered %d", got.status)
+	}
+	ignoring := startSCIM(t, oraclesim.Switches{DomainIgnoresFilterWithOr: true})
+	if got := userNames(t, inDomain(t, ignoring, "GET", two, "")); len(got) != 3 {
+		t.Errorf("a domain that ignores the filter returned %q, want all users", got)
+	}
+	for _, sim := range []*oraclesim.Server{refusing, ignoring} {
+		if got := userNames(t, inDomain(t, sim, "GET", one, "")); len(got) != 1 {
+			t.Errorf("a filter for one name returned %q", got)
+		}
 	}
 }
 

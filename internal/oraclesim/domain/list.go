@@ -2,6 +2,7 @@ package domain
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,22 +23,37 @@ const lockedFilter = userStateSchema + ":locked.on eq true"
 func (c *call) users() {
 	filter := c.r.URL.Query().Get("filter")
 	onlyLocked := strings.EqualFold(filter, lockedFilter)
-	if onlyLocked {
-		filter = ""
-	}
-	wanted, part, ok := c.queryWith(filter, "userName")
-	if !ok {
+	terms := scim.SplitAtOr(filter)
+	joined := len(terms) > 1
+	switch {
+	case joined && (c.switches.DomainRefusesOr || slices.ContainsFunc(terms, isBlank)):
+		failDomain(c.w, http.StatusBadRequest, "Invalid filter: the operator or cannot be used here.", "")
 		return
+	case onlyLocked, joined && c.switches.DomainIgnoresFilterWithOr:
+		terms = []string{""}
 	}
+
 	attributes := scim.AttributeNames(c.r.URL.Query().Get("attributes"))
 	var found []map[string]any
-	c.domain.users.Visit(wanted, users.DomainID, func(a *users.Account, now time.Time) {
-		if a = a.InDomain(c.switches); !onlyLocked || a.Locked() {
-			found = append(found, c.domainUser(a, "https://"+c.r.Host, now, attributes))
+	var part scim.Window
+	seen := map[string]bool{}
+	for _, term := range slices.Backward(terms) { // a domain does not promise the order of the terms
+		wanted, window, ok := c.queryWith(term, "userName")
+		if !ok {
+			return
 		}
-	})
+		part = window
+		c.domain.users.Visit(wanted, users.DomainID, func(a *users.Account, now time.Time) {
+			if a = a.InDomain(c.switches); !seen[a.DomainID] && (!onlyLocked || a.Locked()) {
+				seen[a.DomainID] = true
+				found = append(found, c.domainUser(a, "https://"+c.r.Host, now, attributes))
+			}
+		})
+	}
 	c.show(found, part)
 }
+
+func isBlank(text string) bool { return strings.TrimSpace(text) == "" }
 
 // query returns the request's filter and page. The filter may use the ID or the attribute with the given name. On failure query
 // writes an error response and returns false.

@@ -15,8 +15,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// A Filter is a SCIM filter of the form attribute eq "value", on the name or ID of a resource. No other form is supported. Attributes
-// and values are case-insensitive.
+// A Filter is a SCIM filter of the form attribute eq "value", on the name or ID of a resource. Attributes and values are
+// case-insensitive.
 type Filter struct{ Attribute, Value string }
 
 // filterForm matches a filter. The value is a JSON string, in which a quote is escaped as \" (RFC 7644, 3.4.2.2).
@@ -39,6 +39,21 @@ func ParseFilter(text, name string) (Filter, error) {
 		return Filter{}, errors.New("the filter's value is not a string")
 	}
 	return f, nil
+}
+
+// quotedOrOperator matches a quoted value, or else the operator "or".
+var quotedOrOperator = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\s(?i:or)\s`)
+
+// SplitAtOr returns the terms of a filter that the operator "or" joins. An "or" inside a quoted value is text.
+func SplitAtOr(text string) (terms []string) {
+	start := 0
+	for _, at := range quotedOrOperator.FindAllStringIndex(text, -1) {
+		if text[at[0]] != '"' {
+			terms = append(terms, text[start:at[0]])
+			start = at[1]
+		}
+	}
+	return append(terms, text[start:])
 }
 
 // ByID returns a filter for the resource with the given ID.

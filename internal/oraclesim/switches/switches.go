@@ -188,4 +188,9 @@ type Switches struct {
 	// ConsoleReplacesCertificate makes Domain.AssignCertificate, which simulates Oracle's web console, replace an application's
 	// existing certificates. Assigning a certificate through the HTTP API never replaces any.
 	ConsoleReplacesCertificate bool `json:"console_replaces_certificate"`
+
+	// DomainRefusesOr answers 400 to a search for users whose filter has the operator "or". Oracle documents that operator.
+	DomainRefusesOr bool `json:"domain_refuses_or"`
+	// DomainIgnoresFilterWithOr answers such a search with all users, as if it had no filter.
+	DomainIgnoresFilterWithOr bool `json:"domain_ignores_filter_with_or"`
 }
