@@ -2,6 +2,7 @@ package podtest
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -29,6 +30,12 @@ func stateAttributes() []string {
 	}
 }
 
+// attributesParameter returns the part of a query that asks for all attributes that the engine reads.
+func attributesParameter() string {
+	attributes := append([]string{"id", "userName", "active", lastLoginDate}, stateAttributes()...)
+	return "&attributes=" + url.QueryEscape(strings.Join(attributes, ","))
+}
+
 func domainChecks() []check {
 	checks := []check{
 		{
@@ -38,6 +45,10 @@ func domainChecks() []check {
 		{
 			name: "domain-user", question: "What does the domain tell of a user's state?", needs: needsDomain,
 			assumes: "all that the engine reads", ask: askDomainUser,
+		},
+		{
+			name: "domain-search", question: "Does one search for 25 user names, joined by or, find this user?", needs: needsDomain,
+			assumes: "yes, and no other user", ask: askDomainSearch,
 		},
 		{
 			name: "domain-store", question: "Does a login at the pod show in the domain?", needs: needsDomain, password: true,
@@ -105,8 +116,7 @@ func (s *session) observe(ctx context.Context) (seen observation, answer *exchan
 }
 
 func (s *session) observeUser(ctx context.Context, name string) (seen observation, answer *exchange, none *finding) {
-	attributes := append([]string{"id", "userName", "active", lastLoginDate}, stateAttributes()...)
-	answer, err := s.fromDomain(ctx, userFilter(name)+"&attributes="+url.QueryEscape(strings.Join(attributes, ",")))
+	answer, err := s.fromDomain(ctx, userFilter(name)+attributesParameter())
 	if err != nil {
 		f := notAsked(err)
 		return seen, nil, &f
@@ -154,6 +164,38 @@ func askDomainUser(ctx context.Context, s *session) finding {
 		return judge(true, fmt.Sprintf("all %d attributes", len(stateAttributes())), answer)
 	}
 	return judge(false, "without "+strings.Join(seen.missing, ", "), answer)
+}
+
+// askDomainSearch asks for the user among names that nobody has. The user is in the middle, because a domain might evaluate only the
+// first or the last term.
+func askDomainSearch(ctx context.Context, s *session) finding {
+	if !s.observation.known {
+		return inconclusive("not asked: the domain did not tell of the user", nil)
+	}
+
+	names := make([]string, 25)
+	for i := range names {
+		names[i] = fmt.Sprintf("PODTEST_NO_SUCH_USER_%02d", i)
+	}
+	names[len(names)/2] = s.user.username
+	answer, err := s.fromDomain(ctx, userFilter(names...)+attributesParameter())
+	if err != nil {
+		return notAsked(err)
+	}
+
+	var list struct {
+		Total     *int `json:"totalResults"`
+		Resources []struct{ UserName string }
+	}
+	switch err := json.Unmarshal(answer.body, &list); {
+	case err != nil || answer.status != http.StatusOK || list.Total == nil:
+		return judge(false, "no: the domain rejects the search: "+form(answer), answer)
+	case len(list.Resources) == 0:
+		return judge(false, "no: the search returns nobody", answer)
+	case *list.Total != 1 || len(list.Resources) != 1 || !strings.EqualFold(list.Resources[0].UserName, s.user.username):
+		return judge(false, "the search returns users that it did not ask for", answer)
+	}
+	return judge(true, "yes, and no other user", answer)
 }
 
 // askStore logs in at the pod and checks whether the domain has recorded the login. This shows without a refused login that the

@@ -35,9 +35,10 @@ func fusionChecks() []check {
 	}
 }
 
-// userFilter returns the query for one user. readSettings refuses names that could change the filter.
-func userFilter(username string) string {
-	return "Users?count=2&filter=" + strings.ReplaceAll(url.QueryEscape(`userName eq "`+username+`"`), "+", "%20")
+// userFilter returns the query for the named users. readSettings refuses names that could change the filter.
+func userFilter(usernames ...string) string {
+	filter := `userName eq "` + strings.Join(usernames, `" or userName eq "`) + `"`
+	return fmt.Sprintf("Users?count=%d&filter=%s", len(usernames)+1, strings.ReplaceAll(url.QueryEscape(filter), "+", "%20"))
 }
 
 func (s *session) scim(ctx context.Context, what string, by credential) (*exchange, error) {

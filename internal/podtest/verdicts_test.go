@@ -29,6 +29,8 @@ func TestSwitchesChangeVerdicts(t *testing.T) {
 		"smaller pages":           {switches{PageLimit: 499}, "page-limit", "499 rows"},
 		"SCIM for oneself":        {switches{SelfChangeWithoutPrivilege: true}, "own-scim", "it may, or it has the privilege"},
 		"another login store":     {switches{DomainNotLoginStore: true}, "domain-store domain-counts", "loginAttempts was 0 and is 0"},
+		"or refused":              {switches{DomainRefusesOr: true}, "domain-search", "rejects the search: 400"},
+		"filter ignored":          {switches{DomainIgnoresFilterWithOr: true}, "domain-search", "users that it did not ask for"},
 		"policy unreadable":       {switches{DomainPolicyUnreadable: true}, "domain-policy", "not for this client: 403"},
 		"policy without expiry":   {switches{PolicyWithoutExpiry: true}, "domain-policy", "sets no maximum age"},
 		"older passwords":         {switches{PasswordMaxAge: 180 * 24 * time.Hour}, "domain-policy", "180 days"},
