@@ -55,23 +55,23 @@ func (s Response) readBy(ask request) Answer {
 func ReadFusionUsers(value Response, login Login, username string) LookUp {
 	var list userList
 	auth := credential{login: login}
-	answer := value.readBy(request{auth: auth, parse: parseUsers(username, false, &list)})
+	answer := value.readBy(request{auth: auth, parse: parseUsers([]string{username}, false, &list)})
 	return list.fromFusion(answer, auth)
 }
 
 func ReadDomainUsers(value Response, login Login, token, username string) (Answer, UserStatus) {
 	var list userList
 	auth := credential{login: login, token: secret.New(token)}
-	answer := value.readBy(request{auth: auth, parse: parseUsers(username, true, &list)})
+	answer := value.readBy(request{auth: auth, parse: parseUsers([]string{username}, true, &list)})
 	if answer.Outcome != OK {
 		return answer, UserStatus{}
 	}
-	return answer, statusFromDomain(list.user, auth)
+	return answer, statusFromDomain(list.users[0], auth)
 }
 
 // UserQuery returns the query for a user, and reports whether the name is safe to send.
 func UserQuery(username string) (string, bool) {
-	return userQuery(username), filterProblem(username) == ""
+	return userQuery([]string{username}), filterProblem(username) == ""
 }
 
 // ReadToken parses the response to a token request. The token is empty if the response has none.

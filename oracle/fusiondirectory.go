@@ -15,8 +15,8 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 	var list userList
 	auth := credential{login: directory.Login}
 	answer := c.do(ctx, directory.Endpoint, request{
-		method: http.MethodGet, place: fusionUsersPath + userQuery(username), accept: acceptSCIM,
-		auth: auth, parse: parseUsers(username, false, &list),
+		method: http.MethodGet, place: fusionUsersPath + userQuery([]string{username}), accept: acceptSCIM,
+		auth: auth, parse: parseUsers([]string{username}, false, &list),
 	})
 	return list.fromFusion(answer, auth)
 }
@@ -26,7 +26,7 @@ func (list userList) fromFusion(answer Answer, auth credential) LookUp {
 	look := LookUp{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {
 	case OK:
-		look.Status = statusFromFusion(list.user, auth)
+		look.Status = statusFromFusion(list.users[0], auth)
 	case NoRows:
 		look.Status = UserStatus{Found: No}
 	default: // the user's status is unknown

@@ -49,25 +49,13 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 
 // queryDomain reads a user and the password policy that applies to that user.
 func (c *Client) queryDomain(ctx context.Context, directory Directory, auth credential, username string) LookUp {
-	var list userList
-	var header http.Header
-	answer := c.do(ctx, directory.Endpoint, request{
-		method: http.MethodGet, place: domainUsersPath + userQuery(username, domainAttributes()...), accept: acceptSCIM,
-		auth: auth, parse: parseUsers(username, true, &list),
-		override: func(response reply, outcome Outcome) Outcome {
-			header = response.header
-			return outcome
-		},
-	})
-	if answer.Outcome == Throttled {
-		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), time.Now())
-	}
+	users, answer := c.queryUsers(ctx, directory.Endpoint, auth, []string{username})
 	look := LookUp{Login: LoginUnproved, Answer: answer}
 	switch answer.Outcome {
 	case OK:
-		look.Status = statusFromDomain(list.user, auth)
+		look.Status = statusFromDomain(users[0], auth)
 		if !directory.SkipPolicy {
-			policy := list.user.object(passwordState).object("applicablePasswordPolicy")
+			policy := users[0].object(passwordState).object("applicablePasswordPolicy")
 			look.Status.Rules = c.queryPolicy(ctx, directory.Endpoint, auth, identifier(policy, "value", auth))
 		}
 	case NoRows:
@@ -75,6 +63,28 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 	default: // the user's status is unknown
 	}
 	return look
+}
+
+// queryUsers reads the named users in one request, and returns them as userList.users does.
+func (c *Client) queryUsers(ctx context.Context, endpoint Endpoint, auth credential, usernames []string) ([]object, Answer) {
+	var list userList
+	var header http.Header
+	answer := c.do(ctx, endpoint, request{
+		method: http.MethodGet,
+		place:  domainUsersPath + userQuery(usernames, domainAttributes()...),
+		accept: acceptSCIM,
+		auth:   auth,
+		parse:  parseUsers(usernames, true, &list),
+		override: func(response reply, outcome Outcome) Outcome {
+			header = response.header
+			return outcome
+		},
+	})
+
+	if answer.Outcome == Throttled {
+		answer.RetryAfter = parseRetryAfter(header.Get("Retry-After"), time.Now())
+	}
+	return list.users, answer
 }
 
 // queryPolicy reads a password policy. It returns zero Rules on failure, because a client that may read users can still lack the

@@ -127,7 +127,7 @@ func withUnescaped(texts []string) []string {
 			}),
 		)
 	}
-	return all
+	return slices.Compact(all) // most texts have no escapes
 }
 
 // stripSpace removes white space and unprintable characters.

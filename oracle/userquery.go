@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -12,7 +13,9 @@ import (
 const (
 	// maxUsername limits a user name, in characters. Oracle's longest user names are email addresses, which are much shorter.
 	maxUsername = 320
-	anotherUser = "the directory returned another user than the requested one"
+
+	anotherUser   = "the directory returned another user than the requested one"
+	ambiguousName = "the directory returned more than one user of this name"
 )
 
 // acceptSCIM is the media type of both kinds of directory (Media Types, Fusion REST guide).
@@ -34,9 +37,10 @@ func filterProblem(username string) string {
 	return ""
 }
 
-// userQuery returns the query string for one user. It requests two results to detect an ambiguous name.
-func userQuery(username string, attributes ...string) string {
-	query := "?filter=" + escapeQuery(`userName eq "`+username+`"`) + "&count=2"
+// userQuery returns the query string for the named users. It requests one more result, to detect an ambiguous name or an ignored filter.
+func userQuery(usernames []string, attributes ...string) string {
+	filter := `userName eq "` + strings.Join(usernames, `" or userName eq "`) + `"`
+	query := "?filter=" + escapeQuery(filter) + "&count=" + strconv.Itoa(len(usernames)+1)
 	if len(attributes) > 0 {
 		query += "&attributes=" + escapeQuery(strings.Join(attributes, ","))
 	}
@@ -48,39 +52,62 @@ func escapeQuery(value string) string { return strings.ReplaceAll(url.QueryEscap
 
 // A userList is the parsed response to a userQuery.
 type userList struct {
-	valid bool   // the response is a SCIM list
-	user  object // the requested user, or nil
+	valid bool     // the response is a SCIM list
+	users []object // after the outcome OK, one for each requested name; nil if that user was not returned
 }
 
-// parseUsers returns a parser that stores its result in list. If mustCount is set, the response must contain totalResults. RFC 7644,
-// 3.4.2 requires that member, but Fusion's documented responses omit it.
+// parseUsers returns a parser that stores its result in list. It accepts a response only if each user in it was requested and appears
+// once. If mustCount is set, the response must contain totalResults. RFC 7644, 3.4.2 requires that member, but Fusion's documented
+// responses omit it.
 //
 // An empty list may omit the Resources member, as the RFC allows.
-func parseUsers(username string, mustCount bool, list *userList) func(int, []byte) (Outcome, string) {
+func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
 		*list = userList{}
 		envelope := objectFrom(body)
 		resources, isList := envelope.list("Resources")
 		total, counted := envelope.number("totalResults")
-		if status != http.StatusOK || (mustCount && !counted) || !isList && !isEmptyList(envelope) {
+		if status != http.StatusOK || (mustCount && !counted) || (!isList && !isEmptyList(envelope)) {
 			return UnexpectedContent, ""
 		}
+
 		list.valid = true
 		switch {
-		case len(resources) > 1 || total > 1:
-			return UnexpectedContent, "the directory returned more than one user of this name"
+		case len(resources) > len(usernames) || total > int64(len(usernames)):
+			return UnexpectedContent, ambiguousName
 		case counted && total != int64(len(resources)):
 			return UnexpectedContent, "the directory returned another number of users than it counted"
 		case len(resources) == 0:
 			return NoRows, ""
 		}
-		user := objectFrom(resources[0])
-		if !sameUser(user.text("userName"), username) {
-			return UnexpectedContent, anotherUser
+
+		users := make([]object, len(usernames))
+		for _, resource := range resources {
+			if problem := assignUser(users, usernames, objectFrom(resource)); problem != "" {
+				return UnexpectedContent, problem
+			}
 		}
-		list.user = user
+		list.users = users
 		return OK, ""
 	}
+}
+
+// assignUser stores user in users at each index at which usernames has its name. It returns the reason why the user does not belong
+// in the response, or "". A name may be requested twice, because one domain can serve several pods.
+func assignUser(users []object, usernames []string, user object) (problem string) {
+	returned := user.text("userName")
+	problem = anotherUser
+	for i, name := range usernames {
+		if !sameUser(returned, name) {
+			continue
+		}
+		if users[i] != nil {
+			return ambiguousName
+		}
+		users[i] = user
+		problem = ""
+	}
+	return problem
 }
 
 // isEmptyList reports whether a SCIM response has no Resources (absent or null) and a count of 0. The count is read from totalResults, or
