@@ -34,8 +34,11 @@ type LookupChange struct {
 	checked  time.Time // when the directory was last asked by a check
 	facts    accountFacts
 	password time.Time
-	failures int
+	failures int // the count of failed logins if nothing else has changed, and otherwise 0
 }
+
+// OnlyFailures reports whether more failed logins are the only difference.
+func (c LookupChange) OnlyFailures() bool { return c.failures > 0 }
 
 // accountFacts holds the parts of a directory's report that decide whether Oracle accepts a login.
 type accountFacts struct {
@@ -64,18 +67,24 @@ func failuresOf(status oracle.UserStatus) int {
 func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (change LookupChange, changed bool) {
 	last, observed, known := s.UserStatus()
 	change = LookupChange{
-		checked: observed.UTC(), facts: factsOf(status), password: status.PasswordSet.UTC(), failures: failuresOf(status),
+		checked:  observed.UTC(),
+		facts:    factsOf(status),
+		password: status.PasswordSet.UTC(),
 	}
 	if s.Current().DirectorySilent { // that check stored no report, so the same change needs another check
 		change.checked = s.Current().SlotBase.UTC()
 	}
+
+	// After a write without verification, which asked for no login, there is no date to compare.
+	otherDate := (known || afterStart) && !status.PasswordSet.Equal(last.PasswordSet)
+	// After a start, the last report may be from a write or rotation that was interrupted.
+	unverifiedDate := afterStart && s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted
 	switch {
-	case change.facts != factsOf(last), change.failures > failuresOf(last):
+	case change.facts != factsOf(last), otherDate, unverifiedDate:
 		return change, true
-	case !known && !afterStart: // no date to compare, as after a write without verification, which asked for no login
-		return change, false
-	case afterStart && s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted:
-		return change, true // the last report may be from a write or rotation that was interrupted
+	case failuresOf(status) > failuresOf(last):
+		change.failures = failuresOf(status)
+		return change, true
 	}
-	return change, !status.PasswordSet.Equal(last.PasswordSet)
+	return change, false
 }

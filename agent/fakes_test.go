@@ -285,6 +285,7 @@ func newFixture(t *testing.T, mounts map[string]*mount) *fixture {
 	t.Helper()
 	s := &fixture{vault: newFakeVault(mounts), log: &log{}, config: config.Defaults()}
 	s.config.Mounts = slices.Sorted(maps.Keys(mounts))
+	s.config.Interval = time.Minute
 	made, err := agent.New(s.options())
 	if err != nil {
 		t.Fatal(err)

@@ -13,7 +13,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent"
-	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 )
 
@@ -380,7 +379,7 @@ func TestAccessorsBeforeFirstPoll(t *testing.T) {
 	}
 	given := s.Config()
 	given.Mounts[0] = "mine"
-	if got := s.Config(); got.Mounts[0] != "m" || got.Interval != config.Defaults().Interval {
+	if got := s.Config(); got.Mounts[0] != "m" || got.Interval != time.Minute {
 		t.Errorf("got %+v", got)
 	}
 	if got := s.Snapshot().Mounts; len(got) != 1 || got[0].Path != "m" || got[0].Up || got[0].Fault == "" {

@@ -55,8 +55,8 @@ func configFields() map[string]*framework.FieldSchema {
 			Type: framework.TypeDurationSecond, Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
 		},
 		"lookup_period": {
-			Type: framework.TypeDurationSecond, Description: "The pause between two rounds of look-ups in an identity domain, " +
-				"which find a lock without a login (at least 1m, or 0 for never; default 5m).",
+			Type: framework.TypeDurationSecond, Description: "The time between the starts of two rounds of look-ups in an identity domain, " +
+				"which find a lock without a login (at least 1m, or 0 for never; default 1m).",
 		},
 		"password_end_date": {
 			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, " +

@@ -18,6 +18,7 @@ import (
 type LookUps interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp
 	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool)
+	SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.Search, bool)
 	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
 	ForgetToken(directory oracle.Directory)
 }
@@ -135,17 +136,21 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 // permitted loads an integration's directory. It returns an error if the directory may not currently manage the integration's user.
 func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
 	d, target, policy, err := c.store.LoadDirectory(ctx, i.Directory)
-	switch {
-	case err != nil:
-		err = fmt.Errorf("load directory %q: %w", i.Directory, err)
-	case d.ID != i.DirectoryID:
-		err = errAnotherDirectory
-	case d.Rotating:
-		err = errDirectoryRotating
-	default:
-		err = d.Serves(i.Name, i.Username, i.ServerURL)
+	if err != nil {
+		return d, target, policy, fmt.Errorf("load directory %q: %w", i.Directory, err)
 	}
-	return d, target, policy, err
+	return d, target, policy, permits(d, i)
+}
+
+// permits returns an error if d may not currently manage the integration's user.
+func permits(d account.Directory, i account.Integration) error {
+	switch {
+	case d.ID != i.DirectoryID:
+		return errAnotherDirectory
+	case d.Rotating:
+		return errDirectoryRotating
+	}
+	return d.Serves(i.Name, i.Username, i.ServerURL)
 }
 
 type answer struct {

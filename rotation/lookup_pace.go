@@ -69,9 +69,10 @@ func (p *pace) set(slowdown int, from time.Time) {
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
 }
 
-// reserve counts requests that others will send towards the same limit.
-func (p *pace) reserve(requests int) {
-	for range requests {
+// makeRoom counts requests that others will send towards the same limit, and blocks until their time has passed.
+func (p *pace) makeRoom(ctx context.Context, requests int) {
+	for range requests - 1 {
 		p.limiter.Reserve()
 	}
+	p.wait(ctx)
 }

@@ -57,7 +57,7 @@ func TestChangedDateIsNotOKWhilePodIsDown(t *testing.T) {
 func TestStartIsPacedAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		const more = 29
+		const more = 299
 		withDirectory(m, "identity_domain")
 		for i := range more {
 			user := fmt.Sprintf("API_%d", i)
@@ -77,8 +77,8 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 			t.Errorf("%d requests in the first second, want 10", lookups())
 		}
 		m.Advance(time.Hour)
-		if lookups() != more+1 {
-			t.Errorf("%d requests, want one for each of %d accounts", lookups(), more+1)
+		if lookups() != 1+12 {
+			t.Errorf("%d requests, want one with the login, and 12 searches for %d accounts", lookups(), more+1)
 		}
 		m.AssertLogins(0)
 		wantStatus(m, "after the start", fields{"state": "ok", "event_seq": seq})

@@ -15,16 +15,16 @@ import (
 )
 
 // round is the default lookup_period, plus the time for a round of a few accounts.
-const round = 5*time.Minute + 5*time.Second
+const round = time.Minute + 2*time.Second
 
 // withDomain runs body on a mount whose integration gl has an identity domain, and whose next scheduled check is at least hours away.
 func withDomain(t *testing.T, switches oraclesim.Switches, body func(*mounttest.Mount)) {
 	t.Helper()
 	mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
 		m.Ok(write, "policies/default", fields{"check_period": "7d"})
-		m.Ok(write, "config", fields{"lookup_period": "5m"})
+		m.Ok(write, "config", fields{"lookup_period": "1m"})
 		withDirectory(m, "identity_domain")
-		m.Advance(time.Minute)
+		m.Advance(time.Minute + time.Second)
 		m.Sim.Pod().ResetLogs()
 		body(m)
 	})
@@ -39,6 +39,14 @@ func addUsers(m *mounttest.Mount, n int) {
 		m.Ok(write, "integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
 	}
 	m.Sim.Pod().ResetLogs()
+}
+
+// beginRound lets a round begin now, with an empty log of requests.
+func beginRound(m *mounttest.Mount) {
+	m.Ok(write, "config", fields{"lookup_period": 0})
+	m.Advance(10 * time.Minute)
+	m.Sim.Pod().ResetLogs()
+	m.Ok(write, "config", fields{"lookup_period": "1m"})
 }
 
 func requestsTo(m *mounttest.Mount, prefix string) int {
@@ -84,14 +92,48 @@ func TestRoundFindsEachChangeOnce(t *testing.T) {
 	}
 }
 
-func TestRoundReportsFailedLoginsAgainAfterReset(t *testing.T) {
+// A check's login resets Oracle's count of failed logins, so each one gives somebody who guesses passwords further attempts.
+func TestFailedLoginsLeadToOneCheckInFiveMinutes(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		for range 4 { // each check's login resets the count, so the program never locks the account
-			m.FailLogins(mounttest.User, 2)
-			m.Advance(round)
-			wantStatus(m, "after a round", fields{"reason": "foreign_failed_logins"})
+		var checked []time.Time
+		m.Client.After(func(*mounttest.Call) { checked = append(checked, time.Now()) }, mounttest.CallLogin)
+		began := time.Now()
+		for range 30 {
+			m.FailLogins(mounttest.User, 1)
+			m.Advance(2 * time.Minute)
+			wantStatus(m, "while a program fails", fields{"state": "ok", "reason": "foreign_failed_logins", "refused_logins": 0})
 		}
+
+		if len(checked) < 10 || checked[0].Sub(began) > round {
+			t.Fatalf("checks at %v, want the first within a round of %v, and at least ten", checked, began)
+		}
+		for n := 1; n < len(checked); n++ {
+			if gap := checked[n].Sub(checked[n-1]); gap < 5*time.Minute {
+				t.Errorf("%s between two checks", gap)
+			}
+		}
+	})
+}
+
+func TestLockSoonAfterFailedLoginsIsFoundAtOnce(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.FailLogins(mounttest.User, 2)
+		m.Advance(round)
+		m.FailLogins(mounttest.User, oraclesim.DefaultLockThreshold)
+		m.Advance(round)
+		wantStatus(m, "a round after the lock", fields{"state": "locked", "refused_logins": 0})
+	})
+}
+
+func TestFailedLoginsSoonAfterUnrelatedCheckAreFoundAtOnce(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Check()
+		m.FailLogins(mounttest.User, 2)
+		m.Advance(round)
+		wantStatus(m, "after a round", fields{"reason": "foreign_failed_logins"})
 	})
 }
 
@@ -128,7 +170,7 @@ func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
 		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "7d"})
 		m.Ok(write, "config", fields{"lookup_period": 0})
 		m.Advance(78 * day)
-		m.Ok(write, "config", fields{"lookup_period": "5m"})
+		m.Ok(write, "config", fields{"lookup_period": "1m"})
 		wantStatus(m, "in the warning period", fields{"reason": "password_expiring"})
 		m.FailLogins(mounttest.User, 2)
 		m.Advance(round)
@@ -145,11 +187,9 @@ func TestExpiryThatRotationWillPreventHidesNoWarning(t *testing.T) {
 func TestRoundLooksUpAccountThatWasCheckedEarlierInIt(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		addUsers(m, 30)
-		m.Ok(write, "config", fields{"lookup_period": 0})
-		m.Advance(10 * time.Minute)
-		m.Ok(write, "config", fields{"lookup_period": "5m"})
-		m.Advance(time.Second)
+		addUsers(m, 250) // gl is in the eleventh search
+		beginRound(m)
+		m.Advance(100 * time.Millisecond)
 		m.Check()
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 		m.Advance(5 * time.Second)
@@ -216,9 +256,9 @@ func TestQuietRoundsStoreNothingForIntegrations(t *testing.T) {
 		m.Advance(time.Hour + time.Minute) // the first pruning of the audit record writes too
 		m.Sim.Pod().ResetLogs()
 		writes.Store(0)
-		m.Advance(24 * round)
-		if lookups(m) != 2*24 || clientLogins(m) != 2 || writes.Load() != 2*2 {
-			t.Errorf("%d lookups, %d logins of the client and %d writes; want one login an hour, with two writes of its ledger",
+		m.Advance(2 * time.Hour)
+		if lookups(m) != 120+2 || clientLogins(m) != 2 || writes.Load() != 2*2 {
+			t.Errorf("%d lookups, %d logins of the client and %d writes; want a search each minute, and each hour a login, its lookup and two writes",
 				lookups(m), clientLogins(m), writes.Load())
 		}
 		m.AssertLogins(0)
@@ -242,7 +282,7 @@ func TestRoundLeavesUnverifiedWriteAlone(t *testing.T) {
 
 func TestLookupPeriodAppliesAtOnce(t *testing.T) {
 	t.Parallel()
-	mounttest.AssertFields(t, "by default", mounttest.NewMount(t).Read("config"), fields{"lookup_period": 300})
+	mounttest.AssertFields(t, "by default", mounttest.NewMount(t).Read("config"), fields{"lookup_period": 60})
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		for _, bad := range []string{"59s", "5", "-1m"} {
 			m.Refused(http.StatusBadRequest, write, "config", fields{"lookup_period": bad})
@@ -302,9 +342,9 @@ func TestLostAnswersDoNotHoldDirectory(t *testing.T) {
 		addUsers(m, 12)
 		m.Sim.Pod().Domain.RevokeTokens()
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Path: "/oauth2"}))
-		m.Advance(6 * round)
-		if clientLogins(m) != 6 {
-			t.Errorf("%d logins of the client in 6 rounds", clientLogins(m))
+		m.Advance(7 * round)
+		if clientLogins(m) != 7 {
+			t.Errorf("%d logins of the client in 7 rounds", clientLogins(m))
 		}
 		mounttest.AssertFields(t, "during the outage", m.Read("directories/idm"), fields{"state": "unreachable"})
 		m.Sim.Pod().ClearFaults()
@@ -314,36 +354,36 @@ func TestLostAnswersDoNotHoldDirectory(t *testing.T) {
 	})
 }
 
-func TestTwoFailedRoundsShowInTheDirectory(t *testing.T) {
+func TestFiveSilentMinutesShowInTheDirectory(t *testing.T) {
 	t.Parallel()
 	for status, state := range map[int]string{http.StatusServiceUnavailable: "unreachable", http.StatusForbidden: "forbidden"} {
 		withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			addUsers(m, 3)
 			for i, step := range []struct {
-				down  bool
-				state string
-			}{{true, "ok"}, {false, "ok"}, {true, "ok"}, {true, state}, {true, state}, {false, "ok"}} {
+				down    bool
+				minutes time.Duration
+				state   string
+			}{{true, 5, "ok"}, {false, 1, "ok"}, {true, 5, "ok"}, {true, 1, state}, {true, 1, state}, {false, 1, "ok"}} {
 				m.Sim.Pod().ClearFaults()
 				if step.down {
 					mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, Domain: true}))
 				}
-				m.Advance(round)
-				mounttest.AssertFields(t, fmt.Sprintf("%d, round %d", status, i+1), m.Read("directories/idm"), fields{"state": step.state})
+				m.Advance(step.minutes * time.Minute)
+				mounttest.AssertFields(t, fmt.Sprintf("%d, step %d", status, i+1), m.Read("directories/idm"), fields{"state": step.state})
 			}
 		})
 	}
 }
 
-func TestOneFailingUserIsNoTroubleOfTheDirectory(t *testing.T) {
+func TestOneFailedRoundOfLongPeriodIsNotReported(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		addUsers(m, 1)
-		for range 3 {
-			m.Advance(4 * time.Minute)
-			m.Sim.Pod().ClearFaults()
-			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500, Domain: true, Skip: 1}))
-			m.Advance(time.Minute + time.Second)
-		}
-		mounttest.AssertFields(t, "after three rounds", m.Read("directories/idm"), fields{"state": "ok"})
+		m.Ok(write, "config", fields{"lookup_period": "10m"})
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
+		m.Advance(15 * time.Minute)
+		mounttest.AssertFields(t, "after one round", m.Read("directories/idm"), fields{"state": "ok"})
+		m.Advance(10 * time.Minute)
+		mounttest.AssertFields(t, "after two", m.Read("directories/idm"), fields{"state": "unreachable"})
 	})
 }
 
@@ -364,31 +404,30 @@ func TestRoundWaitsAndSlowsDownAfter429(t *testing.T) {
 	t.Parallel()
 	for retryAfter, wait := range map[string]time.Duration{"": 4 * time.Second, "30": 30 * time.Second} {
 		withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			addUsers(m, 12)
-			m.Ok(write, "config", fields{"lookup_period": 0})
-			m.Advance(10 * time.Minute)
+			addUsers(m, 160) // seven searches
+			beginRound(m)
+			m.Advance(time.Minute - time.Second)
+			m.Sim.Pod().ResetLogs()
 			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 429, RetryAfter: retryAfter, Domain: true}))
-			m.Ok(write, "config", fields{"lookup_period": "5m"})
-			m.Advance(wait - time.Millisecond)
+			m.Advance(time.Second + wait - time.Millisecond)
 			if lookups(m) != 1 {
-				t.Errorf("%d lookups within %s of a 429, want only that one", lookups(m), wait)
+				t.Errorf("%d searches within %s of a 429, want only that one", lookups(m), wait)
 			}
+
 			m.Sim.Pod().ClearFaults()
 			m.Advance(time.Second)
 			if lookups(m) != 1+5 {
-				t.Errorf("%d lookups in the second after the wait, want 5", lookups(m)-1)
+				t.Errorf("%d searches in the second after the wait, want 5", lookups(m)-1)
 			}
 			m.Advance(10 * time.Second)
-			if lookups(m) != 1+13 {
-				t.Errorf("%d lookups of 13 accounts", lookups(m)-1)
+			if lookups(m) != 1+7 {
+				t.Errorf("%d searches in the round, want 7", lookups(m)-1)
 			}
-			m.Sim.Pod().ResetLogs()
-			m.Ok(write, "config", fields{"lookup_period": 0})
-			m.Advance(10 * time.Minute)
-			m.Ok(write, "config", fields{"lookup_period": "5m"})
-			m.Advance(time.Second)
-			if lookups(m) < 9 {
-				t.Errorf("%d lookups in the first second of the next round", lookups(m))
+
+			beginRound(m)
+			m.Advance(700 * time.Millisecond)
+			if lookups(m) != 7 {
+				t.Errorf("%d searches in the first 0.7 seconds of a later round", lookups(m))
 			}
 		})
 	}
@@ -401,9 +440,9 @@ func TestFailingDomainDelaysNoOther(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_NEW", Password: mounttest.Password}))
 		m.Ok(write, "integrations/a", m.Fields(fields{"username": "API_NEW", "directory": "dead", "verify_connection": false}))
 		m.Restart()
-		m.Advance(time.Minute)
+		m.Advance(10 * time.Second)
 		mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-		m.Advance(round - time.Minute)
+		m.Advance(round - 10*time.Second)
 		wantStatus(m, "after a round", fields{"state": "locked"})
 	})
 }

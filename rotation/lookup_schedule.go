@@ -2,22 +2,27 @@ package rotation
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // The engine looks up its accounts in their identity domain in rounds, without a login to the pod, and checks those that have changed.
-// A round in each lookup_period finds a lock within minutes. A round after the start finds passwords that were replaced since a restored
+// A round in each lookup_period finds locks. A round after the start finds passwords that were replaced since a restored
 // snapshot was taken. This file decides when rounds run, and lookup_round.go runs one.
 
 const (
 	// firstLookupRetry is the delay before the lookups after a start are repeated if they got no answer. It doubles until maxLookupRetry.
 	firstLookupRetry = 15 * time.Second
 	maxLookupRetry   = time.Hour
+	// oneByOnePause is the least time without requests after a round that needed one for each account.
+	oneByOnePause = 5 * time.Minute
 )
 
 // domainWatch runs the rounds of one identity domain, so that a failing domain delays no other.
@@ -28,7 +33,21 @@ type domainWatch struct {
 	rescheduled chan struct{} // signals that lookup_period may have changed
 	stop        context.CancelFunc
 
-	triggers sync.Map // by account.ID, the last account.LookupChange that made a check due
+	mu            sync.Mutex                          // guards these fields, and those that the running round changes
+	triggers      map[account.ID]account.LookupChange // the last change that made a check due
+	failureChecks map[string]time.Time                // by integration, when failed logins alone last made a check due
+}
+
+func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatch {
+	return &domainWatch{
+		engine:        e,
+		url:           url,
+		pace:          newPace(),
+		rescheduled:   make(chan struct{}, 1),
+		stop:          stop,
+		triggers:      map[account.ID]account.LookupChange{},
+		failureChecks: map[string]time.Time{},
+	}
 }
 
 // watchDomains runs a domainWatch for each identity domain that a directory names, until ctx ends.
@@ -49,7 +68,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 		for url := range domains {
 			if watches[url] == nil {
 				own, stop := context.WithCancel(ctx)
-				w := &domainWatch{engine: e, url: url, pace: newPace(), rescheduled: make(chan struct{}, 1), stop: stop}
+				w := e.newDomainWatch(url, stop)
 				watches[url] = w
 				var first []string
 				if atStart {
@@ -87,40 +106,45 @@ func (w *domainWatch) integrations() []string {
 	return cache.NamesWith(func(entry store.IntegrationEntry) bool { return served[entry.Directory] })
 }
 
-// run looks up the integrations in first, and then all of the domain's integrations in each period. It returns when ctx ends.
+// run looks up the integrations in first, and then all of the domain's integrations in each period. It runs one round at a time, and
+// returns when ctx ends.
 func (w *domainWatch) run(ctx context.Context, first []string) {
-	var retries sync.WaitGroup
-	defer retries.Wait()
 	started := time.Now()
 	last := w.round(ctx, first, started)
+	silentSince := last.saveHealth(ctx, nil)
+
 	unanswered := last.unanswered
-	retries.Go(func() {
-		for delay := firstLookupRetry; len(unanswered) > 0 && jobs.Sleep(ctx, delay); delay = min(2*delay, maxLookupRetry) {
-			unanswered = w.round(ctx, unanswered, started).unanswered
+	retryDelay := firstLookupRetry
+	retry := time.After(retryDelay)
+	for ctx.Err() == nil {
+		select {
+		case <-w.dueAfter(last):
+			last = w.round(ctx, w.integrations(), time.Time{})
+			silentSince = last.saveHealth(ctx, silentSince)
+		case <-retry:
+			if len(unanswered) > 0 {
+				unanswered = w.round(ctx, slices.Sorted(maps.Keys(unanswered)), started).unanswered
+				retryDelay = min(2*retryDelay, maxLookupRetry)
+				retry = time.After(retryDelay)
+			}
+		case <-w.rescheduled:
+		case <-ctx.Done():
 		}
-	})
-	for w.awaitRound(ctx, time.Now()) {
-		next := w.round(ctx, w.integrations(), time.Time{})
-		next.saveHealthAfter(ctx, last)
-		last = next
 	}
 }
 
-// awaitRound waits until lookup_period has passed since the last round ended. It returns false if ctx ends first.
-func (w *domainWatch) awaitRound(ctx context.Context, ended time.Time) bool {
-	for {
-		var due <-chan time.Time
-		if period := w.engine.cache.Settings().LookupEvery(); period > 0 {
-			due = time.After(time.Until(ended.Add(period)))
-		}
-		select {
-		case <-due:
-			return true
-		case <-w.rescheduled:
-		case <-ctx.Done():
-			return false
-		}
+// dueAfter returns a channel that receives when the round after last is due, or nil if lookup_period is 0.
+func (w *domainWatch) dueAfter(last *round) <-chan time.Time {
+	period := w.engine.cache.Settings().LookupEvery()
+	if period == 0 {
+		return nil
 	}
+
+	due := last.began.Add(period)
+	if last.oneByOne.Load() {
+		due = clock.Later(due, last.ended.Add(oneByOnePause))
+	}
+	return time.After(time.Until(due))
 }
 
 func signal(wake chan<- struct{}) {

@@ -69,7 +69,7 @@ func Defaults() Config {
 	return Config{
 		Vault:     Vault{Auth: Auth{Method: MethodToken}},
 		Mounts:    []string{"oracle-financials"},
-		Interval:  time.Minute,
+		Interval:  30 * time.Second,
 		Listen:    "127.0.0.1:9720",
 		LogLevel:  "info",
 		LogFormat: "standard",

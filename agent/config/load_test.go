@@ -33,7 +33,7 @@ func TestEmptyConfigurationYieldsDefaults(t *testing.T) {
 	t.Parallel()
 	want := config.Config{
 		Vault: config.Vault{Auth: config.Auth{Method: "token"}}, Mounts: []string{"oracle-financials"},
-		Interval: 60 * time.Second, Listen: "127.0.0.1:9720", LogLevel: "info", LogFormat: "standard",
+		Interval: 30 * time.Second, Listen: "127.0.0.1:9720", LogLevel: "info", LogFormat: "standard",
 	}
 	for name, text := range map[string]string{
 		"an empty file": "", "nothing but comments": "# interval: 3s\n", "an empty document": "---\n...\n", "no keys": "{}\n",

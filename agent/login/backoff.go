@@ -6,7 +6,7 @@ import "time"
 const (
 	// firstWait is the delay before the first retry. It is long enough for a change of Vault's active node.
 	firstWait = time.Second
-	// maxWait caps the delay while Vault is unavailable, so that a recovery is noticed within one default polling interval.
+	// maxWait caps the delay while Vault is unavailable, so that a recovery is noticed within a minute.
 	maxWait = time.Minute
 	// firstRefusedWait and maxRefusedWait bound the delay after a refused login. Long delays are harmless, because the agent retries as
 	// soon as a login file changes. If repeated refusals could lock an AppRole role, the delays in refusals.go apply instead.

@@ -19,6 +19,7 @@ const (
 	CallLogin         CallKind = "login"
 	CallLookUp        CallKind = "lookup"
 	CallLookUpByToken CallKind = "lookup by token"
+	CallSearch        CallKind = "search"
 	CallSet           CallKind = "set"
 	CallSetByToken    CallKind = "set by token"
 	CallToken         CallKind = "token"
@@ -33,12 +34,14 @@ type Call struct {
 	Kind      CallKind
 	Directory oracle.Directory // of a lookup, a change, an import or a removal
 	Username  string           // the user who logs in, is looked up, gets a password or gets a token
+	Usernames []string         // of a search
 	Password  secret.Value     // the password that the user logs in with, or gets
 
 	// The result of the call's kind. Before Do, it says that nothing was sent. A hook may change it.
 	Answer   oracle.Answer // of a ping, a request for a token, an import or a removal
 	Findings oracle.Findings
 	LookUp   oracle.LookUp
+	Search   oracle.Search
 	Setting  oracle.Setting
 	Token    oracle.UserToken
 	Done     bool // the boolean result of a call by token, an import or a removal
@@ -169,6 +172,13 @@ func (c *Client) LookUpByToken(ctx context.Context, directory oracle.Directory, 
 	call := &Call{Ctx: ctx, Kind: CallLookUpByToken, Directory: directory, Username: username}
 	c.run(call, func() { call.LookUp, call.Done = c.Client.LookUpByToken(ctx, directory, username) })
 	return call.LookUp, call.Done
+}
+
+// SearchByToken implements rotation.Oracle.
+func (c *Client) SearchByToken(ctx context.Context, directory oracle.Directory, usernames []string) (oracle.Search, bool) {
+	call := &Call{Ctx: ctx, Kind: CallSearch, Directory: directory, Usernames: usernames}
+	c.run(call, func() { call.Search, call.Done = c.Client.SearchByToken(ctx, directory, usernames) })
+	return call.Search, call.Done
 }
 
 // SetPassword implements rotation.Oracle.

@@ -50,7 +50,7 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 	flags := cmd.Flags()
 	flags.String("listen", "", "`ADDRESS` of the HTTP server, or none to disable it (default 127.0.0.1:9720)")
 	flags.String("external-url", "", "public `URL` of the HTTP server, for links in notifications")
-	flags.String("interval", "", "`DURATION` between two sweeps, such as 30s or 5m (default 1m)")
+	flags.String("interval", "", "`DURATION` between two sweeps, such as 10s or 5m (default 30s)")
 	flags.String("web-config-file", "", "`FILE` with the TLS settings and users of the HTTP server, in the format of Prometheus exporters")
 	flags.String("state-dir", "", "`DIRECTORY` in which the agent records sent notifications")
 	return cmd

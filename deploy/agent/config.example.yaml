@@ -68,7 +68,7 @@ mounts:
   - team-a/oracle-financials
 
 # How often the agent starts a sweep and then reads the report. The minimum is 1s.
-interval: 60s
+interval: 30s
 
 # The address for metrics, health checks, the report and the status page. :9720 listens on all addresses of the machine. With
 # port 0 the agent uses a free port and logs it. none disables HTTP.

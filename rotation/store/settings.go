@@ -44,10 +44,10 @@ const DefaultAuditRetention = 400 * account.Day
 // Retention returns how long audit events are kept.
 func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
 
-// DefaultLookupPeriod is a sixth of the usual duration of a lock.
-const DefaultLookupPeriod = 5 * time.Minute
+// DefaultLookupPeriod leaves the agent a minute in which to report a lock within two.
+const DefaultLookupPeriod = time.Minute
 
-// LookupEvery returns the pause between two rounds of lookups in an identity domain, or 0 if there are none.
+// LookupEvery returns the period of the rounds of lookups in an identity domain, or 0 if there are none.
 func (s Settings) LookupEvery() time.Duration {
 	if s.LookupPeriod == nil {
 		return DefaultLookupPeriod

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -18,6 +19,7 @@ import (
 	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/tools/bench/faketime"
 )
 
 const (
@@ -147,10 +149,10 @@ func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Serve
 	log := sortRequests(sim)
 	b.set("lookUpSeconds", log.lookUps[size-1].Sub(began).Seconds())
 	b.set("lookUpRequests", float64(len(log.admin)))
-	b.row("lookups", "Most administrative requests in one second", peak(log.admin, time.Second))
-	b.row("lookups", "Most administrative requests in one minute", peak(log.admin, time.Minute))
-	b.row("lookups", "Most token requests in one second", peak(log.tokens, time.Second))
-	b.row("lookups", "Most token requests in one minute", peak(log.tokens, time.Minute))
+	b.row("lookups", "Most administrative requests in one second", faketime.Peak(log.admin, time.Second))
+	b.row("lookups", "Most administrative requests in one minute", faketime.Peak(log.admin, time.Minute))
+	b.row("lookups", "Most token requests in one second", faketime.Peak(log.tokens, time.Second))
+	b.row("lookups", "Most token requests in one minute", faketime.Peak(log.tokens, time.Minute))
 	b.row("lookups", "Requests to the pod, such as logins", float64(log.toPod))
 	b.row("lookups", "`creds`: median latency, relative to afterwards", median(during.creds.p50)/median(after.creds.p50))
 	b.row("lookups", "`token`, cached: median latency, relative to afterwards", median(during.token.p50)/median(after.token.p50))
@@ -188,6 +190,9 @@ type requestLog struct {
 	toPod         int
 }
 
+// userNamePattern matches the results of userName.
+var userNamePattern = regexp.MustCompile(`API_USER_\d+`)
+
 func sortRequests(sim *oraclesim.Server) (log requestLog) {
 	seen := map[string]bool{}
 	for _, r := range sim.Pod().Requests() {
@@ -199,22 +204,12 @@ func sortRequests(sim *oraclesim.Server) (log requestLog) {
 		default:
 			log.admin = append(log.admin, r.Time)
 		}
-		if user := r.Path + "?" + r.Query; r.Domain && strings.HasPrefix(user, "/admin/v1/Users") && !seen[user] {
-			seen[user] = true
-			log.lookUps = append(log.lookUps, r.Time)
+		for _, user := range userNamePattern.FindAllString(r.Query, -1) {
+			if r.Domain && !seen[user] {
+				seen[user] = true
+				log.lookUps = append(log.lookUps, r.Time)
+			}
 		}
 	}
 	return log
-}
-
-// peak returns the largest number of sorted times within any window of the given length.
-func peak(times []time.Time, window time.Duration) float64 {
-	most, first := 0, 0
-	for last, at := range times {
-		for at.Sub(times[first]) >= window {
-			first++
-		}
-		most = max(most, last-first+1)
-	}
-	return float64(most)
 }

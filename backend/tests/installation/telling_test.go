@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // This file asserts that somebody is told (guarantee 9).
@@ -18,13 +19,13 @@ const quietLookups = 31 * time.Hour
 
 // withDefaultLookups plays an event with the default lookup_period.
 func (w *world) withDefaultLookups(event func()) {
-	w.configure(write, "config", fields{"lookup_period": "5m"})
+	w.configure(write, "config", fields{"lookup_period": store.DefaultLookupPeriod.String()})
 	event()
 	w.configure(write, "config", fields{"lookup_period": quietLookups.String()})
 }
 
 // wantLockTold locks a user of an integration at some point between two rounds of lookups, and returns when. If an identity domain shows
-// the lock, the pager must hear of it within ten minutes.
+// the lock, the pager must hear of it within two minutes.
 func (w *world) wantLockTold(name string, lock func()) (began time.Time) {
 	if w.directory != "domain" {
 		lock()
@@ -34,10 +35,10 @@ func (w *world) wantLockTold(name string, lock func()) (began time.Time) {
 		w.advance(time.Duration(w.rand.IntN(15*60)) * time.Second)
 		began = time.Now()
 		lock()
-		w.advance(10 * time.Minute)
+		w.advance(2 * time.Minute)
 	})
 	if !slices.ContainsFunc(w.pager.since(began), func(m receiver.Message) bool { return isAbout(m, name) && m.State == "locked" }) {
-		w.fail("guarantee 9: ten minutes after the lock of %s, the pager has got %v", name, titles(w.pager.since(began)))
+		w.fail("guarantee 9: two minutes after the lock of %s, the pager has got %v", name, titles(w.pager.since(began)))
 	}
 	return began
 }

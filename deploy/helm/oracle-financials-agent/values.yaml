@@ -33,7 +33,7 @@ config:
   # The mount paths of the secrets engine in Vault. This must be a list, even for a single mount.
   mounts:
     - oracle-financials
-  interval: 60s
+  interval: 30s
   # The public URL of the status page, for links in notifications.
   # external_url: https://oracle-financials.example.com
   log_level: info

@@ -52,7 +52,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func save[Result Locks | Traffic](t *testing.T, result Result) {
+func save[Result Locks | Traffic | Load](t *testing.T, result Result) {
 	t.Helper()
 	if *out != "" {
 		text, err := json.Marshal(result)
@@ -72,6 +72,7 @@ type mount struct {
 
 	mu      sync.Mutex
 	traffic Traffic
+	asked   []time.Time // the domain's administrative requests
 }
 
 // newMount starts an engine that has a directory and no integrations. The engine reaches Oracle through the result of wrap.
@@ -182,6 +183,11 @@ func (m *mount) serveOracle(ofDomain bool) *memnet.Server {
 		case strings.HasPrefix(r.URL.Path, "/admin/v1/Users"):
 			m.count(&m.traffic.LookUps)
 		}
+		if ofDomain && strings.HasPrefix(r.URL.Path, "/admin/") {
+			m.mu.Lock()
+			m.asked = append(m.asked, time.Now())
+			m.mu.Unlock()
+		}
 		time.Sleep(oracleDelay)
 		handler.ServeHTTP(w, r)
 	}))
@@ -199,6 +205,15 @@ func (m *mount) takeTraffic() Traffic {
 	defer m.mu.Unlock()
 	taken := m.traffic
 	m.traffic = Traffic{}
+	return taken
+}
+
+// takeAsked returns the times of the domain's administrative requests since the last call.
+func (m *mount) takeAsked() []time.Time {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	taken := m.asked
+	m.asked = nil
 	return taken
 }
 

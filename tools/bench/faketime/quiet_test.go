@@ -6,14 +6,12 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
-	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
 // TestQuietRounds counts the traffic of two hours in which nothing changes and no scheduled check is due, so that rounds cause all of it.
 func TestQuietRounds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		m := newMount(t, func(client *oracle.Client) rotation.Oracle { return client })
+		m := newMount(t, unobserved)
 		must(t, m.write("policies/default", engine.Fields{"check_period": "24h"}))
 		m.fill()
 		if got := m.takeTraffic(); got.PodRequests < *size || got.OtherWrites < *size || got.ClientLogins == 0 || got.DirectoryWrites == 0 {
@@ -21,8 +19,8 @@ func TestQuietRounds(t *testing.T) {
 		}
 		time.Sleep(2 * time.Hour)
 		got := m.takeTraffic()
-		if got.LookUps < *size || got.PodRequests != 0 || got.OtherWrites != 0 {
-			t.Errorf("got %+v, want a whole round, no request to the pod, and no other write", got)
+		if got.LookUps < 120**size/25 || got.PodRequests != 0 || got.OtherWrites != 0 {
+			t.Errorf("got %+v, want a round each minute, no request to the pod, and no other write", got)
 		}
 		save(t, got)
 	})

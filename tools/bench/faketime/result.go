@@ -2,18 +2,45 @@
 // testing/synctest. They run at a small size by default. The benchmark sets their flags -size and -out, and reads the results.
 package faketime
 
+import (
+	"slices"
+	"time"
+)
+
 // Locks is the result of TestLocks. Each field holds the minutes from a lock to its mail, for one way to choose the time of the lock.
 type Locks struct {
 	AnyTime     []float64 // without regard to rounds and checks
 	AfterLookUp []float64 // just after a round has looked the user up
-	AfterCheck  []float64 // just after a scheduled check of a user whom the running round has not reached yet
+	AfterCheck  []float64 // just after a scheduled check of the user
+}
+
+// Slowest returns the minutes of the slowest mail.
+func (l Locks) Slowest() float64 {
+	return slices.Max(slices.Concat(l.AnyTime, l.AfterLookUp, l.AfterCheck))
 }
 
 // Traffic counts requests to Oracle and writes to storage. It is the result of TestQuietRounds.
 type Traffic struct {
-	LookUps         int
+	LookUps         int // requests for one user or several
 	PodRequests     int // each is a login
 	ClientLogins    int // of the directory's client, at the identity domain
 	DirectoryWrites int // to the ledger of the directory's client
 	OtherWrites     int // records, ledgers of integration users, history, audit and everything else
+}
+
+// Load is the result of TestLoad: the most administrative requests that the domain got.
+type Load struct {
+	InSecond, InMinute float64
+}
+
+// Peak returns the largest number of sorted times within any window of the given length.
+func Peak(times []time.Time, window time.Duration) float64 {
+	most, first := 0, 0
+	for last, at := range times {
+		for at.Sub(times[first]) >= window {
+			first++
+		}
+		most = max(most, last-first+1)
+	}
+	return float64(most)
 }

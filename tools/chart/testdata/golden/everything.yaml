@@ -30,7 +30,7 @@ metadata:
 data:
   config.yaml: |
     heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
-    interval: 30s
+    interval: 45s
     listen: :9720
     log_format: json
     log_level: debug
@@ -96,7 +96,7 @@ spec:
             cost-centre: "42"
           annotations:
             # The checksum makes the Deployment replace its pod when the configuration changes.
-            checksum/config: d0fedae4bfc49812227ad0a7e97d5d564608f31e4567729273777d8b70ad6e2a
+            checksum/config: 8ba85d85b4a567dae83175700da9052981009aa2eb2d29393400ef48c8064b87
             example.com/owner: finance
         spec:
           serviceAccountName: credentials-agent
@@ -249,7 +249,7 @@ spec:
         cost-centre: "42"
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: d0fedae4bfc49812227ad0a7e97d5d564608f31e4567729273777d8b70ad6e2a
+        checksum/config: 8ba85d85b4a567dae83175700da9052981009aa2eb2d29393400ef48c8064b87
         example.com/owner: finance
     spec:
       serviceAccountName: credentials-agent

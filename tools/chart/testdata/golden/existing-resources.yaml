@@ -29,7 +29,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 data:
   config.yaml: |
-    interval: 60s
+    interval: 30s
     listen: :9720
     log_format: json
     log_level: info
@@ -79,7 +79,7 @@ spec:
         app.kubernetes.io/component: daemon
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: 5d8298e57e69f17444c5149a724eb514d07916858e072f7bacf9cadce4044132
+        checksum/config: e405f809598c55ba54fbd6b807627162344b374d6513f22ebe56edb09427623d
     spec:
       serviceAccountName: shared
       # The agent never calls the Kubernetes API. If it needs a ServiceAccount token for Vault, a projected volume provides it.

@@ -39,7 +39,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 data:
   config.yaml: |
-    interval: 60s
+    interval: 30s
     listen: :9720
     log_format: json
     log_level: info
@@ -89,7 +89,7 @@ spec:
         app.kubernetes.io/component: daemon
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: 08c8be615ca0eb09ad266349b393b1e9068b9c6d9487325937f19196b72b03b6
+        checksum/config: 3e99735b596f6449a10fd2a449b824e4c4e2eaf401a3b31549cff83d862abfbd
     spec:
       serviceAccountName: fusion-oracle-financials-agent
       # The agent never calls the Kubernetes API. If it needs a ServiceAccount token for Vault, a projected volume provides it.

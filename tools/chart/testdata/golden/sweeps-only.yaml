@@ -23,7 +23,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 data:
   config.yaml: |
-    interval: 60s
+    interval: 30s
     listen: :9720
     log_format: json
     log_level: info
@@ -83,7 +83,7 @@ spec:
             app.kubernetes.io/component: sweep
           annotations:
             # The checksum makes the Deployment replace its pod when the configuration changes.
-            checksum/config: 3ae6f2652a19d80f4eaee975485449585d14059f2956115e783097ed4dbf2629
+            checksum/config: d1d1103008789103e4675c81a162acbda3fdc800c108bcca74a37e8c822d3988
         spec:
           serviceAccountName: fusion-oracle-financials-agent
           # The agent never calls the Kubernetes API. If it needs a ServiceAccount token for Vault, a projected volume provides it.

@@ -15,7 +15,7 @@ config:
       mount: cluster-1
       role: agent
   mounts: [oracle-financials, team-b/oracle-financials]
-  interval: 30s
+  interval: 45s
   log_level: debug
   heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
 vaultToken:

@@ -1,4 +1,4 @@
-package main
+package faketime
 
 import (
 	"testing"
@@ -11,7 +11,7 @@ func TestPeak(t *testing.T) {
 	for _, milliseconds := range []int64{0, 900, 950, 1100, 1899, 1900, 5000} {
 		times = append(times, time.UnixMilli(milliseconds))
 	}
-	if second, minute := peak(times, time.Second), peak(times, time.Minute); second != 4 || minute != 7 {
+	if second, minute := Peak(times, time.Second), Peak(times, time.Minute); second != 4 || minute != 7 {
 		t.Errorf("got %v in a second and %v in a minute, want 4 and 7", second, minute)
 	}
 }

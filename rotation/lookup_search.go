@@ -1,0 +1,177 @@
+package rotation
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file sends the requests of a round, and stores what their answers show about the directory.
+
+const (
+	// maxThrottled is how often a round sends a search that the domain answers with 429.
+	maxThrottled = 3
+	// maxSilence is how long a directory may answer no round before it is reported, so that a short outage of the domain alerts nobody.
+	maxSilence = 5 * time.Minute
+)
+
+// A pollResult is the result of a round's request to a directory.
+type pollResult struct {
+	directory account.Directory
+	look      oracle.LookUp
+}
+
+// A sentSearch is the result of a search, with the time at which it was sent.
+type sentSearch struct {
+	oracle.Search
+	sent time.Time
+}
+
+// search asks the domain for the users of a batch, after a login if the directory has no token. Without a token, the outcome is empty. A
+// held directory has no token and may not log in, so nothing is sent for it.
+func (r *round) search(ctx context.Context, b batch) sentSearch {
+	search, hasToken := r.pacedSearch(ctx, b)
+	if !hasToken {
+		r.logInOnce(ctx, b[0])
+		search, _ = r.pacedSearch(ctx, b)
+	}
+	return search
+}
+
+// pacedSearch sends a search at the domain's pace, and tries again after a 429. It reports false if the directory must log in first.
+func (r *round) pacedSearch(ctx context.Context, b batch) (search sentSearch, hasToken bool) {
+	for range maxThrottled {
+		if !r.pace.wait(ctx) {
+			return search, true
+		}
+
+		search.sent = time.Now()
+		search.Search, hasToken = r.engine.directories.pollByToken(ctx, b)
+		r.noteResult(b[0], search.sent, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
+		if !search.Answer.Throttled() {
+			break
+		}
+	}
+	return search, hasToken
+}
+
+// logInOnce logs in to the account's directory. If the round has already begun to do so, logInOnce waits until that login has ended.
+func (r *round) logInOnce(ctx context.Context, i account.Integration) {
+	r.mu.Lock()
+	ended, used := r.logins[i.Directory]
+	if !used {
+		ended = make(chan struct{})
+		r.logins[i.Directory] = ended
+	}
+	r.mu.Unlock()
+	if used {
+		<-ended
+		return
+	}
+
+	defer close(ended)
+	sent := time.Now()
+	r.noteResult(i, sent, r.engine.directories.pollByLogin(ctx, i))
+}
+
+// noteResult records the result of a request to the account's directory, unless none was made. A 429 slows the domain's pace.
+func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.LookUp) {
+	if look.Answer.Throttled() {
+		r.pace.slowDown(sent, look.Answer.RetryAfter)
+	}
+
+	directory, _ := r.engine.cache.Directory(i.Directory)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if look.Answer.Outcome != "" && !r.results[i.Directory].look.Answered() {
+		r.results[i.Directory] = pollResult{directory.Entry.ToAccount(i.Directory), look}
+	}
+}
+
+// saveHealth stores the health of each directory that has been silent for maxSilence, or that answers again. A silence counts from the
+// end of the first round without an answer. The argument has those times for the previous round, and saveHealth returns them for this one.
+func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
+	stillSilent := map[string]time.Time{}
+	for name, result := range r.results {
+		since, wasSilent := silentSince[name]
+		if !wasSilent {
+			since = r.ended
+		}
+		if !result.look.Answered() {
+			stillSilent[name] = since
+		}
+
+		recovered := wasSilent && result.look.Answered()
+		if (recovered || r.ended.Sub(since) >= maxSilence) && ctx.Err() == nil {
+			r.engine.directories.saveHealth(ctx, result.directory, result.look)
+		}
+	}
+	return stillSilent
+}
+
+// pollByToken searches for the users of a batch, unless the directory may no longer look up one of them. It reports false if the
+// directory must log in first.
+func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search oracle.Search, hasToken bool) {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	d, target, _, err := c.permitted(ctx, b[0])
+	if err != nil || slices.ContainsFunc(b, func(i account.Integration) bool { return permits(d, i) != nil }) {
+		return search, true
+	}
+
+	search, hasToken = c.lookUps.SearchByToken(ctx, singleRequest(target), b.usernames())
+	if hasToken {
+		c.notePoll(ctx, d, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
+	}
+	return search, hasToken
+}
+
+// pollByLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard. A login without
+// an answer is not counted. Rounds are so frequent that a short outage would otherwise hold the directory, and thereby stop rotations.
+func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookUp) {
+	ctx, cancel := c.detach(ctx)
+	defer cancel()
+	d, _, _, err := c.permitted(ctx, i)
+	if err != nil {
+		return look
+	}
+
+	_, err = c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
+		current, target, policy, err := c.permitted(ctx, i) // the secret may have changed while waiting for the lock
+		d = current
+		return directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {
+			limited, cancel := context.WithTimeout(ctx, lookupTimeout)
+			defer cancel()
+			look = c.lookUps.LookUp(limited, singleRequest(target), i.Username)
+			if look.Login == oracle.LoginUnanswered {
+				look.Login = oracle.LoginUnproved
+			}
+			return oracle.Findings{Login: look.Login, Cause: look.Answer}
+		}), err
+	})
+	if err == nil {
+		c.notePoll(ctx, d, look)
+	}
+	return look
+}
+
+// singleRequest returns target without retries and without the read of the password policy, so that a round can pace its requests.
+func singleRequest(target oracle.Directory) oracle.Directory {
+	target.SkipPolicy = true
+	target.Endpoint.RetryAttempts = 0
+	return target
+}
+
+// notePoll stores what a round's request shows about the directory: that its login was refused, or that it answers again. Other failures
+// are left to round.saveHealth. A missing right may be one that a lookup does not need.
+func (c *DirectoryClient) notePoll(ctx context.Context, d account.Directory, look oracle.LookUp) {
+	known, _ := c.store.Cache().Directory(d.Name)
+	state := known.Health.StateOf(d)
+	recovered := look.Answered() && state != account.DirectoryOK && state != account.DirectoryForbidden
+	if recovered || look.Login == oracle.LoginRefused {
+		c.saveHealth(ctx, d, look)
+	}
+}
