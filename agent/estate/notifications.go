@@ -16,8 +16,8 @@ type Receiver struct {
 	Name         string    `json:"name"`
 	Waiting      int       `json:"waiting"`                // messages that it has not accepted yet
 	FailingSince time.Time `json:"failing_since,omitzero"` // zero unless it is failing
-	Fault        string    `json:"fault,omitempty"`        // the last error; also set if only some recipients were missed
-	Untested     bool      `json:"-"`                      // its first probe has not ended yet
+	Fault        string    `json:"fault,omitempty"`        // the last error; also set if some recipients were missed, or a probe is deferred
+	Untested     bool      `json:"-"`                      // it has passed no probe since the start
 }
 
 // Failing reports whether messages do not reach the receiver.

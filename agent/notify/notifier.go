@@ -70,7 +70,7 @@ type Notifier struct {
 	open            map[string][]receiver.Message // messages that must be resent regularly, by receiver
 	full            map[string]bool               // receivers whose queue has overflowed
 	failures        map[string]failure            // failed deliveries and probes, by receiver
-	probed          map[string]bool               // receivers that have been probed since the start
+	passed          map[string]bool               // receivers that have passed a probe since the start
 	refreshFailures map[string]refreshFailures    // failures to resend open messages, by receiver
 }
 
@@ -105,7 +105,7 @@ func New(options Options, to []To) (*Notifier, error) {
 	n := &Notifier{
 		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{},
 		open: map[string][]receiver.Message{}, full: map[string]bool{}, refreshFailures: map[string]refreshFailures{},
-		failures: map[string]failure{}, probed: map[string]bool{}, down: Outages{}, store: newStore(),
+		failures: map[string]failure{}, passed: map[string]bool{}, down: Outages{}, store: newStore(),
 	}
 	state, warning, mustRename := load(options.Disk)
 	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}

@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -44,22 +45,30 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 	if ctx.Err() != nil {
 		return q
 	}
+
 	now := time.Now()
 	q, shouldLog := q.after(probeID, err, now, randomFraction())
 	log := n.options.Log.With("receiver", name)
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.probed[name] = true
+	before := n.failures[name]
+
 	if err != nil {
 		n.count(name, Failed, 1)
-		n.failures[name] = n.failures[name].after(err, now)
+		if refused, is := errors.AsType[*receiver.Refused](err); is && refused.Deferred {
+			n.failures[name] = before.afterDeferral(err, now)
+		} else {
+			n.failures[name] = before.after(err, now)
+		}
 		if shouldLog {
 			log.Warn("a notification would not be delivered, the agent tests the receiver again", "error", err)
 		}
 		return q
 	}
+
+	n.passed[name] = true
 	p.at = now.Add(account.Day)
-	if !n.failures[name].since.IsZero() { // the fault of a message that missed some recipients stays
+	if !before.since.IsZero() || !before.deferred.IsZero() { // the fault of a message that missed some recipients stays
 		delete(n.failures, name)
 		log.Info("the receiver has passed its test")
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 // probed is a receiver whose probe takes a second, and fails while broken is set.
@@ -69,6 +70,37 @@ func TestFailedProbeIsToldUntilOnePasses(t *testing.T) {
 		advance(6 * time.Minute)
 		if told := aboutReceivers(pager); told != "trouble, resolved" || s.Snapshot().Notifications.Receivers[0].Fault != "" {
 			t.Errorf("after the repair, the pager was told %q", told)
+		}
+	})
+}
+
+// greylisted is a mail server that cannot be reached at first, and then defers probes for a quarter of an hour.
+type greylisted struct {
+	fakeReceiver
+	reachableAt time.Time
+}
+
+func (g *greylisted) Probe(context.Context) error {
+	switch waited := time.Since(g.reachableAt); {
+	case waited < 0:
+		return errors.New("no connection")
+	case waited < 15*time.Minute:
+		return &receiver.Refused{Deferred: true}
+	}
+	return nil
+}
+
+// After a reboot, the agent may start before the network.
+func TestShortOutageBeforeGreylistingIsNotTold(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		from, pager := &source{}, &fakeReceiver{}
+		from.set()
+		s := run(t, &fakeDisk{}, from, to("mail", &greylisted{reachableAt: time.Now().Add(time.Minute)}), to("pager", pager))
+		defer s.stop()
+		advance(time.Hour)
+		if told := aboutReceivers(pager); told != "" {
+			t.Errorf("the pager was told %q", told)
 		}
 	})
 }

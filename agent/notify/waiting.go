@@ -16,8 +16,9 @@ type Waiting struct {
 
 // failure describes the failed deliveries to a receiver since it last worked. It is zero if there are none.
 type failure struct {
-	since time.Time
-	fault string // the last error
+	since    time.Time
+	deferred time.Time // when a mail server first deferred a probe
+	fault    string    // the last error
 }
 
 // after returns f with one more failed delivery.
@@ -26,6 +27,28 @@ func (f failure) after(err error, now time.Time) failure {
 		f.since = now
 	}
 	f.fault = err.Error()
+	return f
+}
+
+// greylistedFor is how long a mail server may defer probes before the receiver counts as failing. Greylisting commonly lasts up to
+// 15 minutes.
+const greylistedFor = 20 * time.Minute
+
+// afterDeferral returns f with one more probe that a mail server deferred. The fault shows at once, but the receiver is failing only if
+// the deferrals outlast greylisting, or if it was down before.
+func (f failure) afterDeferral(err error, now time.Time) failure {
+	if f.deferred.IsZero() {
+		f.deferred = now
+	}
+	f.fault = err.Error()
+
+	switch {
+	case estate.Receiver{FailingSince: f.since}.Down(now): // a deferral does not show that it works again
+	case now.Sub(f.deferred) < greylistedFor:
+		f.since = time.Time{}
+	default:
+		f.since = f.deferred
+	}
 	return f
 }
 
@@ -75,7 +98,7 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 		}
 		_, probes := to.Receiver.(receiver.Prober)
 		state.Receivers = append(state.Receivers, estate.Receiver{
-			Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault, Untested: probes && !n.probed[name],
+			Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault, Untested: probes && !n.passed[name],
 		})
 	}
 	snapshot.Notifications = &state

@@ -9,7 +9,7 @@ import (
 // notifications is the template data for the daemon's own notifications.
 type notifications struct {
 	Failing    []receiverLine
-	Incomplete []receiverLine // their last message reached only some of its recipients
+	Incomplete []receiverLine // their last message missed some recipients, or their test is deferred
 	StateFault string
 	NoReceiver bool
 }

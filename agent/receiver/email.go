@@ -69,14 +69,30 @@ func (e *email) Send(ctx context.Context, m Message) error {
 	return nil
 }
 
-// Probe implements Prober. It goes through a delivery as far as the sender's address.
+// Probe implements Prober. It goes through a delivery as far as the recipients, and passes if the server accepts one of them.
 func (e *email) Probe(ctx context.Context) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if _, _, err := e.deliver(ctx, envelope{from: e.from.Address}); err != nil {
+
+	accepted, refused, err := e.deliver(ctx, envelope{from: e.from.Address, to: e.recipientsExcept(nil)})
+	if err == nil && len(accepted) == 0 {
+		err = recipientsError(0, refused, 0)
+	}
+	if err != nil {
 		return fmt.Errorf("test the receiver %s: %w", e.cfg.Name, err)
 	}
 	return nil
+}
+
+// recipientsExcept returns the bare addresses of the recipients that are not in reached.
+func (e *email) recipientsExcept(reached []string) []string {
+	var addresses []string
+	for _, to := range e.to {
+		if !slices.Contains(reached, to.Address) {
+			addresses = append(addresses, to.Address)
+		}
+	}
+	return addresses
 }
 
 // deliver is like smtpServer.deliver, with the receiver's password. It returns a *Refused if the server refused a step.
@@ -100,13 +116,7 @@ func (e *email) send(ctx context.Context, m Message) error {
 	// A message that a newer one has replaced is never retried, so nothing else would delete its record.
 	maps.DeleteFunc(e.unfinished, func(id string, p progress) bool { return id != m.ID && time.Since(p.since) > account.Day })
 	done := e.unfinished[m.ID]
-	envelope := envelope{from: e.from.Address, content: e.compose(m)}
-	for _, to := range e.to {
-		if !slices.Contains(done.reached, to.Address) {
-			envelope.to = append(envelope.to, to.Address)
-		}
-	}
-	reached, refused, err := e.deliver(ctx, envelope)
+	reached, refused, err := e.deliver(ctx, envelope{from: e.from.Address, to: e.recipientsExcept(done.reached), content: e.compose(m)})
 	if err != nil {
 		return err
 	}
@@ -156,7 +166,7 @@ func recipientsError(reached int, refused []*replyError, waited time.Duration) e
 	const advice = ": correct the addresses in to, or have the server accept them"
 	switch {
 	case deferred && (reached == 0 || waited < deferredFor):
-		return &Refused{text: text + ": the agent tries again by itself"}
+		return &Refused{Deferred: true, text: text + ": the agent tries again by itself; if this lasts, " + askAdministrator}
 	case reached == 0:
 		return &Refused{Permanent: true, text: text + advice}
 	}

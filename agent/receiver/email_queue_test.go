@@ -36,7 +36,11 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		s, midnight := newMailServer(t), time.Now()
+		var probed atomic.Bool
 		s.serve(config.TLSStart, mailbox.Options{Refuse: func(string) int {
+			if !probed.Swap(true) { // the test at the start
+				return 0
+			}
 			if time.Since(midnight) < 7*time.Hour {
 				t.Error("an e-mail was sent during quiet hours")
 			}
@@ -56,6 +60,11 @@ func TestEmailIsGroupedDelayedAndRetriedByTheNotifier(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		time.AfterFunc(8*time.Hour-time.Second, func() {
+			if len(s.inbox) > 0 {
+				t.Error("an e-mail arrived in place of the test")
+			}
+		})
 		ctx, cancel := context.WithTimeout(t.Context(), 12*time.Hour)
 		defer cancel()
 		time.AfterFunc(11*time.Hour, func() { snapshot.Store(twelve(account.StateOK, account.SeverityOK)) })

@@ -17,9 +17,9 @@ func probe(t *testing.T, to receiver.Receiver) outcome {
 	return outcomeOf(to.(receiver.Prober).Probe(t.Context()))
 }
 
-func TestMailProbeEndsAfterTheSender(t *testing.T) {
+func TestMailProbeFailsIfTheSenderIsRefused(t *testing.T) {
 	t.Parallel()
-	for reply, want := range map[string]outcome{"250 ok": delivered, "451 later": retried, "550 not you": refused} {
+	for reply, want := range map[string]outcome{"451 later": retried, "550 not you": refused} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newMailServer(t)
 			heard := s.script("220 hello", "250 hello", reply, "221 bye")
@@ -27,6 +27,36 @@ func TestMailProbeEndsAfterTheSender(t *testing.T) {
 			lines := strings.Join(heard(), "\n")
 			if got != want || !strings.Contains(lines, "MAIL FROM:<vault@example.com>") || strings.Contains(lines, "RCPT") {
 				t.Errorf("%s: %s after\n%s", reply, got, lines)
+			}
+		})
+	}
+}
+
+func TestMailProbeNamesEveryRecipientAndFailsIfAllAreRefused(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct {
+		a, b string
+		want outcome
+	}{
+		{"250 ok", "250 ok", delivered},
+		{"550 unknown", "250 ok", delivered},
+		{"250 ok", "450 later", delivered},
+		{"554 5.7.1 Relay access denied", "550 unknown", refused},
+		{"254 suppressed", "254 suppressed", refused},
+		{"454 4.7.1 Relay access denied", "454 4.7.1 Relay access denied", retried},
+		{"550 unknown", "450 later", retried},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newMailServer(t)
+			heard := s.script("220 hello", "250 hello", "250 ok", row.a, row.b)
+			to := s.receiver(config.TLSImplicit, func(cfg *config.Receiver) { cfg.To = []string{"a@x", "B <b@x>"} })
+
+			err := to.(receiver.Prober).Probe(t.Context())
+			if outcomeOf(err) != row.want || err != nil && !strings.Contains(err.Error(), "a@x ("+row.a+"), b@x ("+row.b+")") {
+				t.Errorf("%+v: %s (%v)", row, outcomeOf(err), err)
+			}
+			if got := strings.Join(heard()[2:], ", "); got != "RCPT TO:<a@x>, RCPT TO:<b@x>, QUIT" {
+				t.Errorf("%+v: after the sender, the server heard %s", row, got)
 			}
 		})
 	}

@@ -17,6 +17,9 @@ import (
 type Refused struct { //nolint:errname // the name already says that it is an error
 	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
+	// Deferred means that a mail server refused recipients temporarily. Greylisting does so for some minutes, but Postfix does so for
+	// ever if the client may not relay, so only time tells them apart.
+	Deferred bool
 	// RetryAfter is the delay that the receiver requested, or zero.
 	RetryAfter time.Duration
 	text       string

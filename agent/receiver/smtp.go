@@ -44,7 +44,7 @@ func newSMTPServer(cfg config.Receiver) smtpServer {
 type envelope struct {
 	from    string
 	to      []string
-	content io.WriterTo
+	content io.WriterTo // nil for a probe
 }
 
 // limitedConn is a connection from which only a limited number of bytes can be read.
@@ -57,7 +57,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 
 // deliver sends one message. It returns the recipients for whom the server took the message, and its replies to the others. After an
 // error both are empty. The error is a *replyError if the server refused a step.
-// Without recipients, it ends the dialogue after the sender's address.
+// Without content, it ends the dialogue before DATA, and returns the recipients that the server accepted.
 func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelope) (reached []string, refused []*replyError, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -177,8 +177,8 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 			return nil, nil, err
 		}
 	}
-	if len(reached) == 0 {
-		return nil, refused, nil
+	if len(reached) == 0 || m.content == nil {
+		return reached, refused, nil
 	}
 	d.step = stepMessage
 	body, err := d.client.Data()

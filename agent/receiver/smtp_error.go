@@ -26,6 +26,9 @@ const (
 	stepMessage   step = "the message"
 )
 
+// askAdministrator is the advice for a reply whose cause the agent does not know.
+const askAdministrator = "show this answer to the administrator of the mail server"
+
 // advice returns what the operator should do if the server refuses the step permanently.
 func (s step) advice() string {
 	switch s {
@@ -34,7 +37,7 @@ func (s step) advice() string {
 	case stepSender:
 		return "check that from is an address that the agent may use, and whether the server requires TLS, or username and password_file"
 	default:
-		return "show this answer to the administrator of the mail server"
+		return askAdministrator
 	}
 }
 
