@@ -57,6 +57,10 @@ func (r Receiver) typeFaults(key string) []Fault {
 		{"to", r.To != nil, rules.email},
 		{"username", r.Username != "", rules.email},
 		{"password_file", r.PasswordFile != "", rules.email},
+		{"token_url", r.TokenURL != "", rules.email},
+		{"client_id", r.ClientID != "", rules.email},
+		{"client_secret_file", r.ClientSecretFile != "", rules.email},
+		{"scope", r.Scope != "", rules.email},
 	} {
 		switch {
 		case field.demand == forbidden && field.set:

@@ -45,6 +45,8 @@ func (r Receiver) emailFaults(key string) []Fault {
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
 		add("tls", oneOf(r.TLS, TLSModes()))
+	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.Scope != "":
+		faults = append(faults, r.oauthFaults(key)...)
 	case r.TLS == TLSNone && (r.Username != "" || r.PasswordFile != ""):
 		add("tls", "is none, but the agent never sends a password without TLS: set starttls or implicit, or remove username and password_file")
 	case r.Username != "" && r.PasswordFile == "":
@@ -73,6 +75,52 @@ func (r Receiver) emailFaults(key string) []Fault {
 			add(fmt.Sprintf("to[%d]", i), "is listed twice: remove one")
 		}
 		seen[address] = true
+	}
+	return faults
+}
+
+// oauthFaults reports the mistakes in the login of an e-mail receiver that has at least one of the keys for OAuth.
+func (r Receiver) oauthFaults(key string) []Fault {
+	if r.PasswordFile != "" {
+		return []Fault{{
+			Key:  join(key, "password_file"),
+			Text: "cannot be combined with OAuth: remove either it, or token_url, client_id, client_secret_file and scope",
+		}}
+	}
+
+	var missing []string
+	for _, field := range []struct{ name, value string }{
+		{"username", r.Username},
+		{"token_url", r.TokenURL},
+		{"client_id", r.ClientID},
+		{"client_secret_file", r.ClientSecretFile},
+		{"scope", r.Scope},
+	} {
+		if field.value == "" {
+			missing = append(missing, field.name)
+		}
+	}
+
+	var faults []Fault
+	if len(missing) > 0 {
+		faults = append(faults, Fault{
+			Key:       join(key, missing[0]),
+			Text:      "is missing, but a login with OAuth requires it: add " + strings.Join(missing, ", ") + " (see docs/mail.md)",
+			secondary: true,
+		})
+	}
+	if r.TLS == TLSNone {
+		faults = append(faults, Fault{
+			Key:  join(key, "tls"),
+			Text: "is none, but the agent never sends a token without TLS: set starttls or implicit",
+		})
+	}
+	if r.TokenURL != "" && (!strings.HasPrefix(r.TokenURL, "https://") || addressProblem(r.TokenURL) != "") {
+		faults = append(faults, Fault{
+			Key: join(key, "token_url"),
+			Text: "must begin with https:// and have no user, query or fragment, " +
+				"such as https://login.microsoftonline.com/TENANT/oauth2/v2.0/token",
+		})
 	}
 	return faults
 }

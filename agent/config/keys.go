@@ -75,6 +75,8 @@ func inlineSecretAdvice(section, name string) string {
 		return never + "put it into a file that only the agent can read, and name that file in routing_key_file"
 	case receiver && slices.Contains([]string{"secret", "signing_secret"}, name):
 		return never + "put it into a file that only the agent can read, and name that file in secret_file"
+	case receiver && name == "client_secret":
+		return never + "put it into a file that only the agent can read, and name that file in client_secret_file"
 	case receiver && slices.Contains([]string{"password", "smtp_password", "auth_password"}, name):
 		return never + "put it into a file that only the agent can read, and name that file in password_file (e-mail), " +
 			"or put the whole address with it into the file that url_file names (other types)"

@@ -31,8 +31,13 @@ func (c *Config) paths() []namedPath {
 	}
 	for i := range c.Receivers {
 		r, key := &c.Receivers[i], fmt.Sprintf("receivers[%d].", i)
-		paths = append(paths, namedPath{key + "url_file", &r.URLFile}, namedPath{key + "password_file", &r.PasswordFile},
-			namedPath{key + "secret_file", &r.SecretFile}, namedPath{key + "routing_key_file", &r.RoutingKeyFile})
+		paths = append(paths,
+			namedPath{key + "url_file", &r.URLFile},
+			namedPath{key + "password_file", &r.PasswordFile},
+			namedPath{key + "client_secret_file", &r.ClientSecretFile},
+			namedPath{key + "secret_file", &r.SecretFile},
+			namedPath{key + "routing_key_file", &r.RoutingKeyFile},
+		)
 	}
 	for i := range c.Proxies {
 		p, key := &c.Proxies[i], fmt.Sprintf("proxies[%d].", i)

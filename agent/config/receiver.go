@@ -52,6 +52,12 @@ type Receiver struct {
 	Username     string   `yaml:"username"` // the login at the mail server; empty if it needs none
 	PasswordFile string   `yaml:"password_file"`
 
+	// With these four keys in place of PasswordFile, Username logs in with a token from OAuth's client credentials grant.
+	TokenURL         string `yaml:"token_url"`
+	ClientID         string `yaml:"client_id"`
+	ClientSecretFile string `yaml:"client_secret_file"`
+	Scope            string `yaml:"scope"`
+
 	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent
 	// RepeatInterval is the time between reminders of an open problem. Zero disables them.
 	RepeatInterval time.Duration `yaml:"repeat_interval"`
@@ -77,7 +83,7 @@ type typeRules struct {
 	urlFile    bool    // the URL is a secret, so only url_file is allowed
 	secret     keyRule
 	routingKey keyRule
-	email      keyRule // the keys from smtp_server to password_file; emailFaults says which of them are required
+	email      keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
 }
 
 func (t ReceiverType) rules() (typeRules, bool) {

@@ -55,6 +55,7 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 			[]string{
 				"min_severity: none", "repeat_interval: 5", "repeat_interval: ''", "send_resolved: yes",
 				"send_resolved: 1", "quiet_hours: {}", "name: a", "routing_key_file: /r", "tls: none", "to: [a@b]", "password_file: /p",
+				"token_url: 'https://a'", "client_id: c", "client_secret_file: /s", "scope: s",
 			},
 		},
 		{
@@ -75,6 +76,29 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 				"to: [c@d], username: u", "to: [c@d], password_file: /p", "to: [c@d], tls: none, username: u, password_file: /p",
 				"to: [c@d], url: 'https://a'", "to: [c@d], secret_file: /s",
 			},
+		},
+		{
+			fmt.Sprintf(email, "smtp_server: 'a:25', from: a@b, to: [c@d], username: u, client_id: c, client_secret_file: /s, scope: s, token_url: %q"),
+			[]string{"https://login.example.com/tenant/oauth2/v2.0/token", "https://127.0.0.1:8443"},
+			[]string{"", "login.example.com", "http://login.example.com/token", "http://127.0.0.1", "https://", "https://u:p@a", "https://a/?b"},
+		},
+		{
+			fmt.Sprintf(email, "smtp_server: 'a:25', from: a@b, to: [c@d], token_url: 'https://a', %s"),
+			[]string{"username: u, client_id: c, client_secret_file: ./s, scope: s, tls: implicit"},
+			[]string{
+				"client_id: c, client_secret_file: /s, scope: s",
+				"username: u, client_secret_file: /s, scope: s",
+				"username: u, client_id: c, scope: s",
+				"username: u, client_id: c, client_secret_file: /s",
+				"username: u, client_id: c, client_secret_file: s, scope: s",
+				"username: u, client_id: c, client_secret_file: /s, scope: s, tls: none",
+				"username: u, client_id: c, client_secret_file: /s, scope: s, password_file: /p",
+			},
+		},
+		{
+			fmt.Sprintf(email, "smtp_server: 'a:25', from: a@b, to: [c@d], username: u, password_file: /p, %s"),
+			[]string{"tls: starttls"},
+			[]string{"token_url: 'https://a'", "client_id: c", "client_secret_file: /s", "scope: s"},
 		},
 		{
 			quiet,

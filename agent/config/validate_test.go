@@ -82,9 +82,14 @@ func TestValidateChecksEveryFile(t *testing.T) {
 	tokenFile := "vault:\n  auth:\n    method: token_file\n    token_file: "
 	cert := "vault:\n  auth:\n    method: cert\n    client_cert: DIR/pair.pem\n    client_key: "
 	hook := "state_dir: DIR\nreceivers:\n  - name: a\n    type: webhook\n    url_file: DIR/token\n    secret_file: "
+	oauth := "state_dir: DIR\nreceivers:\n  - {name: a, type: email, smtp_server: 'a:587', from: a@b, to: [c@d], username: a@b,\n" +
+		"    token_url: 'https://a', client_id: c, scope: s, client_secret_file: "
 	for name, row := range map[string]struct{ text, want string }{
-		"an existing token": {tokenFile + "DIR/token", ""},
-		"a missing token":   {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
+		"a client secret":         {oauth + "DIR/token}", ""},
+		"a missing client secret": {oauth + "DIR/none}", "agent.yaml:4: receivers[0].client_secret_file: " + noFile},
+		"an empty client secret":  {oauth + "DIR/empty}", "agent.yaml:4: receivers[0].client_secret_file: " + isEmpty},
+		"an existing token":       {tokenFile + "DIR/token", ""},
+		"a missing token":         {tokenFile + "DIR/none", "agent.yaml:4: vault.auth.token_file: " + noFile},
 		"a token below a file": {
 			tokenFile + "DIR/token/below",
 			"agent.yaml:4: vault.auth.token_file: the file cannot be read (not a directory): correct the path",

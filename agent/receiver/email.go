@@ -1,10 +1,12 @@
 package receiver
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"net/http"
 	"net/mail"
 	"slices"
 	"strings"
@@ -21,6 +23,7 @@ const (
 	// is limited, because the problem's reminders and its end wait for this message.
 	deferredFor = 15 * time.Minute
 	// loginPause is the time for which a refused password is not sent again. Without it, a queue of messages would lock the mail account.
+	// OAuth needs no such pause: a refused token or client secret is no failed login with the account's password.
 	loginPause = 15 * time.Minute
 )
 
@@ -30,11 +33,13 @@ type email struct {
 	from   *mail.Address
 	to     []*mail.Address
 	server smtpServer
+	client *http.Client // for token_url
 
 	mu              sync.Mutex          // held during a delivery
 	unfinished      map[string]progress // messages that only some recipients have, by ID
 	refusedPassword secret.Value
 	refusedAt       time.Time
+	refusedAdvice   string
 }
 
 // progress records which recipients have a message, so that a retry goes only to the others.
@@ -43,12 +48,12 @@ type progress struct {
 	reached []string
 }
 
-func newEmail(cfg config.Receiver) (Receiver, error) {
+func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
 	from, err := mail.ParseAddress(cfg.From)
 	if err != nil {
 		return nil, errors.New("from is not an e-mail address: correct it")
 	}
-	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), unfinished: map[string]progress{}}
+	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, unfinished: map[string]progress{}}
 	for _, text := range cfg.To {
 		to, err := mail.ParseAddress(text)
 		if err != nil {
@@ -95,17 +100,22 @@ func (e *email) recipientsExcept(reached []string) []string {
 	return addresses
 }
 
-// deliver is like smtpServer.deliver, with the receiver's password. It returns a *Refused if the server refused a step.
+// deliver is like smtpServer.deliver, with the receiver's credential and a time limit. It returns a *Refused if the server refused a step.
 func (e *email) deliver(ctx context.Context, m envelope) (reached []string, refused []*replyError, err error) {
-	password, err := e.password()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+
+	login, err := e.credential(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	reached, refused, err = e.server.deliver(ctx, password, m)
+
+	reached, refused, err = e.server.deliver(ctx, login, m)
 	if reply, is := errors.AsType[*replyError](err); is {
 		if reply.step == stepLogin && reply.permanent() {
-			e.refusedPassword = password
+			e.refusedPassword = login.password
 			e.refusedAt = time.Now()
+			e.refusedAdvice = reply.advice()
 		}
 		return nil, nil, reply.refusal()
 	}
@@ -132,20 +142,26 @@ func (e *email) send(ctx context.Context, m Message) error {
 	return err
 }
 
-// password returns the content of password_file, or the zero value if the receiver has no login.
-func (e *email) password() (secret.Value, error) {
-	if e.cfg.PasswordFile == "" {
-		return secret.Value{}, nil
+// credential returns a new token, the password, or the zero value if the receiver has no login.
+func (e *email) credential(ctx context.Context) (login credential, err error) {
+	switch {
+	case e.cfg.TokenURL != "":
+		login.token, err = fetchToken(ctx, e.client, e.cfg)
+	case e.cfg.PasswordFile != "":
+		login.password, err = e.password()
 	}
-	password, err := config.ReadSecret(e.cfg.PasswordFile)
+	return login, err
+}
+
+// password returns the content of password_file, unless the server has refused it within loginPause.
+func (e *email) password() (secret.Value, error) {
+	password, err := readLine(e.cfg.PasswordFile, "password")
 	switch {
 	case err != nil:
 		return secret.Value{}, err
-	case strings.ContainsAny(password.Reveal(), "\r\n\x00"):
-		return secret.Value{}, fmt.Errorf("%s is not one line of text: write only the password into it", e.cfg.PasswordFile)
 	case password.Equal(e.refusedPassword) && time.Since(e.refusedAt) < loginPause:
-		return secret.Value{}, fmt.Errorf("the mail server refused this password less than %.0f minutes ago, so it was not sent again: "+
-			"correct username or the content of password_file", loginPause.Minutes())
+		return secret.Value{}, fmt.Errorf("the mail server refused this password less than %.0f minutes ago, so it was not sent again: %s",
+			loginPause.Minutes(), e.refusedAdvice)
 	}
 	return password, nil
 }
@@ -156,19 +172,23 @@ func recipientsError(reached int, refused []*replyError, waited time.Duration) e
 	if len(refused) == 0 {
 		return nil
 	}
+
 	var names []string
+	var advice string
 	deferred := false
 	for _, reply := range refused {
 		names = append(names, fmt.Sprintf("%s (%s)", reply.recipient, reply.quote()))
+		advice = cmp.Or(advice, reply.statusAdvice())
 		deferred = deferred || !reply.permanent()
 	}
-	text := fmt.Sprintf("the mail server accepted %d of %d recipients, but not %s", reached, reached+len(refused), strings.Join(names, ", "))
-	const advice = ": correct the addresses in to, or have the server accept them"
-	switch {
-	case deferred && (reached == 0 || waited < deferredFor):
-		return &Refused{Deferred: true, text: text + ": the agent tries again by itself; if this lasts, " + askAdministrator}
-	case reached == 0:
-		return &Refused{Permanent: true, text: text + advice}
+	text := fmt.Sprintf("the mail server accepted %d of %d recipients, but not %s: ", reached, reached+len(refused), strings.Join(names, ", "))
+
+	if deferred && (reached == 0 || waited < deferredFor) {
+		return &Refused{Deferred: true, text: text + cmp.Or(advice, "the agent tries again by itself; if this lasts, "+askAdministrator)}
 	}
-	return &PartialError{text + advice}
+	text += cmp.Or(advice, "correct the addresses in to, or have the server accept them")
+	if reached == 0 {
+		return &Refused{Permanent: true, text: text}
+	}
+	return &PartialError{text}
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"net"
+	"net/http"
 	"net/textproto"
 	"strings"
 	"sync"
@@ -24,10 +25,11 @@ const (
 
 // mailServer is the in-memory network between an e-mail receiver and its server. Use it in synctest.
 type mailServer struct {
-	t     *testing.T
-	tls   *tls.Config
-	roots *x509.CertPool
-	wrap  func(net.Conn) net.Conn // optional; changes the server's end of each connection
+	t      *testing.T
+	tls    *tls.Config
+	roots  *x509.CertPool
+	wrap   func(net.Conn) net.Conn // optional; changes the server's end of each connection
+	client *http.Client            // optional; reaches the token endpoint
 
 	conns chan net.Conn
 	close sync.Once
@@ -109,7 +111,7 @@ func (s *mailServer) receiver(mode config.TLSMode, changes ...func(*config.Recei
 	for _, change := range changes {
 		change(&cfg)
 	}
-	to := newReceiver(s.t, cfg, nil)
+	to := newReceiver(s.t, cfg, s.client)
 	receiver.Connect(to, func(context.Context, string, string) (net.Conn, error) {
 		near, far := memnet.Pipe()
 		if s.wrap != nil {

@@ -1,6 +1,7 @@
 package receiver
 
 import (
+	"fmt"
 	"net/url"
 	"strings"
 
@@ -35,6 +36,18 @@ func (s *sender) address() (secret.Value, error) {
 		address = address.JoinPath(s.format.path)
 	}
 	return secret.New(address.String()), nil
+}
+
+// readLine returns the secret in a file that must hold one line. The argument what names the secret in the error.
+func readLine(path, what string) (secret.Value, error) {
+	line, err := config.ReadSecret(path)
+	if err != nil {
+		return secret.Value{}, err
+	}
+	if strings.ContainsAny(line.Reveal(), "\r\n\x00") {
+		return secret.Value{}, fmt.Errorf("%s is not one line of text: write only the %s into it", path, what)
+	}
+	return line, nil
 }
 
 // minSecretPart is the minimum length of a key or URL part that is removed from errors. Shorter parts, such as "v2", are harmless.
@@ -77,8 +90,9 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 
 // quotable returns a response body as one short line, or "" if it contains one of the secrets.
 func quotable(answer string, secrets []secret.Value) string {
+	lower := strings.ToLower(answer)
 	for _, part := range secrets {
-		if strings.Contains(strings.ToLower(answer), part.Reveal()) {
+		if strings.Contains(lower, part.Reveal()) {
 			return ""
 		}
 	}

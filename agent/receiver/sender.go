@@ -65,20 +65,22 @@ type sender struct {
 
 var _ Receiver = (*sender)(nil)
 
-// New returns the receiver for cfg. A nil client means NewClient(); e-mail does not use it. New does no I/O: secrets are read for each
-// message, so they can be replaced without a restart.
+// New returns the receiver for cfg. A nil client means NewClient(); e-mail uses it only for OAuth. New does no I/O: secrets are read for
+// each message, so they can be replaced without a restart.
 func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
-	if cfg.Type == config.ReceiverEmail {
-		return newEmail(cfg)
+	if client == nil {
+		client = NewClient()
 	}
+	client = restrictClient(client)
+	if cfg.Type == config.ReceiverEmail {
+		return newEmail(cfg, client)
+	}
+
 	f, err := formatOf(cfg)
 	if err != nil {
 		return nil, err
 	}
-	if client == nil {
-		client = NewClient()
-	}
-	to := &sender{cfg: cfg, format: f, client: restrictClient(client)}
+	to := &sender{cfg: cfg, format: f, client: client}
 	if cfg.Type == config.ReceiverAlertmanager {
 		return newAlertmanager(to), nil
 	}

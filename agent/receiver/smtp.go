@@ -10,13 +10,11 @@ import (
 	"net/textproto"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/wneessen/go-mail/smtp"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // maxReplyBytes limits what is read from a mail server during one delivery.
@@ -58,9 +56,7 @@ func (c limitedConn) Read(p []byte) (int, error) { return c.reader.Read(p) }
 // deliver sends one message. It returns the recipients for whom the server took the message, and its replies to the others. After an
 // error both are empty. The error is a *replyError if the server refused a step.
 // Without content, it ends the dialogue before DATA, and returns the recipients that the server accepted.
-func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelope) (reached []string, refused []*replyError, err error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
+func (s smtpServer) deliver(ctx context.Context, login credential, m envelope) (reached []string, refused []*replyError, err error) {
 	conn, err := s.dial(ctx, "tcp", s.address)
 	if err != nil {
 		return nil, nil, transportError(err)
@@ -68,7 +64,7 @@ func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelo
 	defer func() { _ = conn.Close() }()
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // interrupts the step that is waiting
 
-	d := &dialogue{smtpServer: s, password: password}
+	d := &dialogue{smtpServer: s, credential: login}
 	if err := d.open(ctx, limitedConn{conn, io.LimitReader(conn, maxReplyBytes)}); err != nil {
 		return nil, nil, d.explain(ctx, err)
 	}
@@ -83,9 +79,9 @@ func (s smtpServer) deliver(ctx context.Context, password secret.Value, m envelo
 // dialogue is one connection to the mail server.
 type dialogue struct {
 	smtpServer
-	password secret.Value
-	client   *smtp.Client
-	step     step // the step in progress
+	credential
+	client *smtp.Client
+	step   step // the step in progress
 }
 
 // open greets the server, starts TLS and logs in.
@@ -117,9 +113,6 @@ func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
 			return err
 		}
 	}
-	if d.password.IsZero() {
-		return nil
-	}
 	return d.login()
 }
 
@@ -139,22 +132,6 @@ func greetingName(host string, local net.Addr) string {
 		return "[" + at.Addr().String() + "]"
 	}
 	return "[IPv6:" + at.Addr().WithZone("").String() + "]"
-}
-
-func (d *dialogue) login() error {
-	d.step = stepLogin
-	if _, encrypted := d.client.TLSConnectionState(); !encrypted { // the library would make an exception for localhost
-		return &Refused{Permanent: true, text: "the agent never sends a password without TLS: set tls to starttls or implicit"}
-	}
-	_, list := d.client.Extension("AUTH")
-	switch offered := strings.Fields(strings.ToUpper(list)); {
-	case slices.Contains(offered, "PLAIN"):
-		return d.client.Auth(smtp.PlainAuth("", d.username, d.password.Reveal(), d.tls.ServerName, false))
-	case slices.Contains(offered, "LOGIN"):
-		return d.client.Auth(smtp.LoginAuth(d.username, d.password.Reveal(), d.tls.ServerName, false))
-	}
-	return &Refused{Permanent: true, text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
-		"check the port in smtp_server, or remove username and password_file if the server needs no login"}
 }
 
 // transfer sends the message to those recipients that the server accepts.

@@ -3,15 +3,14 @@ package receiver
 import (
 	"context"
 	"crypto/tls"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/textproto"
+	"regexp"
 	"strconv"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // step is a part of the dialogue with a mail server. Its value names what the server can refuse at that point.
@@ -26,27 +25,14 @@ const (
 	stepMessage   step = "the message"
 )
 
-// askAdministrator is the advice for a reply whose cause the agent does not know.
-const askAdministrator = "show this answer to the administrator of the mail server"
-
-// advice returns what the operator should do if the server refuses the step permanently.
-func (s step) advice() string {
-	switch s {
-	case stepLogin:
-		return "check username and the content of password_file, and that this user may send by SMTP"
-	case stepSender:
-		return "check that from is an address that the agent may use, and whether the server requires TLS, or username and password_file"
-	default:
-		return askAdministrator
-	}
-}
-
 // replyError is a reply with which a mail server refused a step.
 type replyError struct {
 	step      step
 	recipient string // set for stepRecipient
 	code      int
+	status    string // the enhanced status code of RFC 3463, such as 5.7.139; empty if the reply has none
 	text      string // empty if it cannot be quoted
+	withToken bool   // the receiver logs in with OAuth
 }
 
 func (e *replyError) Error() string {
@@ -55,31 +41,30 @@ func (e *replyError) Error() string {
 
 func (e *replyError) quote() string { return strings.TrimSpace(strconv.Itoa(e.code) + " " + e.text) }
 
-// permanent reports whether a retry would get the same reply. Only 4xx is temporary; a 2xx or 3xx that does not fit the step is not.
-func (e *replyError) permanent() bool { return e.code/100 != 4 }
+// permanent reports whether a retry would get the same reply. A 4xx is temporary; a 2xx or 3xx that does not fit the step is not.
+func (e *replyError) permanent() bool { return e.code/100 != 4 && !e.tokenExpired() }
 
 // refusal returns the reply as a *Refused with advice.
 func (e *replyError) refusal() *Refused {
-	if e.permanent() {
-		return &Refused{Permanent: true, text: e.Error() + ": " + e.step.advice()}
-	}
-	return &Refused{text: e.Error() + ": the agent tries again by itself"}
+	return &Refused{Permanent: e.permanent(), text: e.Error() + ": " + e.advice()}
 }
 
-// replyError converts a reply to the current step. It drops the reply's text if that repeats the password in a form that was sent.
+var enhancedStatus = regexp.MustCompile(`^[245]\.[0-9]{1,3}\.[0-9]{1,3}\b`)
+
+// replyError converts a reply to the current step. It drops the reply's text if that repeats the credential in a form that was sent.
 func (d *dialogue) replyError(reply *textproto.Error) *replyError {
-	var secrets []secret.Value
-	if password := d.password.Reveal(); password != "" {
-		encode := func(text string) string { return base64.RawStdEncoding.EncodeToString([]byte(text)) }
-		for _, form := range []string{password, encode(password), encode("\x00" + d.username + "\x00" + password)} {
-			secrets = append(secrets, secret.New(strings.ToLower(form)))
-		}
-	}
-	text := quotable(reply.Msg, secrets)
+	text := quotable(reply.Msg, d.secretParts())
 	if d.step == stepLogin && reply.Code < 530 && reply.Code >= 500 { // a syntax error may quote a part of the command
 		text = ""
 	}
-	return &replyError{step: d.step, code: reply.Code, text: text}
+
+	return &replyError{
+		step:      d.step,
+		code:      reply.Code,
+		status:    enhancedStatus.FindString(reply.Msg),
+		text:      text,
+		withToken: !d.token.IsZero(),
+	}
 }
 
 // explain converts the error of the current step to one that is safe to show and says what to do.

@@ -24,17 +24,26 @@ var (
 
 // do sends a request. Its error is safe to show and says what to do.
 func do(client *http.Client, request *http.Request) (*http.Response, error) {
+	ctx, explain := traced(request.Context())
+	response, err := client.Do(request.WithContext(ctx))
+	if err != nil {
+		return nil, explain(err)
+	}
+	return response, nil
+}
+
+// traced returns a context for one HTTP request, and a function like transportError that also recognises a failed TLS handshake.
+func traced(ctx context.Context) (_ context.Context, explain func(error) error) {
 	var handshakeFailed atomic.Bool
 	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(_ tls.ConnectionState, err error) { handshakeFailed.Store(err != nil) }}
-	response, err := client.Do(request.WithContext(httptrace.WithClientTrace(request.Context(), trace)))
-	if err == nil {
-		return response, nil
+
+	return httptrace.WithClientTrace(ctx, trace), func(err error) error {
+		explained := transportError(err)
+		if errors.Is(explained, errEnded) && (handshakeFailed.Load() || isAlert(err)) {
+			return errHandshake
+		}
+		return explained
 	}
-	explained := transportError(err)
-	if errors.Is(explained, errEnded) && (handshakeFailed.Load() || isAlert(err)) {
-		return nil, errHandshake
-	}
-	return nil, explained
 }
 
 // transportError explains why no response arrived. It does not quote err, which may contain the URL or data from the server.

@@ -107,10 +107,14 @@ receivers:
     tls: starttls
     from: Vault <vault@example.com>
     to: [oracle-admins@example.com, on-call@example.com]
-    # Omit both if the server needs no login. The password is never sent without TLS. For Microsoft 365, do not use the
-    # password of a mailbox: see docs/receivers.md.
+    # Omit both if the server needs no login. The password is never sent without TLS.
     username: vault@example.com
     password_file: /etc/oracle-financials-agent/smtp-password
+    # For Microsoft 365, replace password_file with these four keys for OAuth. username is then the mailbox. See docs/mail.md.
+    # token_url: https://login.microsoftonline.com/TENANT/oauth2/v2.0/token
+    # client_id: 00001111-aaaa-2222-bbbb-3333cccc4444
+    # client_secret_file: /etc/oracle-financials-agent/smtp-client-secret
+    # scope: https://outlook.office365.com/.default
 
   # CloudEvents 1.0, signed as Standard Webhooks.
   - name: ticketing

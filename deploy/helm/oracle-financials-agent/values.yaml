@@ -59,8 +59,8 @@ vaultCA:
   key: ca.crt
 
 # The name of an existing Secret to mount at /var/run/secrets/oracle-financials-agent/, with one file for each key. Use it for the
-# auth methods approle, cert and token_file, for the secrets of receivers (such as password_file, url_file and secret_file), and for
-# heartbeat_url_file.
+# auth methods approle, cert and token_file, for the secrets of receivers (such as password_file, client_secret_file and url_file), and
+# for heartbeat_url_file.
 credentialsSecret: ""
 
 # TLS and basic auth for the agent's HTTP server.
@@ -161,7 +161,7 @@ networkPolicy:
   vault: []
   vaultPort: 8200
   # Additional egress rules, such as those for receivers and for the heartbeat's monitoring service. For e-mail, allow the mail server
-  # and the port in smtp_server, such as 587.
+  # and the port in smtp_server, such as 587. With OAuth, also allow the host in token_url, on port 443.
   # Example: [{to: [{ipBlock: {cidr: 203.0.113.0/24}}], ports: [{port: 443}]}]
   egress: []
 

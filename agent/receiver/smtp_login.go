@@ -1,0 +1,86 @@
+package receiver
+
+import (
+	"encoding/base64"
+	"slices"
+	"strings"
+
+	"github.com/wneessen/go-mail/smtp"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// credential is the secret with which username logs in to a mail server. At most one field is set, and none if there is no login.
+type credential struct {
+	password secret.Value
+	token    secret.Value // an access token of OAuth
+}
+
+// login logs in with the dialogue's credential, if it has one.
+func (d *dialogue) login() error {
+	if d.password.IsZero() && d.token.IsZero() {
+		return nil
+	}
+
+	d.step = stepLogin
+	// The library would send a password to localhost without TLS, and a token to any host.
+	if _, encrypted := d.client.TLSConnectionState(); !encrypted {
+		return &Refused{Permanent: true, text: "the agent never sends a password or a token without TLS: set tls to starttls or implicit"}
+	}
+
+	auth, err := d.mechanism()
+	if err != nil {
+		return err
+	}
+	return d.client.Auth(auth)
+}
+
+// mechanism returns a way to send the credential that the server offers.
+func (d *dialogue) mechanism() (smtp.Auth, error) {
+	_, list := d.client.Extension("AUTH")
+	offered := strings.Fields(strings.ToUpper(list))
+	takesToken := slices.Contains(offered, "XOAUTH2")
+
+	switch {
+	case !d.token.IsZero() && takesToken:
+		return smtp.XOAuth2Auth(d.username, d.token.Reveal()), nil
+	case !d.token.IsZero():
+		return nil, &Refused{Permanent: true, text: "the mail server offers no login with a token (AUTH XOAUTH2): " +
+			"check the host and port in smtp_server, or use password_file in place of " + oauthKeys}
+	case slices.Contains(offered, "PLAIN"):
+		return smtp.PlainAuth("", d.username, d.password.Reveal(), d.tls.ServerName, false), nil
+	case slices.Contains(offered, "LOGIN"):
+		return smtp.LoginAuth(d.username, d.password.Reveal(), d.tls.ServerName, false), nil
+	case takesToken:
+		return nil, &Refused{Permanent: true, text: "the mail server offers a login with a token, but none with a password: " + useOAuth}
+	}
+	return nil, &Refused{Permanent: true, text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
+		"check the port in smtp_server, or remove username and password_file if the server needs no login"}
+}
+
+// tokenPart is the length of the pieces in which replies are searched for a token. A token is so long that a server would repeat only
+// some of it.
+const tokenPart = 12
+
+// secretParts returns the strings that must not appear in errors: the credential in every form in which it is sent, in lower case.
+func (d *dialogue) secretParts() []secret.Value {
+	var parts []secret.Value
+	add := func(part string) { parts = append(parts, secret.New(strings.ToLower(part))) }
+	encode := func(text string) string { return base64.RawStdEncoding.EncodeToString([]byte(text)) }
+
+	if password := d.password.Reveal(); password != "" {
+		add(password)
+		add(encode(password))
+		add(encode("\x00" + d.username + "\x00" + password))
+	}
+
+	if token := d.token.Reveal(); token != "" {
+		for _, form := range []string{token, encode("user=" + d.username + "\x01auth=Bearer " + token + "\x01\x01")} {
+			for ; len(form) >= 2*tokenPart; form = form[tokenPart:] {
+				add(form[:tokenPart])
+			}
+			add(form)
+		}
+	}
+	return parts
+}
