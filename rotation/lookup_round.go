@@ -86,11 +86,6 @@ func (r *round) batches(names []string) iter.Seq[batch] {
 		for _, name := range names {
 			for _, s := range r.accountsOf(name, cmp.Or(r.started, time.Now())) {
 				i := s.Integration
-				if directory, _ := r.engine.cache.Directory(i.Directory); permits(directory.Entry.ToAccount(i.Directory), i) != nil {
-					r.noteUnanswered(i)
-					continue
-				}
-
 				b := open[i.Directory]
 				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), i.Username)) {
 					if !yield(b) {

@@ -76,6 +76,70 @@ func TestSearchHasUsersOfOneDirectoryThatItPermits(t *testing.T) {
 	})
 }
 
+func TestPermissionThatEndsDuringRoundStopsSearch(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addUsers(m, 2)
+		throttle(m, 1)
+		beginRound(m)
+		m.Advance(time.Second)
+		m.Ok(write, "directories/idm", fields{"allowed_usernames": "API_0," + mounttest.User})
+		m.Sim.Pod().ResetLogs()
+		m.Advance(round)
+		if n := m.CountRequests(func(r oraclesim.Request) bool { return strings.Contains(r.Query, "API_1") }); n != 0 || searches(m) == 0 {
+			t.Errorf("%d of %d searches asked for a user whom the directory may not look up", n, searches(m))
+		}
+	})
+}
+
+// throttle lets the domain answer the next requests with 429.
+func throttle(m *mounttest.Mount, requests int) {
+	m.T.Helper()
+	mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 429, Domain: true, Count: requests}))
+}
+
+func TestThrottledSearchLeadsToNoSingleLookup(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addUsers(m, 2)
+		throttle(m, 3)
+		beginRound(m)
+		m.Advance(3 * time.Minute)
+		if lookups(m) != searches(m) {
+			t.Errorf("%d single lookups after searches that got 429", lookups(m)-searches(m))
+		}
+	})
+}
+
+func TestStartRepeatsSearchAfterOutage(t *testing.T) {
+	t.Parallel()
+	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addUsers(m, 2)
+		m.Ok(write, "config", fields{"lookup_period": 0})
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
+		restoreAfter(m, mounttest.User, time.Minute)
+		m.Advance(time.Minute)
+		m.Sim.Pod().ClearFaults()
+		m.Advance(2 * time.Minute)
+		wantStatus(m, "after the outage", fields{"reason": "password_set_elsewhere"})
+	})
+}
+
+func TestRoundEndsShortOutageThatCheckHasReported(t *testing.T) {
+	t.Parallel()
+	for status, state := range map[int]string{http.StatusServiceUnavailable: "unreachable", http.StatusForbidden: "forbidden"} {
+		withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: status, Domain: true}))
+			m.Check()
+			m.Advance(round)
+			mounttest.AssertFields(t, "after a check", m.Read("directories/idm"), fields{"state": state})
+			m.Sim.Pod().ClearFaults()
+			m.Advance(round)
+			mounttest.AssertFields(t, "after the outage", m.Read("directories/idm"), fields{"state": "ok"})
+		})
+	}
+}
+
 func TestSearchProvesNoDeletion(t *testing.T) {
 	t.Parallel()
 	withDomain(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
