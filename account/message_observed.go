@@ -29,7 +29,7 @@ func (t messageInput) locked() diagnosis {
 	case !t.verdict.byToken:
 		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle refused a later login."
 	}
-	return t.reopened(lock, "correct the one with a wrong password, unlock the user").note(ending)
+	return t.reopened(lock, "correct the program with a wrong password, unlock the user").note(ending)
 }
 
 func (t messageInput) inactive() diagnosis {
@@ -96,13 +96,9 @@ func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.stopped(t.now) {
 		return because("The engine sends no login.") // unblocked adds the repair
 	}
-	d := because(fmt.Sprintf("Oracle refused %s of %s that the engine did not send.",
+	return because(fmt.Sprintf("Oracle refused %s of %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
 		do("Find the program that sends an old or wrong password before it locks the account.", "")
-	if left, known := t.Ledger.attemptsLeft(); known {
-		return d.note(fmt.Sprintf("Failed logins left before the account locks: %d.", left))
-	}
-	return d
 }
 
 // setBy returns the subject of a sentence that says who may have changed the password in Oracle.

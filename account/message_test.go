@@ -136,9 +136,9 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))},
 			[]string{
 				"refused 1 login of API_GL that the engine did not send",
-				"Failed logins left before the account locks: 4",
+				"Find the program",
 			},
-			"",
+			"left before",
 		},
 		"one more would lock": {
 			[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))},
