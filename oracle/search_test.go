@@ -98,6 +98,7 @@ func TestSearchKeepsURLUnderFourKilobytes(t *testing.T) {
 	for pattern, want := range map[string]int{
 		"svc.oracle.integration.%d@example.com": 25,
 		strings.Repeat("x", 74) + "%02d":        25,
+		strings.Repeat("x", 75) + "%02d":        24,
 		strings.Repeat("é", 100) + "%d":         3,
 	} {
 		var names []string
