@@ -14,8 +14,8 @@ import (
 )
 
 // The engine looks up its accounts in their identity domain in rounds, without a login to the pod, and checks those that have changed.
-// A round in each lookup_period finds locks. A round after the start finds passwords that were replaced since a restored
-// snapshot was taken. This file decides when rounds run, and lookup_round.go runs one.
+// A round in each lookup_period finds locks. A round after the start finds passwords that were replaced since a restored snapshot was
+// taken. This file decides when rounds run, lookup_round.go runs one, and lookup_search.go sends its requests.
 
 const (
 	// firstLookupRetry is the delay before the lookups after a start are repeated if they got no answer. It doubles until maxLookupRetry.
