@@ -40,8 +40,12 @@ func TestTrap01ChangeAppliedAfterSettling(t *testing.T) {
 		if tr.live(before.Username) == before.Password {
 			t.Fatal("it is not applied late")
 		}
-		tr.advance(6*time.Hour + time.Minute)
-		tr.wantHealthy("a check period after it was applied late")
+		nextCheck := 6*time.Hour + time.Minute
+		if tr.way == mounttest.ThroughDomain { // a round sees the new password date
+			nextCheck = 2 * time.Minute
+		}
+		tr.advance(nextCheck)
+		tr.wantHealthy("at the first check after it was applied late")
 		applied := map[mounttest.RotationMode]string{
 			mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+",
 		}
