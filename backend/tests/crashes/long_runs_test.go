@@ -53,6 +53,7 @@ func checkRotatesOnce(tr *trial, sweeps bool) {
 	t := tr.T
 	tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": !sweeps})
 	before := tr.Read("creds/gl")["credential_version"].(int)
+	tr.advance(time.Second) // the round after the start still sends the search that follows its login
 	tr.pod().ResetLogs()
 	mounttest.Must(t, tr.managerCall("default"))
 	synctest.Wait()

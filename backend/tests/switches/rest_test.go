@@ -74,6 +74,8 @@ var restSwitches = map[string]switchCase{
 
 // domainSwitches covers what is unknown about the identity domain.
 var domainSwitches = map[string]switchCase{
+	"DomainRefusesOr":           {on: oraclesim.Switches{DomainRefusesOr: true}, directory: "domain", run: checksNeedNoSearch},
+	"DomainIgnoresFilterWithOr": {on: oraclesim.Switches{DomainIgnoresFilterWithOr: true}, directory: "domain", run: checksNeedNoSearch},
 	"DomainRateLimit": {on: oraclesim.Switches{DomainRateLimit: 1}, late: true, directory: "domain", run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		m.Restart() // drops the cached token, so the lookup is at least the second request
 		p.AdvanceClock(time.Hour)
@@ -129,4 +131,12 @@ var domainSwitches = map[string]switchCase{
 		}
 		mounttest.AssertFields(m.T, "the directory", m.Read("directories/domain"), map[string]any{"state": "ok"})
 	}},
+}
+
+// checksNeedNoSearch asserts that checks read a domain that cannot search for several users. Package rotation tests its rounds.
+func checksNeedNoSearch(m *mounttest.Mount, p *oraclesim.Pod) {
+	m.CheckAndAssert("a healthy user", map[string]any{"state": "ok", "password_set_source": "directory"})
+	mounttest.Must(m.T, p.Lock(mounttest.User))
+	m.CheckAndAssert("a locked user", map[string]any{"state": "locked", "reason": "account_locked"})
+	mounttest.AssertFields(m.T, "the directory", m.Read("directories/domain"), map[string]any{"state": "ok"})
 }
