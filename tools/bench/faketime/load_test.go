@@ -27,8 +27,15 @@ func TestLoad(t *testing.T) {
 
 		asked := m.takeAsked()
 		load := Load{InSecond: Peak(asked, time.Second), InMinute: Peak(asked, time.Minute)}
-		if len(asked) < 2*4**size || (*size <= freeSize && (load.InSecond > freeInSecond || load.InMinute > freeInMinute)) {
-			t.Errorf("%d requests with the peaks %+v, want hourly checks within the limits of a Free domain", len(asked), load)
+		if *size <= freeSize && (load.InSecond > freeInSecond || load.InMinute > freeInMinute) {
+			t.Errorf("got the peaks %+v, want them within the limits of a Free domain", load)
+		}
+
+		// A small mount stays within the limits however it asks, so its requests are also compared with its share of them.
+		least := 2 * 4 * *size
+		most := 120 * freeInMinute * *size / freeSize
+		if len(asked) < least || len(asked) > most {
+			t.Errorf("%d requests in two hours, want %d to %d", len(asked), least, most)
 		}
 		save(t, load)
 	})
