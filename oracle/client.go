@@ -30,6 +30,10 @@ type Login struct {
 
 // Client sends requests to pods and directories. It is safe for concurrent use.
 type Client struct {
+	// NoJitter removes the random part of the delay between attempts, so that a simulation can be repeated exactly. It must be set
+	// before the first request.
+	NoJitter bool
+
 	transports transports
 	tokens     tokens
 }

@@ -98,7 +98,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		return unsent("the address of the request is not a URL")
 	}
 	trip := &roundTrip{next: transport}
-	retry := &retries{trip: trip, isLogin: req.auth.isLogin()}
+	retry := &retries{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
 		HTTPClient: &http.Client{
 			Transport: trip,

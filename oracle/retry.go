@@ -18,6 +18,7 @@ import (
 type retries struct {
 	trip     *roundTrip
 	isLogin  bool // the request carries a password or a client's secret
+	noJitter bool
 	attempts int
 	wait     time.Duration
 }
@@ -25,7 +26,7 @@ type retries struct {
 // check implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
 // is more informative than a timeout.
 func (r *retries) check(ctx context.Context, response *http.Response, err error) (bool, error) {
-	r.wait = jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attempts, response))
+	r.wait = r.jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attempts, response))
 	r.attempts++
 	if ctx.Err() != nil || !fits(ctx, r.wait) {
 		return false, nil //nolint:nilerr // the caller reports the original error
@@ -51,9 +52,12 @@ func (r *retries) backoff(time.Duration, time.Duration, int, *http.Response) tim
 
 // jittered adds up to 20% to wait, so that the integrations of a pod do not retry together. A negative wait comes from an
 // overflowing Retry-After and is treated as maxRetryAfter.
-func jittered(wait time.Duration) time.Duration {
+func (r *retries) jittered(wait time.Duration) time.Duration {
 	if wait < 0 || wait > maxRetryAfter {
 		wait = maxRetryAfter
+	}
+	if r.noJitter {
+		return wait
 	}
 	return wait + rand.N(wait/5+1) //nolint:gosec // G404: spreading load needs no cryptographic randomness
 }

@@ -181,6 +181,28 @@ func TestRetryDelays(t *testing.T) {
 	})
 }
 
+func TestRetryDelaysDifferUnlessNoJitterIsSet(t *testing.T) {
+	t.Parallel()
+	for name, noJitter := range map[string]bool{"by default": false, "with NoJitter": true} {
+		inFakeTime(t, name, func(t *testing.T) {
+			p, client := startInMemory(t, retryAfter("1", http.StatusServiceUnavailable))
+			p.endpoint.RetryAttempts = 1
+			client.NoJitter = noJitter
+
+			delays := map[time.Duration]bool{}
+			for range 5 {
+				began := time.Now()
+				ask(within(t, patience), client, p.endpoint, login())
+				delays[time.Since(began)] = true
+			}
+
+			if exact := len(delays) == 1 && delays[time.Second]; exact != noJitter {
+				t.Errorf("the delays are %v", delays)
+			}
+		})
+	}
+}
+
 // A request that is cancelled while it waits to retry was answered, so the guard must not count it as a possibly refused login.
 func TestCancelBeforeRetryKeepsLastAnswer(t *testing.T) {
 	t.Parallel()

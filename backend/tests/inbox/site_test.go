@@ -66,6 +66,7 @@ func newSite(t *testing.T) *site {
 		Mount: mounttest.NewRunningMount(t, oraclesim.Switches{}, &logical.InmemStorage{}),
 		mount: estate.Mount{Path: mountPath},
 	}
+	s.Mount.Client.NoJitter = true // a check that ends a moment later can move a mail to the next poll
 	s.pod = s.Sim.Pod()
 	s.engine = engine.New(s)
 
