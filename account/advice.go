@@ -143,7 +143,8 @@ func (s Snapshot) target() target {
 	name := s.Integration.Name
 	t := target{mount: s.Mount, entry: "integrations/" + name, reconcilePath: "reconcile/" + name, secretField: "password"}
 	if s.Integration.Rotation.Standby {
-		t.side, t.secretField = []string{"account=standby"}, "standby_password"
+		t.side = []string{"account=standby"}
+		t.secretField = "standby_password"
 	}
 	return t
 }

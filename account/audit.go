@@ -106,7 +106,8 @@ func (p Policy) Limits(name string) PasswordFacts {
 // side argument is the account whose login was tested. The result is empty if there is no rotation to audit, as when an operator
 // merely chose which password is valid.
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
-	from, to := before.Progress.InPhase(), after.Progress.InPhase()
+	from := before.Progress.InPhase()
+	to := after.Progress.InPhase()
 	username = before.Rotating().Username
 	noteworthy := failed || from != to // a step that merely stays in its phase is no event
 	switch ended := before.Progress.open() && to == PhaseIdle; {
@@ -120,7 +121,8 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 		return ResultRotated, username
 	}
 	// Oracle may apply a password change late, after the rotation has ended. That also counts as a rotation.
-	old, next := before.Side(side), after.Side(side)
+	old := before.Side(side)
+	next := after.Side(side)
 	if next.Own && next.SetByUs && !next.Stored.Equal(old.Stored) {
 		return ResultRotated, next.Username
 	}
@@ -145,7 +147,8 @@ type Roles struct {
 // Observed returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not count
 // as a change.
 func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
-	next.LastChange, next.Directory = r.LastChange, cmp.Or(s.Integration.DirectoryID, r.Directory)
+	next.LastChange = r.LastChange
+	next.Directory = cmp.Or(s.Integration.DirectoryID, r.Directory)
 	if next.Directory != r.Directory {
 		r.ByUser = nil // forget the old roles, because the new directory may serve another pod
 	}
@@ -155,9 +158,11 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 		if status, _, _ := user.UserStatus(); status.RolesKnown {
 			change := RolesChange{now, user.Integration.Username, difference(status.Roles, roles), difference(roles, status.Roles)}
 			if known && len(change.Added)+len(change.Removed) > 0 {
-				changes, next.LastChange = append(changes, change), &change
+				changes = append(changes, change)
+				next.LastChange = &change
 			}
-			roles, known = status.Roles, true
+			roles = status.Roles
+			known = true
 		}
 		if known {
 			if next.ByUser == nil {

@@ -46,11 +46,13 @@ func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge
 		return a
 	case set.Equal(a.Stated):
 	case a.Stated.IsZero() || now.Sub(a.StatedAt) > CorrectionWindow:
-		a.Final, a.StatedAt = earliest(a.Final, a.Stated), now
+		a.Final = earliest(a.Final, a.Stated)
+		a.StatedAt = now
 	case !differsInYear(a.Stated, set):
 		a.Withdrawn = earliest(a.Withdrawn, a.Stated)
 	}
-	a.Stated, a.Source = set, source
+	a.Stated = set
+	a.Source = source
 	return a
 }
 
@@ -68,7 +70,8 @@ func (a AuditAge) WithDirectoryDate(set time.Time) AuditAge {
 
 // differsInYear reports whether two times are on the same day of different years.
 func differsInYear(a, b time.Time) bool {
-	a, b = a.UTC(), b.UTC()
+	a = a.UTC()
+	b = b.UTC()
 	return a.Year() != b.Year() && a.AddDate(b.Year()-a.Year(), 0, 0).Sub(b).Abs() < Day
 }
 

@@ -63,7 +63,8 @@ func (r Record) withoutContradicted(l Ledger) Record {
 	status, fresh := l.Evidence()
 	contradicted := fresh && (hasProblem(status) || l.dateChanged(status))
 	if r.Login == LoginAccepted && contradicted {
-		r.Login, r.Modules = LoginNever, nil
+		r.Login = LoginNever
+		r.Modules = nil
 	}
 	return r
 }
@@ -117,7 +118,8 @@ func foreignAfter(verification Verification) *int {
 
 // Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
-	r, f := s.Current().scheduled(s, now), verification.Findings
+	r := s.Current().scheduled(s, now)
+	f := verification.Findings
 	r.LastCheck = now
 	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
 	selected, excess := split(s.Integration, f.Modules)
@@ -127,12 +129,18 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 		r.LastSuccess = now
 		r.Modules = selected
 		r.Interrupted = false
-		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
-		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
+		r.Failures = 0
+		r.Cause = ""
+		r.CauseDetail = ""
+		r.Excess = accessibleModules(excess)
+		r.ExcessProbed = leastPrivilege
 	case oracle.LoginRefused:
 		r.Login, r.Modules, r.UserRefused = LoginRefused, nil, s.userRefused()
-		r.Excess, r.ExcessProbed = nil, false
-		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
+		r.Excess = nil
+		r.ExcessProbed = false
+		r.Failures = 0
+		r.Cause = ""
+		r.CauseDetail = ""
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 		r = r.withoutContradicted(verification.Ledger)
 		r.Failures++
@@ -207,8 +215,11 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 			after.Record.CauseDetail = old.CauseDetail
 		}
 	case sameAccount && before.Refusal().Refused:
-		r, old := &after.Record, before.Current()
-		r.Login, r.LastCheck, r.LastSuccess = old.Login, old.LastCheck, old.LastSuccess
+		r := &after.Record
+		old := before.Current()
+		r.Login = old.Login
+		r.LastCheck = old.LastCheck
+		r.LastSuccess = old.LastSuccess
 		r.UserRefused, r.Interrupted = old.UserRefused, old.interruptedAt(now)
 	}
 	return after

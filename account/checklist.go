@@ -30,7 +30,8 @@ func ChecklistOf(s Snapshot) Checklist {
 	case LoginRefused:
 		list.APITested = Fail // any server can answer 401, so BaseURLConfirmed stays Unknown
 	case LoginAccepted:
-		list.AccountActive, list.BaseURLConfirmed = Pass, Pass
+		list.AccountActive = Pass
+		list.BaseURLConfirmed = Pass
 		list.fromModules(r)
 	case LoginNever:
 	}
@@ -79,7 +80,8 @@ func (list *Checklist) fromModules(r Record) {
 	case len(r.Modules) == 0:
 		return
 	case accessibleModules == len(r.Modules):
-		list.RoleAssigned, list.ModulesAccessible = Pass, Pass
+		list.RoleAssigned = Pass
+		list.ModulesAccessible = Pass
 	case forbidden+countResults(r, oracle.Missing) > 0:
 		list.ModulesAccessible = Fail
 	}
@@ -87,8 +89,10 @@ func (list *Checklist) fromModules(r Record) {
 		list.RoleAssigned = Fail
 	}
 	if accessibleModules > 0 {
-		list.RESTPrivilege, list.APITested = Pass, Pass
+		list.RESTPrivilege = Pass
+		list.APITested = Pass
 	} else if forbidden == len(r.Modules) {
-		list.RESTPrivilege, list.APITested = Fail, Fail
+		list.RESTPrivilege = Fail
+		list.APITested = Fail
 	}
 }

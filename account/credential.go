@@ -154,16 +154,19 @@ func (c Credential) Prepared(password secret.Value, drawn int, by Initiator, act
 // Sent returns the credential in PhaseSent. The caller must store it before sending the password change to Oracle.
 func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credential {
 	if c.Progress.Sends == 0 {
-		c.Progress.UserID, c.Progress.SetBefore = status.ID, status.PasswordSet
+		c.Progress.UserID = status.ID
+		c.Progress.SetBefore = status.PasswordSet
 	}
-	c.Progress.Phase, c.Progress.Deadline = PhaseSent, deadline
+	c.Progress.Phase = PhaseSent
+	c.Progress.Deadline = deadline
 	c.Progress.Sends++
 	return c
 }
 
 // Promoted returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
 func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
-	served, since := c.Progress.Served, c.Progress.CurrentSince(now)
+	served := c.Progress.Served
+	since := c.Progress.CurrentSince(now)
 	c = c.Renewed(password, verified, since)
 	if !served {
 		c.LastRotation = since
@@ -241,7 +244,9 @@ func (c Credential) Unverified(refused bool, now time.Time) Credential {
 		if c.Progress.Lost {
 			c.Current = c.Current.stillSent(c.Progress.Deadline)
 		}
-		c.Progress.Password, c.Progress.Served, c.LastRotation = secret.Value{}, true, since
+		c.Progress.Password = secret.Value{}
+		c.Progress.Served = true
+		c.LastRotation = since
 	}
 	c.Progress.Phase = PhaseUnverified
 	if refused {
@@ -266,11 +271,13 @@ func (c Credential) Abandoned() Credential {
 
 // Failed records a failed rotation and schedules a retry.
 func (c Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
-	c.LastError, c.LastErrorDetail = why, detail
+	c.LastError = why
+	c.LastErrorDetail = detail
 	c.Retry = c.Retry.Failed(now, jitter)
 	// Outages are retried indefinitely.
 	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
-		c.Retry.Failures, c.Retry.Stopped = min(c.Retry.Failures, MaxRotationRetries-1), false
+		c.Retry.Failures = min(c.Retry.Failures, MaxRotationRetries-1)
+		c.Retry.Stopped = false
 	}
 	return c
 }
@@ -309,7 +316,8 @@ func (c Credential) Stated(side Side, password secret.Value, own bool, set, veri
 		return c
 	}
 	*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
-	passwords.Set, passwords.Own = set, own
+	passwords.Set = set
+	passwords.Own = own
 	return c
 }
 

@@ -54,7 +54,8 @@ func Denied(d Decision) string {
 // Denied is like the function Denied, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
 // not known which account of a pair was denied, and the command reads the status.
 func (o Owner) Denied(d Decision, side Side) string {
-	t, remedy := o.target(side), ""
+	t := o.target(side)
+	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
 	case DenyWaits, DenyUnanswered:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release() + "`"

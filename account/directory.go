@@ -144,7 +144,9 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 		h = Health{LoginRevision: d.LoginRevision}
 	}
 	next = h
-	next.State, next.Detail, next.Checked = directoryState(l), "", now
+	next.State = directoryState(l)
+	next.Detail = ""
+	next.Checked = now
 	next.Firewall = l.Answer.Outcome == oracle.Firewall
 	if next.State == DirectoryOK {
 		next.LastSuccess = now
@@ -188,10 +190,12 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	}
 	hold := HoldOf(l.HeldFor(d.ID), p, now)
 	if hold.Held {
-		status.State, status.HeldSince = DirectoryHeld, hold.Since
+		status.State = DirectoryHeld
+		status.HeldSince = hold.Since
 	}
 	if d.Rotating {
-		status.State, status.HeldSince = DirectoryHeld, d.RotatingSince
+		status.State = DirectoryHeld
+		status.HeldSince = d.RotatingSince
 	}
 	found := diagnoseDirectory(d, h, status.State, hold, now)
 	if Allow(l, p, ByPerson, now).Denial == DenyInARow {

@@ -9,7 +9,8 @@ import (
 // Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
-		resume, check := s.ResumeAt(now), s.TokenDueAt(now)
+		resume := s.ResumeAt(now)
+		check := s.TokenDueAt(now)
 		if s.Standby != nil { // only the standby is being rotated, so checks of the current account continue
 			check = s.DueAt(now)
 		}
@@ -21,7 +22,8 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if candidate := s.candidateDueAt(now); !candidate.IsZero() && !candidate.After(now) {
 		return ActionCheck, candidate
 	}
-	check, rotate := s.DueAt(now), s.beginsAt(now)
+	check := s.DueAt(now)
+	rotate := s.beginsAt(now)
 	if candidate := s.candidateDueAt(now); !candidate.IsZero() && (check.IsZero() || candidate.Before(check)) {
 		check = candidate
 	}
@@ -59,7 +61,8 @@ func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 // the directory shows that logging in is unsafe. A pair also waits while its standby lacks a module or its rows. The rotation then
 // waits until a check finds the account healthy.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
-	next, ledger := s.NextRotation(now), s.rotating().Ledger
+	next := s.NextRotation(now)
+	ledger := s.rotating().Ledger
 	loginUnsafe := len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed
 	if next.IsZero() || loginUnsafe || len(s.StandbyLacks()) > 0 {
 		return time.Time{}
@@ -79,7 +82,8 @@ func (s Snapshot) rotating() Snapshot {
 // stored password, it may have applied that change late, so the candidate is worth one login even during a hold. After a second refused
 // login with any password, candidateDue returns false.
 func (s Snapshot) candidateDue(now time.Time) bool {
-	charges, r := s.Ledger.Charges, s.Integration.Rotation
+	charges := s.Ledger.Charges
+	r := s.Integration.Rotation
 	refusedTwice := len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false

@@ -71,7 +71,8 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	if next := s.NextRotation(now); next.After(s.Expiry()) {
 		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s", clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
 	}
-	life, gap := s.Rules().MaxAge, p.longestGap(now)
+	life := s.Rules().MaxAge
+	gap := p.longestGap(now)
 	if gap >= life {
 		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", formatDuration(life), formatDuration(gap), advice)
 	}
@@ -105,7 +106,8 @@ func (p Policy) longestGap(now time.Time) time.Duration {
 	slot := slotAfter(schedule, now)
 	for range 12 {
 		next := slotAfter(schedule, slot)
-		longest, slot = max(longest, next.Sub(slot)), next
+		longest = max(longest, next.Sub(slot))
+		slot = next
 	}
 	return longest
 }

@@ -226,7 +226,8 @@ func HoldOf(l Ledger, p Policy, now time.Time) Hold {
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
 		return hold
 	}
-	hold.Held, hold.Until = true, decision.Until
+	hold.Held = true
+	hold.Until = decision.Until
 	if hold.Since.IsZero() && len(l.Charges) > 0 {
 		hold.Since = l.Charges[0].Time
 	}
@@ -240,7 +241,8 @@ func (s Snapshot) Hold(now time.Time) Hold {
 	}
 	hold := HoldOf(s.Ledger, s.Policy, now)
 	if s.PasswordLoginsEnded() {
-		hold.Held, hold.Until = false, time.Time{}
+		hold.Held = false
+		hold.Until = time.Time{}
 	}
 	return hold
 }

@@ -104,7 +104,8 @@ func (h History) Recently(integrationID string, added ...Event) (recent History,
 // order adjusts the times of the last n events so that none is earlier than the event before it, unless the clock was set back.
 func (h History) order(n int) {
 	for i := max(1, len(h.Events)-n); i < len(h.Events); i++ {
-		above, newest := h.Events[i-1].Time, h.Events[len(h.Events)-1].Time
+		above := h.Events[i-1].Time
+		newest := h.Events[len(h.Events)-1].Time
 		if h.Events[i].Time.Before(above) && !above.After(newest) {
 			h.Events[i].Time = above
 		}
@@ -116,7 +117,8 @@ func (h History) order(n int) {
 func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time
-	at, version := before.Current().Reported, before.Integration.CredentialVersion
+	at := before.Current().Reported
+	version := before.Integration.CredentialVersion
 	add := func(next ReportedState, kind EventKind, when time.Time, actor string, entity Entity) {
 		if next.Seq > at.Seq {
 			last = clock.Later(last, when)
@@ -144,7 +146,8 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 	n := len(events)
 	add(reported, kindOf(before, after, change), change.At, change.Actor, change.Entity)
 	if len(events) > n {
-		events[n].Result, events[n].Account = change.Result, change.Account
+		events[n].Result = change.Result
+		events[n].Account = change.Account
 	}
 	return events
 }

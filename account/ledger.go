@@ -117,7 +117,8 @@ func (l Ledger) Charged(charge Charge) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
 		if c.State == ChargePending {
-			l.Charges[i].State, l.Ping = ChargeUnanswered, true
+			l.Charges[i].State = ChargeUnanswered
+			l.Ping = true
 		}
 	}
 	charge.State = ChargePending
@@ -145,11 +146,14 @@ func (l Ledger) Refunded(id string) Ledger {
 // meanwhile, the failed login is added again, because Oracle may have counted it after the accepted login.
 func (l Ledger) Failed(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
-	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
+	charge.State = state
+	charge.Time = now
+	charge.Deadline = clock.Earlier(charge.Deadline, now)
 	l.Charges = append(l.Charges, charge)
 	l.Ping = l.Ping || state == ChargeUnanswered
 	if !charge.Other { // the stored password was tried, which uses up the extra login allowed after a password write or an unlock
-		l.NewPassword, l.Lifted = false, time.Time{}
+		l.NewPassword = false
+		l.Lifted = time.Time{}
 	}
 	return l
 }
@@ -193,7 +197,8 @@ func (l Ledger) acceptedAt(id string) Ledger {
 // has already refused it. The login counts against OperatorLoginBudget.
 func (l Ledger) PasswordWritten(fingerprint Fingerprint, p Policy, now time.Time) Ledger {
 	_, known := l.KnowsRejected(fingerprint, p, now)
-	l.NewPassword, l.StoredRejected = len(l.Charges) > 0 && !known, known
+	l.NewPassword = len(l.Charges) > 0 && !known
+	l.StoredRejected = known
 	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // an operator may deliberately restore a replaced password
 	l.Observation = l.afterWrite()
 	l.Revision++
@@ -240,7 +245,8 @@ func (l Ledger) KnowsRejected(fingerprint Fingerprint, p Policy, now time.Time) 
 // HoldPeriod and OperatorLoginWindow start again from now.
 func (l Ledger) Rebased(now time.Time) Ledger {
 	latest := now.Add(clock.MaxStep)
-	l.Charges, l.Rejections = slices.Clone(l.Charges), slices.Clone(l.Rejections)
+	l.Charges = slices.Clone(l.Charges)
+	l.Rejections = slices.Clone(l.Rejections)
 	for i, c := range l.Charges {
 		if c.Time.After(latest) {
 			l.Charges[i].Time = now

@@ -44,7 +44,8 @@ func (s Snapshot) prefersRotation() bool {
 
 // rotated returns d with a rotation as its action, or with the repair that must precede one.
 func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
-	i, record := s.Integration, s.Current()
+	i := s.Integration
+	record := s.Current()
 	switch lacking := s.StandbyLacks(); {
 	case i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden:
 		return d.do(fmt.Sprintf("Repair the directory %s first, so that it can set a new password.", i.Directory),

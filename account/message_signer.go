@@ -108,9 +108,11 @@ func (s signerInput) untestable() diagnosis {
 }
 
 func (s signerInput) unreachable() diagnosis {
-	cause, step := "does not answer", "Check url, ca_cert and the network between Vault and it."
+	cause := "does not answer"
+	step := "Check url, ca_cert and the network between Vault and it."
 	if s.Health.Throttled {
-		cause, step = "throttles all token requests", "Find the other clients that use up its rate limit."
+		cause = "throttles all token requests"
+		step = "Find the other clients that use up its rate limit."
 	}
 	return because(fmt.Sprintf("The identity domain %s (%s).", cause, s.Health.Detail)).
 		do(step, s.checkCommand())
@@ -154,7 +156,8 @@ func (s signerInput) refusal(opening string) diagnosis {
 		key, _ = s.Key(KeyCurrent)
 	}
 	user := strings.TrimSpace("the user " + s.Health.Named)
-	cause, step := "it gives no reason", ""
+	cause := "it gives no reason"
+	step := ""
 	switch s.Health.Refusal {
 	case oracle.ClientRefused:
 		cause = "it refuses the application"
@@ -165,7 +168,8 @@ func (s signerInput) refusal(opening string) diagnosis {
 		step = "Check that the certificate " + key.Alias + " is among the trusted partner certificates under its alias, that " + user +
 			" exists in this domain and is active, and that audience and Vault's clock are right."
 	case oracle.ScopeRefused:
-		cause, step = "it does not know the scope", "Copy the scope again from Oracle Applications Cloud (Fusion) in this domain."
+		cause = "it does not know the scope"
+		step = "Copy the scope again from Oracle Applications Cloud (Fusion) in this domain."
 	case oracle.OtherRefusal:
 		step = "Check that the certificate " + key.Alias + " is imported under its alias in both places, that the application and " + user +
 			" are active, and that client_id, scope and Vault's clock are right."

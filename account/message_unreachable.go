@@ -120,7 +120,8 @@ func whyNotAsked(reason Reason, detail string) (cause, next string) {
 		cause = "cannot be reached"
 		next = "check whether the pod is down, and then server_url, the network and the egress proxy"
 	case ReasonTLSFailure:
-		cause, next = "has a TLS error", "check server_url, or add the pod's certificate authority to ca_cert"
+		cause = "has a TLS error"
+		next = "check server_url, or add the pod's certificate authority to ca_cert"
 	case ReasonTimeout:
 		cause = "did not answer in time"
 		next = "check whether the pod is in maintenance; if only this resource is slow, " +
@@ -129,11 +130,14 @@ func whyNotAsked(reason Reason, detail string) (cause, next string) {
 		cause = "answers 429 (too many requests)"
 		next = "lengthen check_period, or lower max_concurrent_checks_per_host"
 	case ReasonUnavailable:
-		cause, next = "is unavailable", "check whether the pod is in maintenance"
+		cause = "is unavailable"
+		next = "check whether the pod is in maintenance"
 	case ReasonHostNotAllowed:
-		cause, next = "is not in the mount's allowed_hosts", "add the host to allowed_hosts in config"
+		cause = "is not in the mount's allowed_hosts"
+		next = "add the host to allowed_hosts in config"
 	case ReasonFirewall:
-		cause, next = "is behind a firewall that blocks Vault", firewallAdvice
+		cause = "is behind a firewall that blocks Vault"
+		next = firewallAdvice
 	case ReasonBlocked:
 		cause = "answers 403 without Fusion's own error"
 		next = "grant the user the privilege, or set probes to a resource that it may read; " +

@@ -74,7 +74,8 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	countsAll := counts && (l.DirectoryCountedRefusal || l.refusals() == 0)
 	switch {
 	case s.Status.Locked == oracle.Yes:
-		l.SeenLocked, l.Lifted = true, time.Time{}
+		l.SeenLocked = true
+		l.Lifted = time.Time{}
 	case s.Status.Locked != oracle.No: // the directory does not say
 	case l.SeenLocked && l.triedAfterLock(p): // the lock ended by time, and its one retry has failed already
 		l.SeenLocked = false
@@ -84,7 +85,9 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 			l.Charges = newest(l.Charges, max(*attempts, l.chargesSince(l.lockEnds())))
 		}
 	case l.SeenLocked: // unlocked, so one login follows after UnlockDelay
-		l.SeenLocked, l.Lifted, l.Rejections = false, now, nil
+		l.SeenLocked = false
+		l.Lifted = now
+		l.Rejections = nil
 		if counts {
 			l.Charges = newest(l.Charges, *attempts)
 		}
@@ -94,7 +97,8 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	l.DirectoryCountedRefusal = l.DirectoryCountedRefusal && l.refusals() > 0
 	switch {
 	case s.Status.Active == oracle.No:
-		l.SeenInactive, l.Lifted = true, time.Time{}
+		l.SeenInactive = true
+		l.Lifted = time.Time{}
 	case s.Status.Active == oracle.Yes && l.SeenInactive: // reactivated, so the engine may log in again within its budget
 		l.SeenInactive = false
 		if l.Lifted.IsZero() && !l.SeenLocked {
@@ -129,7 +133,8 @@ func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginRe
 		l.DirectorySeesLogins = l.DirectorySeesLogins || after.LastLogin.After(before.LastLogin) || countReset
 	case oracle.LoginRefused:
 		if counted && *after.LoginAttempts > *before.LoginAttempts {
-			l.DirectorySeesLogins, l.DirectoryCountedRefusal = true, true
+			l.DirectorySeesLogins = true
+			l.DirectoryCountedRefusal = true
 		}
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
@@ -183,7 +188,8 @@ func (l Ledger) afterAcceptance() *Observation {
 		return l.Observation
 	}
 	report := *l.Observation
-	report.LedgerRevision, report.ChargesBefore = l.Revision+1, 0
+	report.LedgerRevision = l.Revision + 1
+	report.ChargesBefore = 0
 	return &report
 }
 

@@ -61,7 +61,8 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 // RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
 // replace. Otherwise it returns "".
 func (s Snapshot) RotationBlocked(now time.Time) string {
-	r, next := s.Integration.Rotation, s.NextRotation(now)
+	r := s.Integration.Rotation
+	next := s.NextRotation(now)
 	due := r.Phase == PhaseIdle && !next.IsZero() && !next.After(now)
 	blocked := r.Method == MethodDirectory && s.rotating().Refusal().Charged && !s.ReplacesExpired(now)
 	if !due || !blocked {

@@ -55,7 +55,8 @@ func ReportedLogins(l Ledger, stored Subject) int {
 // MayRecheck reports whether to run a check when an application reports a refused login. Such reports cause at most one check per
 // second, or one per minute while the pod does not answer.
 func (s Snapshot) MayRecheck(now time.Time) bool {
-	record, gap := s.Current(), time.Second
+	record := s.Current()
+	gap := time.Second
 	if record.Failures > 0 {
 		gap = time.Minute
 	}

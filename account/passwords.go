@@ -52,7 +52,9 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	set := p.Set
 	wasProved := p.LoggedIn
 	own := p.Own
-	p.Stored, p.LoggedIn, p.KnownUser = password, loggedIn, p.KnownUser || loggedIn
+	p.Stored = password
+	p.LoggedIn = loggedIn
+	p.KnownUser = p.KnownUser || loggedIn
 	p.Set = now
 	p.SetByUs = true
 	p.Own = true
@@ -62,12 +64,14 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 		p = p.Verified(verified)
 	}
 	if p.Previous.Equal(password) {
-		p.Previous, p.PreviousSet = secret.Value{}, time.Time{}
+		p.Previous = secret.Value{}
+		p.PreviousSet = time.Time{}
 	}
 	switch {
 	case before.Equal(password):
 	case wasProved:
-		p.Previous, p.PreviousSet = before, set
+		p.Previous = before
+		p.PreviousSet = set
 	default:
 		p = p.withCandidate(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
 	}
@@ -95,11 +99,13 @@ func (p Passwords) full(now time.Time) bool {
 // password is valid, so expired candidates can now be dropped safely. Candidates that Oracle had confirmed setting expire candidateLife
 // from now.
 func (p Passwords) Verified(now time.Time) Passwords {
-	p.LoggedIn, p.KnownUser = true, true
+	p.LoggedIn = true
+	p.KnownUser = true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
 	for i, c := range p.Candidates {
 		if c.Acknowledged {
-			p.Candidates[i].Acknowledged, p.Candidates[i].Deadline = false, now
+			p.Candidates[i].Acknowledged = false
+			p.Candidates[i].Deadline = now
 		}
 	}
 	return p

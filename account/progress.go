@@ -103,7 +103,8 @@ func (p Progress) hasFutureTimestamps(now time.Time) bool {
 
 // rebased moves future times back to now. Deadline may stay up to SetTime ahead, in case a request has just been sent.
 func (p Progress) rebased(now time.Time) Progress {
-	p.Began, p.RefusedAt = clock.Earlier(p.Began, now), clock.Earlier(p.RefusedAt, now)
+	p.Began = clock.Earlier(p.Began, now)
+	p.RefusedAt = clock.Earlier(p.RefusedAt, now)
 	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTime))
 	return p
 }

@@ -32,7 +32,9 @@ func (s Snapshot) Refusal() Refusal {
 		if !r.Charged || c.Time.Before(r.first) {
 			r.first = c.Time
 		}
-		r.Charged, r.last, r.reporter = true, c.Time, cmp.Or(r.reporter, c.Reporter)
+		r.Charged = true
+		r.last = c.Time
+		r.reporter = cmp.Or(r.reporter, c.Reporter)
 		seenByEngine = seenByEngine || c.Reporter == nil
 	}
 	if seenByEngine {
@@ -41,7 +43,8 @@ func (s Snapshot) Refusal() Refusal {
 	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
 	r.Refused = r.Charged || s.refusalRecorded() || s.refusedBeforeStored()
 	if !r.Refused && s.refusedInRotation() {
-		r.Refused, r.inRotation = true, true
+		r.Refused = true
+		r.inRotation = true
 	}
 	return r
 }

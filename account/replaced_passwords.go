@@ -32,13 +32,15 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	}
 	for i, r := range l.Replaced {
 		if rotated && !r.Rotated {
-			l.Replaced[i].Rotated, l.Replaced[i].Time = true, now
+			l.Replaced[i].Rotated = true
+			l.Replaced[i].Time = now
 		}
 	}
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
 		l.Replaced = slices.Delete(l.Replaced, maxReplaced/2, maxReplaced/2+extra)
 	}
-	l.AcceptedPassword, l.AcceptedPasswordSet = fingerprint, time.Time{}
+	l.AcceptedPassword = fingerprint
+	l.AcceptedPasswordSet = time.Time{}
 	return l
 }
 

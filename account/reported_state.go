@@ -85,7 +85,9 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 		if v.State != r.State {
 			r.Since = clock.Later(r.Since, at)
 		}
-		r.State, r.Reason, r.Raised = v.State, v.Reason, v.Raised
+		r.State = v.State
+		r.Reason = v.Reason
+		r.Raised = v.Raised
 		r.Seq++
 	}
 	r.ChangesAt = v.ChangesAt

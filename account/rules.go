@@ -22,10 +22,12 @@ func (s Snapshot) Rules() Rules {
 	status, _, _ := s.UserStatus()
 	rules := Rules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, Unenforced: s.outlivesMaxAge()}
 	if age := status.Rules.MaxAge; age != nil {
-		rules.MaxAge, rules.FromDirectory = *age, true
+		rules.MaxAge = *age
+		rules.FromDirectory = true
 	}
 	if status.CannotExpire == oracle.Yes {
-		rules.MaxAge, rules.FromDirectory = 0, true
+		rules.MaxAge = 0
+		rules.FromDirectory = true
 	}
 	rules.Warning = withinLife(s.Policy.ExpiryWarning, rules.MaxAge)
 	if warning := status.Rules.Warning; warning != nil {
@@ -69,7 +71,8 @@ func (s Snapshot) PolicyWarning() string {
 
 // LifetimeWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
 func (s Snapshot) LifetimeWarning(now time.Time) string {
-	p, rules := s.Policy, s.Rules()
+	p := s.Policy
+	rules := s.Rules()
 	if s.Integration.NoPassword || p.Modified.IsZero() {
 		return ""
 	}

@@ -303,7 +303,9 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
-	set, expiry, lead := b.Set, b.Expiry, p.RotateBeforeExpiry
+	set := b.Set
+	expiry := b.Expiry
+	lead := p.RotateBeforeExpiry
 	if set.IsZero() {
 		set = b.Last
 	}

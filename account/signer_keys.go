@@ -109,14 +109,16 @@ func SignerSteps() []SignerStep { return []SignerStep{MakeKey, ImportKey, TryKey
 
 // Next returns the signer's next step and its time. Both are zero if an operator must act first.
 func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
-	step, at := SignerIdle, time.Time{}
+	step := SignerIdle
+	at := time.Time{}
 	first := func(what SignerStep, when time.Time) {
 		if what == TryKey && s.Health.NextTrial.Before(now.Add(keyRetry+clock.MaxStep)) {
 			when = clock.Later(when, s.Health.NextTrial)
 		}
 		when = clock.Later(when, time.Unix(0, 0))
 		if step == SignerIdle || when.Before(at) {
-			step, at = what, when
+			step = what
+			at = when
 		}
 	}
 	next, waits := s.Key(KeyNext)
@@ -226,10 +228,13 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 	for i, k := range s.Keys {
 		switch {
 		case k.Alias == alias:
-			s.Keys[i].Phase, s.Keys[i].Tried = KeyCurrent, time.Time{}
-			s.Keys[i].TrialError, s.Keys[i].DirectoryError = "", ""
+			s.Keys[i].Phase = KeyCurrent
+			s.Keys[i].Tried = time.Time{}
+			s.Keys[i].TrialError = ""
+			s.Keys[i].DirectoryError = ""
 		case k.Phase == KeyCurrent:
-			s.Keys[i].Phase, s.Keys[i].Over = KeyRetired, now.Add(longestToken)
+			s.Keys[i].Phase = KeyRetired
+			s.Keys[i].Over = now.Add(longestToken)
 		}
 	}
 	return s
@@ -257,11 +262,15 @@ const signerHealthInterval = time.Hour
 // the signer as a whole, not just one user.
 func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worth bool) {
 	next = h
-	next.Throttled, next.NeedsUser, next.NextTrial = answer.Outcome == oracle.Throttled, false, time.Time{}
+	next.Throttled = answer.Outcome == oracle.Throttled
+	next.NeedsUser = false
+	next.NextTrial = time.Time{}
 	next.Refusal = refusal
 	switch {
 	case answer.Outcome == oracle.OK:
-		next.State, next.Detail, next.LastSuccess = SignerOK, "", now
+		next.State = SignerOK
+		next.Detail = ""
+		next.LastSuccess = now
 	case refusal != oracle.NotRefused:
 		next.State, next.Detail = SignerRefused, AnswerText(answer)
 	default:

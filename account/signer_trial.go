@@ -50,7 +50,8 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 
 // WithoutUser postpones the test of the signer's keys, because there is no user to request a token for.
 func (s Signer) WithoutUser(now time.Time) Signer {
-	s.Health.NeedsUser, s.Health.NextTrial = true, now.Add(keyRetry)
+	s.Health.NeedsUser = true
+	s.Health.NextTrial = now.Add(keyRetry)
 	return s
 }
 

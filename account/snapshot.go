@@ -109,7 +109,8 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 
 // DueAt returns the time of the next password or token check, or zero if an operator must act first.
 func (s Snapshot) DueAt(now time.Time) time.Time {
-	password, token := s.PasswordDueAt(now), s.TokenDueAt(now)
+	password := s.PasswordDueAt(now)
+	token := s.TokenDueAt(now)
 	if password.IsZero() || !token.IsZero() && token.Before(password) {
 		return token
 	}
@@ -184,7 +185,8 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 		accounts = append(accounts, *s.Standby)
 	}
 	for _, of := range accounts {
-		charges, r := of.Ledger.Charges, of.Current()
+		charges := of.Ledger.Charges
+		r := of.Current()
 		if len(charges) == 0 || r.Login != LoginAccepted || !r.LastCheck.Before(charges[len(charges)-1].Time) {
 			continue // no failures, no working password, or already checked
 		}

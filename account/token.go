@@ -65,7 +65,8 @@ func (s Snapshot) TokenRecord() Record {
 
 // signerRecovered reports whether the last check failed to get a token and the signer has started working since.
 func (s Snapshot) signerRecovered() bool {
-	r, health := s.Token.Record, s.Token.Signer.Health
+	r := s.Token.Record
+	health := s.Token.Signer.Health
 	gotNoToken := r.AtDomain || r.Cause == ReasonTokenDenied
 	return gotNoToken && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
@@ -85,7 +86,9 @@ func (s Snapshot) tokenRecordOver(own Record) Record {
 // TokenChecked returns the record after a token check, without updating the verdict. Pass a refusal if the domain issued no token.
 func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPrivilege bool, now time.Time) Record {
 	r := s.TokenRecord()
-	r.LastCheck, r.AtDomain, r.RetryAt = now, false, time.Time{}
+	r.LastCheck = now
+	r.AtDomain = false
+	r.RetryAt = time.Time{}
 	selected, excess := split(s.Integration, f.Modules)
 	switch {
 	case refusal != oracle.NotRefused:
@@ -95,9 +98,14 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 		r.Cause = ReasonTokenDenied
 		r.CauseDetail = AnswerText(f.Cause)
 	case f.Login == oracle.LoginAccepted:
-		r.Login, r.LastSuccess, r.Modules = LoginAccepted, now, selected
-		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
-		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
+		r.Login = LoginAccepted
+		r.LastSuccess = now
+		r.Modules = selected
+		r.Failures = 0
+		r.Cause = ""
+		r.CauseDetail = ""
+		r.Excess = accessibleModules(excess)
+		r.ExcessProbed = leastPrivilege
 	case f.Login == oracle.LoginRefused:
 		r.Login = LoginRefused
 		r.Modules = nil
@@ -117,7 +125,8 @@ func TokenHeld(s Snapshot) Record {
 	r := s.TokenRecord()
 	r.RetryAt = time.Time{}
 	if r.Cause == ReasonTokenDenied {
-		r.Cause, r.CauseDetail = "", ""
+		r.Cause = ""
+		r.CauseDetail = ""
 		if s.Ledger.refusedTokens() > 0 {
 			r.Login = LoginRefused
 		}
@@ -128,7 +137,8 @@ func TokenHeld(s Snapshot) Record {
 // TokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
 func TokenDenied(s Snapshot, refusal oracle.Refusal, answer oracle.Answer, now time.Time) Record {
 	r := TokenChecked(s, oracle.Findings{Cause: answer}, refusal, false, now)
-	r.AtDomain, r.RetryAt = true, now
+	r.AtDomain = true
+	r.RetryAt = now
 	return r
 }
 

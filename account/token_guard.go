@@ -83,7 +83,8 @@ func (l Ledger) TokenNeedsLookup() bool {
 
 // refusedSinceToken counts refused or unanswered logins and tokens since the pod last accepted a token or the last lock ended.
 func (l Ledger) refusedSinceToken() int {
-	n, unlocked := 0, l.lockEnds()
+	n := 0
+	unlocked := l.lockEnds()
 	for _, c := range l.Charges {
 		if !c.TokenSince && !c.Time.Before(unlocked) {
 			n++
@@ -105,7 +106,9 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 	l = l.Refunded(charge.ID)
 	switch login {
 	case oracle.LoginRefused:
-		charge.State, charge.Time, charge.Deadline = ChargeRefused, now, clock.Earlier(charge.Deadline, now)
+		charge.State = ChargeRefused
+		charge.Time = now
+		charge.Deadline = clock.Earlier(charge.Deadline, now)
 		l.Charges = append(l.Charges, charge)
 		if l.refusedTokens() > maxInARow { // the limit can be exceeded if a directory showed attempts left; drop the oldest refusal
 			first := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.Token })

@@ -59,9 +59,12 @@ func (l Ledger) at(p Policy, now time.Time) Ledger {
 		return l
 	}
 	cleared := *l.Observation
-	cleared.Status.Locked, cleared.Status.LoginAttempts, cleared.lockCleared = oracle.No, nil, true
+	cleared.Status.Locked = oracle.No
+	cleared.Status.LoginAttempts = nil
+	cleared.lockCleared = true
 	l.Lifted = l.lockEnds()
-	l.Observation, l.SeenLocked = &cleared, false
+	l.Observation = &cleared
+	l.SeenLocked = false
 	return l
 }
 

@@ -156,7 +156,8 @@ func (s Snapshot) alerts(v Verdict, now time.Time) bool {
 
 // tokenReason returns the reason of the verdict for token access. The integration must have a signer.
 func tokenReason(s Snapshot, now time.Time) Reason {
-	r, signer := s.TokenRecord(), s.Token.Signer
+	r := s.TokenRecord()
+	signer := s.Token.Signer
 	ends := signer.CertificateEnds()
 	observed, _ := observedProblem(s, r, now)
 	switch { // these are critical

@@ -57,7 +57,8 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	failsSinceUnlock := s.Ledger.stopped(now) && s.Ledger.waitsAfterUnlock(s.Policy, now)
 	switch {
 	case r.Login != LoginRefused && (waits || failsSinceUnlock): // no login was refused yet, but the next one would be
-		refused.Reason, refused.Confidence = ReasonUnlockedWaiting, Inferred
+		refused.Reason = ReasonUnlockedWaiting
+		refused.Confidence = Inferred
 		return refused, true
 	case r.Login != LoginRefused:
 		return Verdict{}, false
@@ -73,12 +74,15 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	case fresh && status.Found == oracle.No:
 		refused.Reason = ReasonNoSuchUser
 	case fresh && s.setElsewhere():
-		refused.Reason, refused.Confidence = ReasonSetElsewhere, Inferred
+		refused.Reason = ReasonSetElsewhere
+		refused.Confidence = Inferred
 	case fresh && blamesPassword(status):
-		refused.Reason, refused.Confidence = ReasonWrongPassword, Inferred
+		refused.Reason = ReasonWrongPassword
+		refused.Confidence = Inferred
 	case fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // the directory rules out expiry
 	case !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge():
-		refused.Reason, refused.Confidence = ReasonRefusedPastAge, Inferred
+		refused.Reason = ReasonRefusedPastAge
+		refused.Confidence = Inferred
 	}
 	return refused, true
 }

@@ -105,7 +105,8 @@ func (a *Agent) Config() config.Config {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	cfg := a.generation.config
-	cfg.Mounts, cfg.Receivers = slices.Clone(cfg.Mounts), slices.Clone(cfg.Receivers)
+	cfg.Mounts = slices.Clone(cfg.Mounts)
+	cfg.Receivers = slices.Clone(cfg.Receivers)
 	return cfg
 }
 

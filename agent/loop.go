@@ -17,7 +17,8 @@ func (a *Agent) Run(ctx context.Context) error {
 		if session != g.link {
 			stop()
 			g.link.began = time.Now()
-			session, stop = g.link, start(ctx, &work, g.link.Run)
+			session = g.link
+			stop = start(ctx, &work, g.link.Run)
 		}
 		a.serve(ctx, g, &work)
 	}

@@ -91,7 +91,9 @@ func (a *Agent) adopt(loaded *generation) {
 	}
 	now := time.Now()
 	a.generation, a.mounts = loaded, statesFor(previous, loaded.config.Mounts)
-	a.reloadOK, a.lastTick, a.updatedAt = true, now, now
+	a.reloadOK = true
+	a.lastTick = now
+	a.updatedAt = now
 	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
 	close(before.replaced)
 }

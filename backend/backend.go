@@ -116,7 +116,9 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	}
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
-	b.InitializeFunc, b.Clean, b.Invalidate = b.engine.Start, b.engine.Stop, b.engine.Forget
+	b.InitializeFunc = b.engine.Start
+	b.Clean = b.engine.Stop
+	b.Invalidate = b.engine.Forget
 	// Vault calls this every minute. It starts an engine whose Initialize was skipped, as after an interrupted reload. Start also asks
 	// Vault for its replication state, which keeps gRPC from closing the idle connection, whose socket file may be gone by then.
 	b.PeriodicFunc = func(ctx context.Context, _ *logical.Request) error { return b.engine.Start(ctx, nil) }

@@ -54,7 +54,8 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any,
 		if schema[name] == nil || schema[name].Type != framework.TypeDurationSecond {
 			continue
 		}
-		n, span := bareNumber(sent[name]), get(parsed, name, time.Duration(0))
+		n := bareNumber(sent[name])
+		span := get(parsed, name, time.Duration(0))
 		if units := likelyUnits(name, n); n > 0 && units != "" {
 			warnings = append(warnings, fmt.Sprintf("%s was sent without a unit, so it is %s, not %s", name, inSeconds(n), units))
 		} else if takesDays(name) && span > 0 && span < time.Hour {

@@ -15,7 +15,8 @@ func authorityWarnings(cache *store.Cache, move store.Move) (warnings []string) 
 	if move.CACert == nil {
 		return nil
 	}
-	domains, authorities := domainsOf(cache, move), oracle.CAFingerprints(*move.CACert)
+	domains := domainsOf(cache, move)
+	authorities := oracle.CAFingerprints(*move.CACert)
 	for _, ref := range cache.Find(func(entry store.Entry) bool {
 		trusted := oracle.CAFingerprints(entry.Endpoint().CACert)
 		lacksOne := slices.ContainsFunc(authorities, func(authority string) bool { return !slices.Contains(trusted, authority) })

@@ -175,7 +175,8 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 
 // reportOf returns what a read of creds/ reports about the reader's logins. It ignores a test_result that this release does not know.
 func reportOf(req request) rotation.Report {
-	refused, doubted := get(req.fields, "refused_version", 0), get(req.fields, "doubted_version", 0)
+	refused := get(req.fields, "refused_version", 0)
+	doubted := get(req.fields, "doubted_version", 0)
 	report := rotation.Report{Version: cmp.Or(refused, doubted)}
 	report.Logins = get(req.fields, "refused_logins", 0)
 	report.Age = time.Duration(min(max(get(req.fields, "refused_age", 0), 0), math.MaxInt32)) * time.Second
@@ -239,12 +240,14 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	if err != nil {
 		return nil, err
 	}
-	server, login := entry.ProxyURL, entry.ProxyLogin()
+	server := entry.ProxyURL
+	login := entry.ProxyLogin()
 	if server == "" {
 		if entry, _, err = b.readCredential(ctx, req); err != nil {
 			return nil, err
 		}
-		server, login = entry.ServerURL, entry.Login()
+		server = entry.ServerURL
+		login = entry.Login()
 	}
 	return &logical.Response{Data: map[string]any{
 		"oracle-financials-server-url": server, "oracle-financials-username": login.Username,

@@ -154,7 +154,8 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 
 // readableDirectory returns the response data for a directory, without its secret.
 func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory, now time.Time) map[string]any {
-	e, status := k.Entry, b.cache.DirectoryStatus(mount, name, k, now)
+	e := k.Entry
+	status := b.cache.DirectoryStatus(mount, name, k, now)
 	userField, _ := store.SecretOf(e.Kind)
 	data := map[string]any{
 		"type": string(e.Kind), "url": e.URL, userField: e.User, "allowed_usernames": e.AllowedUsernames,

@@ -131,7 +131,8 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 			return nil, err
 		}
 	}
-	options.Side, options.Actor = account.SideCurrent, req.actor
+	options.Side = account.SideCurrent
+	options.Actor = req.actor
 	remark, err := b.applyStatement(ctx, owner, options, known.Entry.URL)
 	if err != nil {
 		return nil, err

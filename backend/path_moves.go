@@ -31,7 +31,8 @@ func moveFields() map[string]*framework.FieldSchema {
 }
 
 func pathMoves(b *backend) *framework.Path {
-	fields, content := moveFields(), moveFields()
+	fields := moveFields()
+	content := moveFields()
 	fields["name"] = nameField("move")
 	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
 	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
@@ -247,7 +248,8 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		} else if len(untested) > 0 {
 			row["untested_usernames"] = untested
 		}
-		results, after = append(results, row), position
+		results = append(results, row)
+		after = position
 	}
 	data["results"] = results
 	if data["next"] != nil {

@@ -299,7 +299,8 @@ func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []
 
 // scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
 func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
-	now, first := time.Now(), ""
+	now := time.Now()
+	first := ""
 	var names []string
 	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
 		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone

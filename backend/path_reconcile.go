@@ -132,7 +132,8 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
-	options.Side, options.Actor = side, req.actor
+	options.Side = side
+	options.Actor = req.actor
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	remark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
 	if err != nil {
@@ -189,7 +190,8 @@ func reconcileSide(f fields) (account.Side, error) {
 
 // statementOf parses the action and password fields, with which an operator tells the engine which password is valid.
 func statementOf(f fields) (account.ReconcileOptions, error) {
-	action, sent := get(f, "action", ""), get(f, "password", "")
+	action := get(f, "action", "")
+	sent := get(f, "password", "")
 	for _, statement := range account.Statements() {
 		if action != string(statement) {
 			continue

@@ -90,7 +90,8 @@ held, usage) do not count as a change.
 }
 
 func (b *backend) report(_ context.Context, req request) (*logical.Response, error) {
-	limit, after := get(req.fields, "limit", defaultReportLimit), get(req.fields, "after", "")
+	limit := get(req.fields, "limit", defaultReportLimit)
+	after := get(req.fields, "after", "")
 	if limit < 1 || limit > maxReportLimit {
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
 	}

@@ -73,7 +73,9 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	now, entry, held := time.Now().UTC(), cached.Entry, !cached.Entry.NoPassword
+	now := time.Now().UTC()
+	entry := cached.Entry
+	held := !cached.Entry.NoPassword
 	force := get(req.fields, "force", false)
 	invalidate := get(req.fields, "invalidate", false)
 	dryRun := get(req.fields, "dry_run", false)

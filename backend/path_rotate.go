@@ -161,7 +161,8 @@ func markRotated(answer *logical.Response, outcome rotation.Outcome) {
 func (b *backend) reportRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
 	markRotated(answer, outcome)
 	snapshot, _ := b.cache.Snapshot(name)
-	phase, version := snapshot.Integration.Rotation.Phase, snapshot.Integration.CredentialVersion
+	phase := snapshot.Integration.Rotation.Phase
+	version := snapshot.Integration.CredentialVersion
 	switch {
 	case errors.Is(err, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")

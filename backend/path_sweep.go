@@ -54,7 +54,8 @@ integrations that are not due are skipped.
 }
 
 func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, error) {
-	limit, wait := get(req.fields, "limit", 0), get(req.fields, "wait", time.Duration(0))
+	limit := get(req.fields, "limit", 0)
+	wait := get(req.fields, "wait", time.Duration(0))
 	if limit < 0 {
 		return nil, usererror.BadRequest("limit must be 0 (for all) or more")
 	}

@@ -13,16 +13,20 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	period, periodic := f["check_period"].(time.Duration)
 	switch {
 	case scheduled && schedule != "" && !periodic:
-		p.CheckSchedule, p.CheckPeriod = schedule, 0
+		p.CheckSchedule = schedule
+		p.CheckPeriod = 0
 	case scheduled && schedule != "":
-		p.CheckSchedule, p.CheckPeriod = schedule, period // both were sent: keep both, so that Policy.Validate reports the conflict
+		p.CheckSchedule = schedule
+		p.CheckPeriod = period // both were sent: keep both, so that Policy.Validate reports the conflict
 	case periodic:
-		p.CheckSchedule, p.CheckPeriod = "", period
+		p.CheckSchedule = ""
+		p.CheckPeriod = period
 	default: // null, or an empty schedule, brings the default period back
 		_, periodSent := f["check_period"]
 		_, scheduleSent := f["check_schedule"]
 		if scheduleSent || (periodSent && p.CheckSchedule == "") {
-			p.CheckSchedule, p.CheckPeriod = "", byDefault.CheckPeriod
+			p.CheckSchedule = ""
+			p.CheckPeriod = byDefault.CheckPeriod
 		}
 	}
 	if get(f, "rotation_schedule", "") != "" {

@@ -56,7 +56,8 @@ func checkSameLogins(old, next store.Entry, f fields, confirmation string) error
 // addressWarnings returns a warning if a write gives an existing integration or directory another address. The write may have been meant
 // for a user of the same name on another pod.
 func addressWarnings(old, next store.Entry) []string {
-	from, to := old.Endpoint(), next.Endpoint()
+	from := old.Endpoint()
+	to := next.Endpoint()
 	if from.URL == "" || from.URL == to.URL {
 		return nil
 	}

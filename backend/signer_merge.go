@@ -39,7 +39,9 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 		}
 	}
 	e, warnings, err := mergeEndpoint(next.Endpoint(), f, "the identity domain's address, such as https://idcs-0123.identity.oraclecloud.com")
-	next.Signer.URL, next.CACert, next.Timeout = e.URL, e.CACert, e.Timeout
+	next.Signer.URL = e.URL
+	next.CACert = e.CACert
+	next.Timeout = e.Timeout
 	set(f, "disabled", &next.Signer.Disabled, false)
 	broad, listErr := allowlist{&next.Signer.AllowedUsernames, &next.Signer.AllowedServerHosts, &next.Signer.AllowedIntegrations}.merge(f)
 	if err := cmp.Or(err, signerApplication(&next, f), listErr, checkSignerLists(next.Signer), signerTimes(&next, f)); err != nil {
@@ -55,7 +57,8 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	}
 	if changed || !slices.Equal(old.Signer.AllowedUsernames, next.Signer.AllowedUsernames) {
 		for i := range next.Keys { // test each key again, because the domain may accept it with the new settings
-			next.Keys[i].Tried, next.Keys[i].ImportTried = time.Time{}, time.Time{}
+			next.Keys[i].Tried = time.Time{}
+			next.Keys[i].ImportTried = time.Time{}
 		}
 	}
 	return next, append(warnings, broad...), nil
@@ -64,7 +67,8 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 // sameAccess reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It ignores the
 // allowed_* fields, because they are enforced on every token read.
 func sameAccess(old, next store.SignerEntry) bool {
-	a, b := old.Signer, next.Signer
+	a := old.Signer
+	b := next.Signer
 	return old.CACert == next.CACert && a.URL == b.URL && a.ClientID == b.ClientID && a.Scope == b.Scope && a.Audience == b.Audience && a.TokenTTL == b.TokenTTL
 }
 

@@ -134,7 +134,8 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 
 // tokenStatus returns the part of a status that describes access by tokens.
 func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
-	verdict, record := account.TokenVerdict(s, now), s.TokenRecord()
+	verdict := account.TokenVerdict(s, now)
+	record := s.TokenRecord()
 	data := map[string]any{
 		"signer": s.Token.Name, "state": string(verdict.State), "severity": string(verdict.Severity),
 		"reason": string(verdict.Reason),

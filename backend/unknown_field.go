@@ -164,7 +164,8 @@ func similar(name, candidate string) bool {
 	for start < len(name) && start < len(candidate) && name[start] == candidate[start] {
 		start++
 	}
-	a, b := name[start:], candidate[start:]
+	a := name[start:]
+	b := candidate[start:]
 	rest := func(text string) string { return text[min(1, len(text)):] }
 	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
 }

@@ -148,7 +148,8 @@ func (cc *cachedCredential) withheld() bool { return cc != nil && !cc.state.send
 // update stores a credential that was read from Vault, and keeps the record of Oracle's responses. The read started at began.
 func (cc *cachedCredential) update(got Credential, began, now time.Time) {
 	if got.state != cc.state {
-		cc.stateSince, cc.forgiven = now, false
+		cc.stateSince = now
+		cc.forgiven = false
 	}
 	if got.state == stateRefused || got.state == stateReplaced {
 		cc.suspects = nil // the password is at fault, not the paths
@@ -186,7 +187,8 @@ func New(options Options) (*Client, error) {
 // it after a firewall has dropped it.
 func withoutHTTP2(base *http.Transport) *http.Transport {
 	base = base.Clone()
-	base.Protocols, base.TLSNextProto = new(http.Protocols), nil
+	base.Protocols = new(http.Protocols)
+	base.TLSNextProto = nil
 	base.Protocols.SetHTTP1(true)
 	if base.TLSClientConfig != nil {
 		base.TLSClientConfig.NextProtos = nil
@@ -231,7 +233,9 @@ func (c *Client) current(ctx context.Context, path string) (*cachedCredential, e
 func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.refused, c.next, c.paths = nil, time.Time{}, pathHolds{}
+	c.refused = nil
+	c.next = time.Time{}
+	c.paths = pathHolds{}
 	if c.cached != nil {
 		c.cached.forgive()
 	}

@@ -152,7 +152,9 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 		decompress = sender.Decompress
 	}
 	body := &peeker{response: response, decompress: decompress}
-	x.Status, x.ContentType, x.Body = response.StatusCode, response.Header.Get("Content-Type"), body
+	x.Status = response.StatusCode
+	x.ContentType = response.Header.Get("Content-Type")
+	x.Body = body
 	verdict := evidence.Judge(x)
 	if body.read.Len() > 0 {
 		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, func() {})

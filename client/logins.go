@@ -86,7 +86,8 @@ func (cs *charges) limit(kind chargeKind, n int) {
 
 // fail marks a login as failed, and adds it if the list does not have it.
 func (cs *charges) fail(c *charge, kind chargeKind, now time.Time) {
-	c.kind, c.failedAt = kind, now
+	c.kind = kind
+	c.failedAt = now
 	if !slices.Contains(*cs, c) {
 		*cs = append(*cs, c)
 	}

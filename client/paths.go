@@ -86,7 +86,8 @@ func (p pathHolds) until(path string, now time.Time) time.Time {
 
 // serviceOf returns a path without record IDs, such as /fscmRestApi/resources/latest/invoices or /hcmRestApi/scim/Users.
 func serviceOf(path string) string {
-	segments, length := strings.Split(path, "/"), 5
+	segments := strings.Split(path, "/")
+	length := 5
 	if strings.Contains(path, "/scim/") {
 		length = 4
 	}

@@ -56,7 +56,8 @@ type outcome struct {
 
 // record applies the outcome of a login. It is called a second time if the answer comes after errGaveUp. The caller must hold c.mu.
 func (c *Client) record(l *login, o outcome, now time.Time) {
-	cc, late := l.cached, l.kind != inFlight
+	cc := l.cached
+	late := l.kind != inFlight
 	if late && o.status == 0 {
 		return
 	}
@@ -73,7 +74,8 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 		c.accept(cc, l.earlier, now)
 	}
 	if o.success && !l.test {
-		cc.succeeded, c.lastGood = true, l.path
+		cc.succeeded = true
+		c.lastGood = l.path
 		delete(c.paths, l.path)
 	}
 	if endsTest {
@@ -87,12 +89,15 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 
 // doubt records a login with a password that Oracle may have counted as failed.
 func (cc *cachedCredential) doubt(l *login, o outcome, now time.Time) {
-	kind, next := lost, phaseSilent
+	kind := lost
+	next := phaseSilent
 	switch {
 	case o.status != 0:
-		kind, next = unclear, phaseDoubted
+		kind = unclear
+		next = phaseDoubted
 	case errors.Is(o.err, errGaveUp):
-		kind, next = abandoned, phaseDoubted
+		kind = abandoned
+		next = phaseDoubted
 	}
 	cc.charges.fail(l.charge, kind, now)
 	if !l.test || kind == lost { // a slow test must not undo a login that was accepted meanwhile
@@ -110,7 +115,8 @@ func (cc *cachedCredential) raise(next phase) {
 
 // refuse records a login that Oracle refused. The caller must hold c.mu.
 func (c *Client) refuse(l *login, status int, now time.Time) {
-	cc, next := l.cached, phaseSuspect
+	cc := l.cached
+	next := phaseSuspect
 	cc.charges.fail(l.charge, refused, now)
 	switch {
 	case l.test:
@@ -126,7 +132,8 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 		}
 	}
 	if next >= phaseSuspect && !cc.refused() {
-		cc.refusedAt, cc.noReplacement = now, false
+		cc.refusedAt = now
+		cc.noReplacement = false
 		var blockedUntil time.Time
 		if cc.replacesRefused { // two tokens in a row were refused, so block this user's tokens: a third would fail too
 			blockedUntil = now.Add(tokenBlock)
@@ -146,7 +153,9 @@ func (c *Client) accept(cc *cachedCredential, earlier charges, now time.Time) {
 	}
 	c.resume(cc, now)
 	cc.charges.remove(earlier...)
-	cc.succeeded, cc.replacesRefused, cc.pause = true, false, testPause{}
+	cc.succeeded = true
+	cc.replacesRefused = false
+	cc.pause = testPause{}
 	switch {
 	case cc.charges.has(lost):
 		cc.phase = phaseSilent
@@ -157,7 +166,8 @@ func (c *Client) accept(cc *cachedCredential, earlier charges, now time.Time) {
 
 // endTest decides what follows a test whose login, if it sent one, has been recorded. The caller must hold c.mu.
 func (c *Client) endTest(cc *cachedCredential, o outcome, now time.Time) {
-	cc.pause, cc.testBegan = cc.pause.after(o, cc.testBegan, now), time.Time{}
+	cc.pause = cc.pause.after(o, cc.testBegan, now)
+	cc.testBegan = time.Time{}
 	unsent := o.verdict == evidence.Nothing && o.status == 0
 	if unsent || o.verdict == evidence.Accepted || cc.phase == phaseOpen || cc.phase == phaseRefused {
 		return
@@ -181,16 +191,21 @@ func (c *Client) resume(cc *cachedCredential, now time.Time) {
 		c.paths.hold(path, now)
 	}
 	if cc.refused() {
-		c.refused, c.next = c.refused.without(cc.Credential), time.Time{}
+		c.refused = c.refused.without(cc.Credential)
+		c.next = time.Time{}
 	}
-	cc.phase, cc.suspects = phaseOpen, nil
+	cc.phase = phaseOpen
+	cc.suspects = nil
 }
 
 // forgive forgets the failed logins, and lets one request try the credential again.
 func (cc *cachedCredential) forgive() {
-	cc.phase, cc.suspects, cc.succeeded = phaseOpen, nil, false
+	cc.phase = phaseOpen
+	cc.suspects = nil
+	cc.succeeded = false
 	cc.charges = cc.charges.only(inFlight)
-	cc.pause, cc.reported = testPause{}, claim{}
+	cc.pause = testPause{}
+	cc.reported = claim{}
 	cc.forgiven = cc.state != stateRotating
 }
 
@@ -209,9 +224,12 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 		next.phase = phaseDoubted
 	}
 	if c.refused.contains(next.Credential) || now.Before(c.refused.blockedUntil(next.Credential)) {
-		next.phase, next.refusedAt, next.noReplacement = phaseRefused, c.readBegan, true
+		next.phase = phaseRefused
+		next.refusedAt = c.readBegan
+		next.noReplacement = true
 		if next.replacesRefused { // a token goes on where the previous one was, which a path may have refused
-			next.phase, next.suspects = old.phase, old.suspects
+			next.phase = old.phase
+			next.suspects = old.suspects
 		}
 	}
 }

@@ -59,7 +59,8 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 	if c.reading || c.closed {
 		return
 	}
-	c.reading, c.readBegan = true, now
+	c.reading = true
+	c.readBegan = now
 	switch {
 	case !c.options.Watch:
 		c.readWait = now.Add(2 * readTimeout) // longer than a read can take, so requests wait until it ends
@@ -120,7 +121,8 @@ func (c *Client) served(now time.Time) bool {
 
 // lifetime returns how long the result of the last read may be used. The caller must hold c.mu.
 func (c *Client) lifetime() time.Duration {
-	lifetime, watched := c.cached.TTL, watchedPassword
+	lifetime := c.cached.TTL
+	watched := watchedPassword
 	switch {
 	case c.cached.byToken():
 		lifetime += lifetime / 2 // extend to the token's expiry: Vault's ttl is only two thirds of the time left

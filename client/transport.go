@@ -91,7 +91,8 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, cached *cach
 func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *cachedCredential, arrived time.Time) (*login, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	now, path := time.Now(), pathOf(address)
+	now := time.Now()
+	path := pathOf(address)
 	switch {
 	case ctx.Err() != nil:
 		return nil, nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))

@@ -18,7 +18,8 @@ const day = 24 * time.Hour
 
 // statusFromDomain converts an identity domain's user to a UserStatus without Rules.
 func statusFromDomain(user object, auth credential) UserStatus {
-	state, password := user.object(userState), user.object(passwordState)
+	state := user.object(userState)
+	password := user.object(passwordState)
 	lock := state.object("locked")
 	status := UserStatus{
 		Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active"),

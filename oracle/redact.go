@@ -42,7 +42,8 @@ func sanitize(text string, auth credential) string {
 // oneLine removes unprintable characters, collapses white space and truncates text to maxEcho characters.
 func oneLine(text string) string {
 	var b strings.Builder
-	length, space := 0, false
+	length := 0
+	space := false
 	for _, r := range text {
 		switch {
 		case unicode.IsSpace(r):

@@ -72,9 +72,11 @@ func (c credential) header() string {
 	case !c.token.IsZero():
 		return "Bearer " + c.token.Reveal()
 	case c.isLogin():
-		name, word := c.login.Username, c.login.Password.Reveal()
+		name := c.login.Username
+		word := c.login.Password.Reveal()
 		if c.client { // OAuth requires this escaping (RFC 6749, 2.3.1), unlike plain Basic authentication (RFC 7617)
-			name, word = url.QueryEscape(name), url.QueryEscape(word)
+			name = url.QueryEscape(name)
+			word = url.QueryEscape(word)
 		}
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+word))
 	}
@@ -155,7 +157,8 @@ func unsent(detail string) Answer {
 
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
-	status, header := response.StatusCode, response.Header
+	status := response.StatusCode
+	header := response.Header
 	if challenge := ForeignChallenge(header); status == http.StatusUnauthorized && challenge != "" {
 		// Oracle has refused nothing. But a gateway may have replaced Oracle's answer, so the login counts like an unanswered one.
 		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}

@@ -86,7 +86,8 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 		answer.Detail = proxy.Error()
 		return answer
 	case isTimeout(err):
-		answer.Outcome, answer.Detail = Timeout, "no answer in time"
+		answer.Outcome = Timeout
+		answer.Detail = "no answer in time"
 		return answer
 	case answer.Delivery == NotSent && isTLSFailure(err):
 		answer.Outcome = TLSFailure

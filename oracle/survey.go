@@ -100,7 +100,8 @@ func (s *survey) module(plan Plan) {
 	finding := Finding{Module: plan.Module, Result: Missing}
 	for _, resource := range plan.Candidates {
 		answer := s.ask(resource)
-		s.findings.Cause, s.findings.Probe = answer, resource
+		s.findings.Cause = answer
+		s.findings.Probe = resource
 		if s.blocked == nil && isInconclusive403(answer) {
 			s.blocked = &Findings{Login: LoginUnproved, Cause: answer, Probe: resource}
 		}
@@ -151,9 +152,11 @@ func (s *survey) recordLogin(answer Answer) {
 		catalogue := s.blocked != nil && answer.HTTPStatus == http.StatusOK
 		s.ended = !accepted && !shouldTryNext(answer) && !catalogue
 	case result == LoginUnanswered && accepted:
-		s.findings.LastUnanswered, s.ended = true, true
+		s.findings.LastUnanswered = true
+		s.ended = true
 	default:
-		s.findings.Login, s.ended = result, result != LoginAccepted
+		s.findings.Login = result
+		s.ended = result != LoginAccepted
 	}
 }
 

@@ -89,7 +89,8 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	if status == http.StatusBadRequest && value.text("error") == "invalid_client" {
 		return issuedToken{}, Refused
 	}
-	token, kind := value.text("access_token"), value.text("token_type")
+	token := value.text("access_token")
+	kind := value.text("token_type")
 	if status != http.StatusOK || token == "" || len(token) > maxToken || !isVisibleASCII(token) {
 		return issuedToken{}, UnexpectedContent
 	}
@@ -181,7 +182,8 @@ func (t *tokens) keep(directory Directory, grant issuedToken) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	slot.secret, slot.token = directory.Login.Password, grant.token
+	slot.secret = directory.Login.Password
+	slot.token = grant.token
 	slot.issued = time.Now()
 	slot.usableUntil = time.Now().Add(grant.life - tokenMargin)
 }

@@ -172,7 +172,8 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	entry, _ := e.cache.EntryOf(name)
 	candidates := entry.CandidateCount()
 	if side == account.SideStandby && snapshot.Standby != nil {
-		snapshot, candidates = *snapshot.Standby, entry.Standby.CandidateCount()
+		snapshot = *snapshot.Standby
+		candidates = entry.Standby.CandidateCount()
 	}
 	return found && candidates > 0 && snapshot.Refusal().Charged
 }

@@ -71,7 +71,8 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	}
 	result.Action = action
 	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
-		result.Failed, result.Reason = true, "storage"
+		result.Failed = true
+		result.Reason = "storage"
 		e.vault.Logger().Error("the rotation or check of a directory could not go on", "directory", name, "error", err)
 	}
 	return result

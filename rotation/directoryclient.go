@@ -97,7 +97,8 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		c.store.NoteLookup(ctx, i, look.Status)
 		return timedLookUp{look, at}, nil
 	}
-	answered, noted := make(chan answer, 1), make(chan struct{})
+	answered := make(chan answer, 1)
+	noted := make(chan struct{})
 	own, _ := jobs.WithOwnIndex(ctx)
 	go func() {
 		defer close(noted)

@@ -76,7 +76,8 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 	}
 	if client == nil {
 		own := oracle.NewClient()
-		client, e.close = own, own.Close
+		client = own
+		e.close = own.Close
 	}
 	sweeper := sweep.NewSweeper(e)
 	e.store = store.New(vault, storage, func(ref store.Reference) {

@@ -22,7 +22,8 @@ type passwordSource struct {
 // Draw generates a password with the configured Vault password policy, or else with the built-in generator. If wide is set, that uses
 // all its special characters, because Oracle may not count the plain ones.
 func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string, wide bool) (secret.Value, error) {
-	rules, policy := p.passwordRules(cred, username), cred.Policy.PasswordPolicy
+	rules := p.passwordRules(cred, username)
+	policy := cred.Policy.PasswordPolicy
 	if policy == "" {
 		rules.Wide = wide
 		return generator.Password(rules)
@@ -52,14 +53,21 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	if d == nil {
 		return rules
 	}
-	rules.MinLength, rules.MaxLength = d.MinLength, d.MaxLength
-	rules.MinLower, rules.MinUpper, rules.MinDigits = d.MinLower, d.MinUpper, d.MinDigits
+	rules.MinLength = d.MinLength
+	rules.MaxLength = d.MaxLength
+	rules.MinLower = d.MinLower
+	rules.MinUpper = d.MinUpper
+	rules.MinDigits = d.MinDigits
 	rules.MinSpecial = d.MinSpecial
 	rules.MaxSpecial = d.MaxSpecial
 	rules.MinAlphas = d.MinAlphas
 	rules.MinAlphanumerics = d.MinAlphanumerics
-	rules.MinUnique, rules.MaxRepeated, rules.StartsWithLetter = d.MinUnique, d.MaxRepeated, d.StartsWithLetter
-	rules.Allowed, rules.Forbidden, rules.Required = d.Allowed, d.Forbidden, d.Required
+	rules.MinUnique = d.MinUnique
+	rules.MaxRepeated = d.MaxRepeated
+	rules.StartsWithLetter = d.StartsWithLetter
+	rules.Allowed = d.Allowed
+	rules.Forbidden = d.Forbidden
+	rules.Required = d.Required
 	if d.MinNew > 0 {
 		rules.MinNew, rules.Previous = d.MinNew, cred.Served(username)
 	}

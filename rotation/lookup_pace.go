@@ -65,7 +65,8 @@ func (p *pace) slowDown(sent time.Time, retryAfter time.Duration) {
 }
 
 func (p *pace) set(slowdown int, from time.Time) {
-	p.slowdown, p.changed = slowdown, from
+	p.slowdown = slowdown
+	p.changed = from
 	p.limiter.SetLimit(lookupsPerSecond / rate.Limit(slowdown))
 }
 

@@ -98,7 +98,8 @@ func (e *Engine) domains() map[string]bool {
 
 // integrations returns the names of the domain's integrations. They are sorted, so each has the same place in every round.
 func (w *domainWatch) integrations() []string {
-	cache, served := w.engine.cache, map[string]bool{}
+	cache := w.engine.cache
+	served := map[string]bool{}
 	for _, name := range cache.DirectoryNames() {
 		directory, _ := cache.Directory(name)
 		served[name] = directory.Entry.Kind == oracle.IdentityDomain && directory.Entry.URL == w.url

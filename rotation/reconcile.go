@@ -96,13 +96,16 @@ func (r *Rotator) saveReconciled(
 		own := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
 		next = cred.Stated(o.Side, password, own, set, result.Began, step.At)
 		if cred.Rotating() == cred.Side(o.Side) {
-			next.Retry, next.LastError, next.LastErrorDetail = account.Retry{}, account.NoFailure, ""
+			next.Retry = account.Retry{}
+			next.LastError = account.NoFailure
+			next.LastErrorDetail = ""
 		}
 		if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
 			next.Side(o.Side).SetByUs = false
 		}
 		if inRotation {
-			next.LastError, next.LastErrorDetail = account.StoppedByPerson, ""
+			next.LastError = account.StoppedByPerson
+			next.LastErrorDetail = ""
 		}
 	}
 	_, err = r.save(ctx, cred, next, step)

@@ -45,7 +45,8 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		}
 		return Outcome{}, group.Wait()
 	})
-	released, held = []string{}, []string{}
+	released = []string{}
+	held = []string{}
 	for _, name := range names {
 		if len(e.heldAccounts(name)) == 0 {
 			released = append(released, name)

@@ -76,9 +76,11 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 		}
 		password = fresh
 	}
-	begun, entity := now, store.EntityOf(ctx, o.Actor)
+	begun := now
+	entity := store.EntityOf(ctx, o.Actor)
 	if drawn > 0 {
-		begun, entity = cred.Progress.Began, cred.Progress.Entity
+		begun = cred.Progress.Began
+		entity = cred.Progress.Entity
 	}
 	next := cred.Prepared(password, drawn+1, o.By, o.Actor, begun)
 	next.Progress.Entity = entity
@@ -256,8 +258,10 @@ func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setti
 	})
 	now := clock.Now()
 	next := cred
-	next.Progress.Deadline, next.Progress.Lost = clock.Earlier(cred.Progress.Deadline, now), true
-	next.LastError, next.LastErrorDetail = account.AnswerLost, detail
+	next.Progress.Deadline = clock.Earlier(cred.Progress.Deadline, now)
+	next.Progress.Lost = true
+	next.LastError = account.AnswerLost
+	next.LastErrorDetail = detail
 	next, saveErr := r.save(ctx, cred, next, store.Step{})
 	if err = errors.Join(err, saveErr); err != nil {
 		return Outcome{}, err
@@ -290,11 +294,13 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
 		overruled := cred.Progress.By == account.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
-			step.Side, step.Done = account.SideStandby, false
+			step.Side = account.SideStandby
+			step.Done = false
 			return cred.Renewed(password, step.Verification.Began, step.At), step
 		}
 	}
-	step.Side, step.Done = account.SideCurrent, true
+	step.Side = account.SideCurrent
+	step.Done = true
 	return cred.Promoted(password, step.Verification.Began, step.At), step
 }
 

@@ -21,7 +21,8 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
 	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson && noFailures}
 	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
-		p.by, p.twice = account.BySettling, false // use the engine's login budget; the operator may need their only login for a repair
+		p.by = account.BySettling
+		p.twice = false // use the engine's login budget; the operator may need their only login for a repair
 	}
 	if cred.Standby != nil || p.twice {
 		return r.verifySet(ctx, cred, p)

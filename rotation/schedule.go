@@ -25,7 +25,8 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
 	if err := e.cache.Load(ctx); err != nil {
 		e.vault.Logger().Error("a sweep could not read the mount", "integration", name, "error", err)
-		result.Failed, result.Reason = true, "storage"
+		result.Failed = true
+		result.Reason = "storage"
 		return result
 	}
 	ref := store.ParseLabel(name)
@@ -52,7 +53,8 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 		result, err = e.sweepCheck(ctx, result, permit)
 	}
 	if err != nil {
-		result.Failed, result.Reason = true, "storage"
+		result.Failed = true
+		result.Reason = "storage"
 		e.vault.Logger().Error("a sweep could not store its result", "integration", name, "error", err)
 	}
 	return result
@@ -132,7 +134,8 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 	after, found := e.cache.Snapshot(result.Name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != account.DenyInFlight
 	if decision.Denial != account.Allowed && !askedDirectory {
-		result.Action, result.Reason = account.ActionSkip, string(decision.Denial)
+		result.Action = account.ActionSkip
+		result.Reason = string(decision.Denial)
 	}
 	return e.withState(result), err
 }
@@ -178,7 +181,8 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	result.Action = account.ActionRotate
 	if err := permit.Take(ctx); err != nil {
-		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
+		result.Action = account.ActionSkip
+		result.Reason = string(account.DenyInFlight)
 		return e.withState(result), nil
 	}
 	ctx, cancel := e.jobs.RotationContext(ctx)
@@ -189,9 +193,12 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	})
 	switch {
 	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrOvertaken), errors.Is(err, errNotDue):
-		result.Action, result.Reason, err = account.ActionSkip, "rotation_under_way", nil
+		result.Action = account.ActionSkip
+		result.Reason = "rotation_under_way"
+		err = nil
 	case outcome.Error != account.NoFailure:
-		result.Reason, result.Failed = string(outcome.Error), true
+		result.Reason = string(outcome.Error)
+		result.Failed = true
 	default:
 		result.Reason = "rotated"
 	}
@@ -228,11 +235,13 @@ func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
 func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
 	result.Action = account.ActionCheck
 	if err := permit.Take(ctx); err != nil {
-		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
+		result.Action = account.ActionSkip
+		result.Reason = string(account.DenyInFlight)
 		return result
 	}
 	if err := e.tokens.StepSigner(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
-		result.Failed, result.Reason = true, "storage"
+		result.Failed = true
+		result.Reason = "storage"
 		e.vault.Logger().Error("a signer could not be carried on", "signer", name, "error", err)
 	}
 	return result
@@ -299,7 +308,8 @@ func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 	}
 	switch {
 	case !runs && now.Before(s.Integration.PausedUntil):
-		result.Action, result.Reason = account.ActionSkip, string(account.ReasonPaused)
+		result.Action = account.ActionSkip
+		result.Reason = string(account.ReasonPaused)
 	case !runs:
 		result.Action = account.ActionSkip
 		result.Reason = string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)

@@ -109,7 +109,8 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 	if err := r.verifier.amend(ctx, user, account.Ledger.ChangesRefunded); err != nil {
 		return Outcome{}, err
 	}
-	passwords, tried := *cred.Rotating(), false
+	passwords := *cred.Rotating()
+	tried := false
 	for _, password := range []secret.Value{cred.Progress.Password, passwords.Stored} {
 		refused, err := r.refusedSince(ctx, cred, passwords, password, cred.Progress.Began)
 		if err != nil {
@@ -196,7 +197,8 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
 	next := cred.Waits(r.source.Jitter(), now)
-	next.LastError, next.LastErrorDetail = outcome.Error, outcome.Detail
+	next.LastError = outcome.Error
+	next.LastErrorDetail = outcome.Detail
 	if outcome.Until.IsZero() {
 		outcome.Until = next.Progress.Wait.NotBefore
 	}
@@ -211,7 +213,8 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 	}
 	next := cred.Waits(r.source.Jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
-	next.LastError, next.LastErrorDetail = outcome.Error, outcome.Detail
+	next.LastError = outcome.Error
+	next.LastErrorDetail = outcome.Detail
 	_, err := r.save(ctx, cred, next, r.step(cred, nil, true))
 	return outcome, err
 }

@@ -202,7 +202,8 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of acco
 		if before.Token == nil || before.TokenSubject() != of {
 			return nil
 		}
-		after, access := before, *before.Token
+		after := before
+		access := *before.Token
 		access.Record = change.Decide(before)
 		after.Token, after.Record = &access, before.Scheduled(change.At)
 		after.Record.Reported = account.StateAfter(before, after, change.At)

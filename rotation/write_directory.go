@@ -56,7 +56,8 @@ func (w *Writer) WriteDirectory(
 		return DirectoryChange{}, err
 	}
 	if look != nil && look.Login == oracle.LoginAccepted && m.Entry.Kind == oracle.FusionDirectory {
-		m.Entry.LoggedIn, m.Entry.KnownUser = true, true
+		m.Entry.LoggedIn = true
+		m.Entry.KnownUser = true
 	}
 	if err := w.commitDirectory(ctx, req.Name, old, &m, look); err != nil {
 		return DirectoryChange{}, err
@@ -168,7 +169,8 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			m.OtherDomain = true
 		}
 		now := time.Now().UTC()
-		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
+		m.Entry.Modified = now
+		m.Entry.Revision = seen.Revision + 1
 		if err := tx.PutDirectory(ctx, name, m.Entry); err != nil {
 			return err
 		}

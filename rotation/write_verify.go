@@ -230,11 +230,13 @@ func (req Write) attemptKind() AttemptKind {
 
 // denied explains why a write to the named integration may not log in to an account.
 func (w *Writer) denied(name string, i account.Integration, d account.Decision, newPassword bool) string {
-	owner, side := account.Owner{Kind: account.OwnerIntegration, Name: name}, account.SideCurrent
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	side := account.SideCurrent
 	stored, _ := w.cache.EntryOf(name)
 	user := stored.Username
 	if i.Rotation.Standby {
-		side, user = account.SideStandby, ""
+		side = account.SideStandby
+		user = ""
 		if stored.Standby != nil {
 			user = stored.Standby.Username
 		}

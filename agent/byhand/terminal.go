@@ -73,7 +73,9 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 // Wait implements Person.
 func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	const lineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
-	end, over, tick := time.Now().Add(length), time.After(length), time.Tick(time.Second)
+	end := time.Now().Add(length)
+	over := time.After(length)
+	tick := time.Tick(time.Second)
 	left := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
 	fmt.Fprintln(t.out, left())
 	for waiting := true; waiting; {

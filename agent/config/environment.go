@@ -108,7 +108,8 @@ func (c *Config) normalize() {
 	if strings.EqualFold(c.Listen, ListenNone) {
 		c.Listen = ""
 	}
-	c.LogLevel, c.LogFormat = strings.ToLower(c.LogLevel), strings.ToLower(c.LogFormat)
+	c.LogLevel = strings.ToLower(c.LogLevel)
+	c.LogFormat = strings.ToLower(c.LogFormat)
 	c.Vault.Auth.Method = lower(c.Vault.Auth.Method)
 	c.Receivers = slices.Clone(c.Receivers)
 	for i := range c.Receivers {

@@ -46,7 +46,8 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
 	}
-	key, written := join(section, name.Value), normalizeName(name.Value)
+	key := join(section, name.Value)
+	written := normalizeName(name.Value)
 	if sentence := inlineSecretAdvice(section, written); sentence != "" {
 		t.fault(name, key, "%s", sentence)
 		return
@@ -105,12 +106,14 @@ func normalizeName(name string) string {
 // findSection returns the path of the first nested section that has key, or "" if there is none.
 func findSection(key string, section reflect.Type, path string) string {
 	for field := range section.Fields() {
-		below, at := field.Type, join(path, keyOf(field))
+		below := field.Type
+		at := join(path, keyOf(field))
 		if keyOf(field) == "" {
 			continue
 		}
 		if below.Kind() == reflect.Slice {
-			below, at = below.Elem(), at+"[]"
+			below = below.Elem()
+			at = at + "[]"
 		}
 		if below.Kind() != reflect.Struct {
 			continue
@@ -128,10 +131,12 @@ func findSection(key string, section reflect.Type, path string) string {
 // nearest returns the candidate that is most similar to word, or "" if none is similar enough. It allows one edit for every three letters
 // of word, up to two edits.
 func nearest(word string, of []string) string {
-	best, least := "", min(2, len(word)/3)+1
+	best := ""
+	least := min(2, len(word)/3) + 1
 	for _, candidate := range of {
 		if away := distance(word, candidate); away < least {
-			best, least = candidate, away
+			best = candidate
+			least = away
 		}
 	}
 	return best

@@ -103,9 +103,11 @@ var yamlLine = regexp.MustCompile(`^yaml: line ([0-9]+): `)
 // notYAML converts a parser error to a Fault. YAML reads a value that begins with "*" as a reference to an anchor, and the parser's
 // "unknown anchor" error quotes that value. The Fault omits the value, because it may be a secret.
 func notYAML(file string, text []byte, err error) Fault {
-	message, place := strings.TrimPrefix(err.Error(), "yaml: "), file
+	message := strings.TrimPrefix(err.Error(), "yaml: ")
+	place := file
 	if found := yamlLine.FindStringSubmatch(err.Error()); found != nil {
-		message, place = strings.TrimPrefix(message, "line "+found[1]+": "), file+":"+found[1]
+		message = strings.TrimPrefix(message, "line "+found[1]+": ")
+		place = file + ":" + found[1]
 	}
 	if name, found := strings.CutPrefix(message, "unknown anchor '"); found {
 		name = strings.TrimSuffix(name, "' referenced")

@@ -30,7 +30,8 @@ func (c *Config) paths() []namedPath {
 		{"heartbeat_url_file", &c.HeartbeatURLFile},
 	}
 	for i := range c.Receivers {
-		r, key := &c.Receivers[i], fmt.Sprintf("receivers[%d].", i)
+		r := &c.Receivers[i]
+		key := fmt.Sprintf("receivers[%d].", i)
 		paths = append(paths,
 			namedPath{key + "url_file", &r.URLFile},
 			namedPath{key + "password_file", &r.PasswordFile},
@@ -40,7 +41,8 @@ func (c *Config) paths() []namedPath {
 		)
 	}
 	for i := range c.Proxies {
-		p, key := &c.Proxies[i], fmt.Sprintf("proxies[%d].", i)
+		p := &c.Proxies[i]
+		key := fmt.Sprintf("proxies[%d].", i)
 		paths = append(paths, namedPath{key + "web_config_file", &p.WebConfigFile}, namedPath{key + "server_ca_cert", &p.ServerCACert})
 	}
 	return paths

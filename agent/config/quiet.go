@@ -27,7 +27,10 @@ const (
 )
 
 // setDefaults marks both times as unset, to distinguish a missing key from midnight.
-func (q *QuietHours) setDefaults() { q.From, q.To = timeUnset, timeUnset }
+func (q *QuietHours) setDefaults() {
+	q.From = timeUnset
+	q.To = timeUnset
+}
 
 var clockText = regexp.MustCompile(`^([01][0-9]|2[0-3]):([0-5][0-9])$|^24:00$`)
 

@@ -66,7 +66,9 @@ type Receiver struct {
 }
 
 func (r *Receiver) setDefaults() {
-	r.MinSeverity, r.RepeatInterval, r.SendResolved = account.SeverityWarning, 24*time.Hour, true
+	r.MinSeverity = account.SeverityWarning
+	r.RepeatInterval = 24 * time.Hour
+	r.SendResolved = true
 }
 
 type keyRule int

@@ -63,7 +63,8 @@ func (t *tree) section(key string, node *yaml.Node, into reflect.Value) {
 	}
 	first := map[string]int{}
 	for i := 0; i+1 < len(node.Content) && len(t.faults) < maxFaults; i += 2 {
-		name, value := node.Content[i], node.Content[i+1]
+		name := node.Content[i]
+		value := node.Content[i+1]
 		field, known := fieldOf(into, name.Value)
 		switch before := first[name.Value]; {
 		case !known:

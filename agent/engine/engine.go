@@ -48,7 +48,8 @@ func New(vault Vault) *Engine { return &Engine{vault: vault} }
 // WaitForQuota makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
 // request. If onPause is not nil, it is called whenever requests begin to wait.
 func (e *Engine) WaitForQuota(maxWait time.Duration, onPause func()) *Engine {
-	e.maxQuotaWait, e.onPause = maxWait, onPause
+	e.maxQuotaWait = maxWait
+	e.onPause = onPause
 	return e
 }
 

@@ -34,7 +34,8 @@ type Mount struct {
 
 // With returns a copy of m updated with a report. The caller passes all pages of the report, in order.
 func (m Mount) With(pages ...Report) Mount {
-	first, last := pages[0], pages[len(pages)-1]
+	first := pages[0]
+	last := pages[len(pages)-1]
 	known := map[string]Status{}
 	if !first.Full {
 		for _, status := range m.Statuses {
@@ -59,13 +60,16 @@ func (m Mount) With(pages ...Report) Mount {
 	m.Signers = last.Signers
 	m.Access = last.Access
 	m.PasswordEnd = last.PasswordEnd
-	m.Revision, m.Up, m.Fault = first.Revision, true, ""
+	m.Revision = first.Revision
+	m.Up = true
+	m.Fault = ""
 	return m
 }
 
 // Down returns a copy of m that records a failed read.
 func (m Mount) Down(fault string) Mount {
-	m.Up, m.Fault = false, fault
+	m.Up = false
+	m.Fault = fault
 	return m
 }
 

@@ -80,7 +80,8 @@ const SignerDisabled account.SignerState = "disabled"
 
 // Standing returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
 func (s Signer) Standing(now time.Time) account.SignerState {
-	ends, due := s.CertificateEnds(), s.CertificateDue()
+	ends := s.CertificateEnds()
+	due := s.CertificateDue()
 	switch {
 	case s.Disabled:
 		return SignerDisabled

@@ -97,7 +97,8 @@ func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]
 		if err != nil {
 			return nil, fmt.Errorf("export %s: %w", mount.Path, err)
 		}
-		summaries, users = append(summaries, summary), append(users, rows...)
+		summaries = append(summaries, summary)
+		users = append(users, rows...)
 	}
 	err := cmp.Or(
 		events.close(),
@@ -164,7 +165,9 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	for _, u := range users {
 		counts[u.Compliance]++
 	}
-	s.Compliant, s.NotCompliant, s.Unknown = counts[Compliant], counts[NotCompliant], counts[Unknown]
+	s.Compliant = counts[Compliant]
+	s.NotCompliant = counts[NotCompliant]
+	s.Unknown = counts[Unknown]
 	return s, users, nil
 }
 

@@ -28,7 +28,8 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 	files := map[string]*os.File{}
 	defer func() {
 		for _, file := range files {
-			_, _ = file.Close(), os.Remove(file.Name()) // both fail harmlessly after the rename
+			_ = file.Close()
+			_ = os.Remove(file.Name()) // both fail harmlessly after the rename
 		}
 	}()
 	for _, name := range Files() {

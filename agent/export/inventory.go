@@ -114,7 +114,8 @@ func (v *inventory) checkVersion(t *timeline, version, step int64, at time.Time)
 		v.addGap(account.Gap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
 	}
 	if version > 0 {
-		t.version, t.versionTime = version, at
+		t.version = version
+		t.versionTime = at
 	}
 }
 
@@ -161,9 +162,11 @@ func (v *inventory) addTo(t *timeline, e Event) {
 
 func (v *inventory) addChange(t *timeline, e Event) {
 	version, _ := e.Version.Int64() // zero if the event has none
-	step, rotated := int64(0), ""
+	step := int64(0)
+	rotated := ""
 	if e.Kind == account.AuditRotation {
-		step, rotated = 1, e.Account
+		step = 1
+		rotated = e.Account
 	} else if e.changes("password", "username") {
 		step = 1
 	}
@@ -214,7 +217,8 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 	start := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince))
 	end := clock.Earlier(until, v.period.To)
 	if limits != nil && limits.RotationSchedule != t.schedule {
-		t.schedule, t.scheduleStart = limits.RotationSchedule, t.judged
+		t.schedule = limits.RotationSchedule
+		t.scheduleStart = t.judged
 	}
 	inPeriod := t.judged.Before(v.period.To)
 	t.judged = until
@@ -289,7 +293,8 @@ func includeStandby(rows []User) {
 		pair.StandbyUsername = ""
 		return
 	}
-	pair.Reason, pair.OldestDays = graver(pair.Reason, rows[j].Reason), max(pair.OldestDays, rows[j].OldestDays)
+	pair.Reason = graver(pair.Reason, rows[j].Reason)
+	pair.OldestDays = max(pair.OldestDays, rows[j].OldestDays)
 	pair.Compliance = pair.Reason.Verdict()
 	pair.Rotations += rows[j].Rotations
 	pair.FailedRotations += rows[j].FailedRotations
@@ -298,7 +303,9 @@ func includeStandby(rows []User) {
 
 // complete gives a row its verdict, and reports whether the integration had the user during the period.
 func (v *inventory) complete(t *timeline, r *row) bool {
-	r.Created, r.Deleted, r.CompleteSince = t.created, t.deleted, v.completeSince
+	r.Created = t.created
+	r.Deleted = t.deleted
+	r.CompleteSince = v.completeSince
 	r.JudgedFrom = clock.Later(r.joined, v.period.From)
 	r.JudgedTo = clock.Earlier(cmp.Or(r.Removed, t.deleted, v.period.To), v.period.To)
 	vanished := !t.exists && t.deleted.IsZero()
@@ -320,15 +327,18 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
 		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, MaxAgeFromDirectory: a.Rules.Source == "directory"}
 		if status.Access != account.AccessToken {
-			user.SetTime, user.SetSource = setTime(a), a.SetSource
+			user.SetTime = setTime(a)
+			user.SetSource = a.SetSource
 		}
 		facts.Users = append(facts.Users, user)
 	}
 	v.checkVersion(t, status.Version, 0, now)
 	v.advance(t, facts, "", now)
-	t.exists, t.deleted = true, time.Time{} // any delete event came from an interrupted deletion
+	t.exists = true
+	t.deleted = time.Time{} // any delete event came from an interrupted deletion
 	for _, r := range t.rows {
-		r.Owner, r.Description = status.Owner, status.Description
+		r.Owner = status.Owner
+		r.Description = status.Description
 	}
 	for i, a := range accounts {
 		t.active[i].describe(status, a)
@@ -348,7 +358,8 @@ func (u *User) describe(status, a estate.Status) {
 	u.State = status.State
 	u.Access = status.Access
 	u.AutoRotate = !status.RotationOff()
-	u.Directory, u.Roles = status.Directory, a.View.Roles
+	u.Directory = status.Directory
+	u.Roles = a.View.Roles
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation
 	}

@@ -87,7 +87,8 @@ func (t *timeline) setUsers(users []account.UserFacts) {
 			active = append(active, t.rows[len(t.rows)-1])
 			continue
 		}
-		active, t.active = append(active, t.active[i]), slices.Delete(t.active, i, i+1)
+		active = append(active, t.active[i])
+		t.active = slices.Delete(t.active, i, i+1)
 	}
 	for _, r := range t.active {
 		r.Removed = t.judged
@@ -150,7 +151,8 @@ func (r *row) setInvalidated(invalidated bool) {
 func (r *row) learn(facts account.UserFacts, held time.Time) {
 	switch {
 	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
-		facts.SetTime, facts.Retired = r.lastSet, true
+		facts.SetTime = r.lastSet
+		facts.Retired = true
 	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero():
 		facts.SetTime = clock.Earlier(facts.SetTime, held)
 	}
@@ -165,10 +167,12 @@ func (r *row) learn(facts account.UserFacts, held time.Time) {
 		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.
 		r.judgeAge()
 		if before.SetSource != account.SetAssumed && facts.SetSource == account.SetAssumed {
-			facts.SetTime, facts.SetSource = clock.Earlier(before.SetTime, facts.SetTime), before.SetSource
+			facts.SetTime = clock.Earlier(before.SetTime, facts.SetTime)
+			facts.SetSource = before.SetSource
 		}
 	}
-	r.password.UserFacts, r.lastSet = facts, facts.SetTime
+	r.password.UserFacts = facts
+	r.lastSet = facts.SetTime
 }
 
 // cover records that the password was stored with this age limit and schedule until end, which is in the period.

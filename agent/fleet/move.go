@@ -89,7 +89,8 @@ func (m Move) Size(mount estate.Mount) int {
 func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress func(name string)) Report {
 	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.Target())}}
 	add := func(name string, result Result) {
-		result.Mount, result.Name = m.Mount, name
+		result.Mount = m.Mount
+		result.Name = name
 		report.Results = append(report.Results, result)
 		progress(name)
 	}

@@ -74,7 +74,8 @@ func unproved(before, after estate.Status, countReset bool) (message, command st
 		return after.Token.Message, after.Token.Action
 	}
 	for _, side := range heldSides(before) {
-		was, is := accountOn(side, before), accountOn(side, after)
+		was := accountOn(side, before)
+		is := accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
 		if was.Held && !before.RotationOpen() && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.Action

@@ -79,7 +79,8 @@ func (r Result) throttledIf(throttled bool) Result {
 // The and method combines the results of two steps of a task. The first failure decides the outcome.
 func (r Result) and(next Result) Result {
 	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
-		r.Outcome, r.throttled = next.Outcome, next.throttled
+		r.Outcome = next.Outcome
+		r.throttled = next.throttled
 	}
 	if next.Message != "" {
 		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
@@ -219,7 +220,8 @@ func (s *sharedTexts) add(text, pattern, name string) {
 	switch {
 	case shared == nil:
 		shared = &sharedText{text: text}
-		s.all, s.byPattern[pattern] = append(s.all, shared), shared
+		s.all = append(s.all, shared)
+		s.byPattern[pattern] = shared
 	case shared.text != text:
 		shared.text = pattern
 	}

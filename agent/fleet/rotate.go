@@ -114,7 +114,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	if err != nil {
 		return s, Failure(err)
 	}
-	waited, deadline := s.RotationOpen(), time.Now().Add(settleTime)
+	waited := s.RotationOpen()
+	deadline := time.Now().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 	switch {

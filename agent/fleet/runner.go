@@ -74,7 +74,8 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 			workers.Go(func() {
 				for i := range queue {
 					results[i] = r.runWithBackoff(ctx, tasks[i], slots)
-					results[i].Mount, results[i].Name = tasks[i].Mount, tasks[i].Name
+					results[i].Mount = tasks[i].Mount
+					results[i].Name = tasks[i].Name
 				}
 			})
 		}

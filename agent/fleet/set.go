@@ -68,9 +68,11 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if len(changed) == 0 {
 			return Resultf(Unchanged, "has these values already")
 		}
-		patch, result := Send(e.Patch), Resultf(Done, "set %s", strings.Join(changed, ", "))
+		patch := Send(e.Patch)
+		result := Resultf(Done, "set %s", strings.Join(changed, ", "))
 		if dryRun {
-			patch, result = DryRun(patch), planSet(s, fields, changed)
+			patch = DryRun(patch)
+			result = planSet(s, fields, changed)
 		}
 		var written struct {
 			NextRotation string `json:"next_rotation_time"`

@@ -59,7 +59,8 @@ type heartbeat struct {
 func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 	cfg := h.source.Config()
 	if cfg.HeartbeatURLFile == "" {
-		h.withheldSince, h.accepted = time.Time{}, false
+		h.withheldSince = time.Time{}
+		h.accepted = false
 		clear(h.logged)
 		return now.Add(recheck)
 	}
@@ -90,7 +91,8 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 // isNew records a fault, and reports whether it has yet to be logged.
 func (h *heartbeat) isNew(fault string) bool {
 	known := h.logged[fault]
-	h.logged[fault], h.accepted = true, false
+	h.logged[fault] = true
+	h.accepted = false
 	return !known
 }
 

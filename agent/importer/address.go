@@ -143,7 +143,8 @@ func (o Options) isOtherSite(s site) bool {
 // chooseAddress returns the pod among the addresses of a server_url cell. It prefers the pod of --set, and then a host that the mount
 // allows. The ambiguous result is true if another host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
-	found, pod := sites(c.text, max(c.role, roleAddress)), o.defaultURL()
+	found := sites(c.text, max(c.role, roleAddress))
+	pod := o.defaultURL()
 	switch {
 	case len(found) == 0, len(found) == 1 && c.role != roleExportAddress:
 		return c.text, false
@@ -207,7 +208,8 @@ func (o Options) skipOtherSites(users []User) {
 			u.Err = skipf("has no address, and the export has logins of other sites, so the password was not sent: " +
 				"if this is a user of the pod, fill in its address")
 		case u.unknownPod && slices.Contains(o.AllowedHosts, "*"):
-			u.otherSite, u.Err = true, otherSiteError(u.places[fieldURL])
+			u.otherSite = true
+			u.Err = otherSiteError(u.places[fieldURL])
 		}
 	}
 }

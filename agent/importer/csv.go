@@ -149,7 +149,8 @@ func (s *sheet) prepare() {
 	s.escaped = s.format.name == keePass && s.hasKeePassEscapes()
 	fields := fieldsByIndex(s.columns)
 	for i, label := range s.header {
-		s.fields, s.roles = append(s.fields, fields[i]), append(s.roles, roleOf(label, fields[i]))
+		s.fields = append(s.fields, fields[i])
+		s.roles = append(s.roles, roleOf(label, fields[i]))
 	}
 	if s.format.isExport() {
 		for _, i := range indexesOf(s.header, "url "+s.format.addresses) {

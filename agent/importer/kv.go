@@ -181,9 +181,11 @@ func kvError(action string, err error) error {
 }
 
 func (r *kvReader) add(name, defaultName string, data map[string]any) {
-	where, keys := r.mount+name, slices.Sorted(maps.Keys(data))
+	where := r.mount + name
+	keys := slices.Sorted(maps.Keys(data))
 	matches := r.options.match(keys)
-	rec, fields := record{where: where, path: defaultName, fields: map[string]cell{}}, fieldsByIndex(matches)
+	rec := record{where: where, path: defaultName, fields: map[string]cell{}}
+	fields := fieldsByIndex(matches)
 	var unread []leaf
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
@@ -194,7 +196,8 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 			unread = append(unread, values...)
 		}
 	}
-	login, hasUser := findLoginKeys(unread), matches[fieldUsername] != nil || matches[fieldPassword] != nil
+	login := findLoginKeys(unread)
+	hasUser := matches[fieldUsername] != nil || matches[fieldPassword] != nil
 	switch {
 	case data == nil:
 		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")

@@ -97,7 +97,8 @@ func (o Options) usesTitle() bool { return o.Name == "" || strings.Contains(o.Na
 // setName replaces the title in the user's name field with the name of the integration. Without a title it uses the KV path, and then
 // the user name.
 func (o Options) setName(u *User, path string) {
-	title, username := u.name(), u.get(fieldUsername)
+	title := u.name()
+	username := u.get(fieldUsername)
 	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
 	parts := func(spell func(string) string) nameParts {
 		user := strings.ToLower(slug(spell(username)))

@@ -94,7 +94,8 @@ func (s *sheet) refuse(o Options, where string, cells []string, err error) User 
 			pod = strings.TrimSuffix(found[0].hostPort(), ":443")
 		}
 	}
-	u.mentions, u.otherSite = nil, false
+	u.mentions = nil
+	u.otherSite = false
 	for _, text := range cells[s.columns[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
 		u.mentions = append(u.mentions, newMention(fieldUsername, text, pod, passwords...))
 	}
@@ -170,7 +171,9 @@ func (s *sheet) noteBroken(text string, column int) {
 	if s.doubt.row == 0 {
 		s.doubt.lastOdd = s.lastOddRow()
 	}
-	s.doubt.row, s.doubt.column, s.doubt.last = s.row, column, s.doubt.lastOdd
+	s.doubt.row = s.row
+	s.doubt.column = column
+	s.doubt.last = s.doubt.lastOdd
 	if open && s.doubt.last <= s.row {
 		s.doubt.last = math.MaxInt
 	}

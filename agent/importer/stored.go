@@ -115,9 +115,11 @@ func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, fiel
 	if entry.Standby != "" {
 		fields += " replace_user=true"
 	}
-	outcome, problem := fleet.Skipped, "is not an account of this integration"
+	outcome := fleet.Skipped
+	problem := "is not an account of this integration"
 	if slices.ContainsFunc(entry.Former, func(name string) bool { return account.IDOf(name, "") == account.IDOf(u.get(field), "") }) {
-		outcome, problem = fleet.Unchanged, "was removed from this integration"
+		outcome = fleet.Unchanged
+		problem = "was removed from this integration"
 	}
 	return fleet.Resultf(outcome, "%v", u.errorf(field, "%s, and was not taken: to make it the standby, run %s", problem, t.patchCommand(s, fields)))
 }

@@ -40,7 +40,8 @@ func Import(
 	for i, u := range source.Users {
 		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
 	}
-	report, created := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}, ""
+	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
+	created := ""
 	for i, u := range source.Users {
 		result := &report.Results[i]
 		switch s, found := t.integrationOf(u); {

@@ -44,7 +44,8 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 	case starts("\xef\xbb\xbf"), utf8.Valid(data):
 		from = unicode.UTF8BOM
 	default:
-		from, guessed = charmap.Windows1252, true
+		from = charmap.Windows1252
+		guessed = true
 	}
 	if data, err = from.NewDecoder().Bytes(data); err != nil {
 		return "", false, fmt.Errorf("decode the file: %w", err)
@@ -77,7 +78,8 @@ func (s *scanner) next() (cells []string, broken int) {
 			if end < 0 {
 				end = len(s.text)
 			}
-			cell, s.text = s.text[:end], s.text[end:]
+			cell = s.text[:end]
+			s.text = s.text[end:]
 			if broken < 0 && strings.HasPrefix(cell, `"`) {
 				broken = len(cells)
 			}
@@ -116,7 +118,8 @@ func (s *scanner) quoted() (cell string, ok bool) {
 	if end >= len(body) {
 		return "", false
 	}
-	cell, rest := body[:end], strings.TrimLeft(body[end+1:], " ")
+	cell = body[:end]
+	rest := strings.TrimLeft(body[end+1:], " ")
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {
 		return "", false
 	}

@@ -135,7 +135,8 @@ func (o Options) newUser(r record) User {
 		u.disallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
 		var err error
 		if u.hasAddress, err = r.checkSite(u.serverURL()); err != nil {
-			u.otherSite, u.Err = true, err
+			u.otherSite = true
+			u.Err = err
 		}
 	}
 	for _, pair := range [][2]string{{fieldUsername, fieldPassword}, {fieldStandbyUsername, fieldStandbyPassword}} {
@@ -146,7 +147,8 @@ func (o Options) newUser(r record) User {
 
 	title := joinTitle(transliterate(u.name()))
 	o.setName(&u, r.path)
-	origin, password := u.get(u.namedBy), trim(r.fields[fieldPassword].text)
+	origin := u.get(u.namedBy)
+	password := trim(r.fields[fieldPassword].text)
 	if u.namedBy == fieldName {
 		origin = title
 	}
@@ -298,7 +300,8 @@ func (u User) redact(message string) string {
 	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // longest first, as one value may contain another
 	var pairs []string
 	for _, field := range fields {
-		value, mark := u.get(field), strings.ToUpper(field)
+		value := u.get(field)
+		mark := strings.ToUpper(field)
 		// Skip short values and passwords that are plain words. They could match ordinary words of the message, and a reader could then
 		// guess the value from the words that were replaced.
 		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""

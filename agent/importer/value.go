@@ -136,9 +136,11 @@ var (
 
 // parseDate converts a date with an optional time to RFC 3339. Without an offset the time is UTC.
 func (o Options) parseDate(text string) (string, error) {
-	text, clock := strings.ToUpper(strings.Join(strings.Fields(norm.NFKC.String(text)), " ")), "0:00"
+	text = strings.ToUpper(strings.Join(strings.Fields(norm.NFKC.String(text)), " "))
+	clock := "0:00"
 	if m := timeOfDay.FindStringSubmatch(text); m != nil {
-		text, clock = strings.TrimSuffix(text, m[0]), strings.ReplaceAll(m[1], " ", "")
+		text = strings.TrimSuffix(text, m[0])
+		clock = strings.ReplaceAll(m[1], " ", "")
 	}
 	day, err := o.parseDay(text)
 	if err != nil {

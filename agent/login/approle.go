@@ -70,7 +70,8 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if text == "" {
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
-	a.wrapping, a.unwrapped = read, secret.New(text)
+	a.wrapping = read
+	a.unwrapped = secret.New(text)
 	return a.unwrapped, nil
 }
 

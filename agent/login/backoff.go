@@ -21,9 +21,11 @@ const (
 
 // backoff returns the delay after a number of consecutive failures. The random argument must be between 0 and 1.
 func backoff(reason Reason, failures int, random float64) time.Duration {
-	delay, longest := firstWait, maxWait
+	delay := firstWait
+	longest := maxWait
 	if reason == Refused || reason == Unready {
-		delay, longest = firstRefusedWait, maxRefusedWait
+		delay = firstRefusedWait
+		longest = maxRefusedWait
 	}
 	for n := 1; n < failures && delay < longest; n++ { // double in a loop, because delay << failures could overflow
 		delay *= 2

@@ -32,15 +32,20 @@ type cliToken struct {
 
 // tokenMethod returns the method that uses the token of the vault or bao command.
 func tokenMethod(openBao bool) (method, error) {
-	find, command, variable := vaultToken, "vault", api.EnvVaultToken
+	find := vaultToken
+	command := "vault"
+	variable := api.EnvVaultToken
 	if openBao {
-		find, command, variable = openBaoToken, "bao", "BAO_TOKEN"
+		find = openBaoToken
+		command = "bao"
+		variable = "BAO_TOKEN"
 	}
 	source, err := find()
 	if err != nil {
 		return method{}, err
 	}
-	source.command, source.variable = command, variable
+	source.command = command
+	source.variable = variable
 	hint := "run " + command + " login, or set " + variable + " to a new token"
 	if !source.fromEnv.IsZero() {
 		hint = "restart the agent with a new " + variable + ", or use an auth method that can log in again"
@@ -55,7 +60,8 @@ func vaultToken() (*cliToken, error) {
 		if external, ok := helper.(*tokenhelper.ExternalTokenHelper); ok {
 			source.helper = external.Path()
 		} else {
-			source.badConfig, source.file = err != nil, filepath.Join(home, ".vault-token")
+			source.badConfig = err != nil
+			source.file = filepath.Join(home, ".vault-token")
 		}
 	}
 	return source, nil

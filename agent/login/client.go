@@ -49,7 +49,8 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	}
 	settings.MaxRetries = 0
 	if cfg.Address != "" {
-		settings.Address, settings.AgentAddress = cfg.Address, "" // VAULT_AGENT_ADDR would override the address
+		settings.Address = cfg.Address
+		settings.AgentAddress = "" // VAULT_AGENT_ADDR would override the address
 	}
 	if cfg.CACert != "" {
 		roots, err := config.ReadPEM(cfg.CACert)

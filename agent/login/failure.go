@@ -133,7 +133,8 @@ const NotVault = "the server that answered is not Vault: check vault.address (or
 
 // responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
 func responseFailure(response *api.ResponseError) *Failure {
-	message, cause := ResponseText(response), client.OutageCause(response)
+	message := ResponseText(response)
+	cause := client.OutageCause(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
 		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: response}
 	}

@@ -25,7 +25,8 @@ import (
 // they may describe different servers. The note explains the choice and is appended to login errors. The note is empty if no OpenBao
 // address or token is set.
 func useOpenBao(address string) (use bool, note string) {
-	server, agent := os.Getenv("BAO_ADDR"), os.Getenv("BAO_AGENT_ADDR")
+	server := os.Getenv("BAO_ADDR")
+	agent := os.Getenv("BAO_AGENT_ADDR")
 	if server+agent+os.Getenv("BAO_TOKEN") == "" {
 		return false, ""
 	}
@@ -86,7 +87,8 @@ func openBaoToken() (*cliToken, error) {
 	if token := secret.New(secret.TrimLineBreaks(os.Getenv("BAO_TOKEN"))); !token.IsZero() {
 		return &cliToken{fromEnv: token}, nil
 	}
-	configFile, tokenFile := os.Getenv("BAO_CONFIG_PATH"), os.Getenv("BAO_TOKEN_PATH")
+	configFile := os.Getenv("BAO_CONFIG_PATH")
+	tokenFile := os.Getenv("BAO_TOKEN_PATH")
 	if home, err := os.UserHomeDir(); err == nil {
 		configFile = cmp.Or(configFile, filepath.Join(home, ".bao"))
 		tokenFile = cmp.Or(tokenFile, filepath.Join(home, ".vault-token"))

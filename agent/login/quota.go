@@ -165,7 +165,8 @@ func (p *Pacer) passed(sent time.Time) {
 func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	now, isNew := time.Now(), sent.After(p.refused)
+	now := time.Now()
+	isNew := sent.After(p.refused)
 	if isNew {
 		if p.refusals == 0 {
 			p.gap = min(max(p.gap*3/2, firstGap), maxGap)

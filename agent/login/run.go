@@ -24,7 +24,8 @@ const (
 // token stays in use until a new login succeeds. Token changes are logged, and a repeated error is logged only once.
 func (s *Session) Run(ctx context.Context) {
 	defer s.closeIdle()
-	failures, lastError := 0, ""
+	failures := 0
+	lastError := ""
 	loggedIn := s.currentToken() != nil
 	for ctx.Err() == nil {
 		hash := s.hashFiles()
@@ -36,7 +37,8 @@ func (s *Session) Run(ctx context.Context) {
 				continue
 			}
 		}
-		loggedIn, lastError = false, ""
+		loggedIn = false
+		lastError = ""
 		s.logLogin()
 		began := time.Now()
 		why := s.watch(ctx)

@@ -147,7 +147,8 @@ func (s *Session) Login(ctx context.Context) error {
 	current.expiry, current.expires = expiryAfter(now, current.lifetime)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.token, s.failure = current, nil
+	s.token = current
+	s.failure = nil
 	s.client.SetToken(current.value.Reveal())
 	return nil
 }
@@ -200,7 +201,8 @@ func (s *Session) toFailure(err error) *Failure {
 	if errors.As(err, &response) {
 		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ResponseText(response)))
 	}
-	refused, hint := "Vault rejected the login with the method "+string(s.method.name), s.method.hint
+	refused := "Vault rejected the login with the method " + string(s.method.name)
+	hint := s.method.hint
 	if s.method.external {
 		refused = "Vault rejected the token"
 	}

@@ -73,7 +73,8 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 		}
 	}
 	s.notifications(c.source.Notifications())
-	receivers, waiting := labels{}, c.source.Waiting()
+	receivers := labels{}
+	waiting := c.source.Waiting()
 	for _, backlog := range waiting {
 		if name := backlog.Receiver; receivers.add(name) {
 			s.gauge(c.descs.pending, float64(backlog.Count), name)
@@ -138,7 +139,8 @@ func (s scrape) tokenMigration(label string, mount estate.Mount) {
 		}
 	}
 	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
-	signers, severities := labels{}, mount.SignerSeverities(s.now)
+	signers := labels{}
+	severities := mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
 		name := signer.Name
 		if !signers.add(name) {

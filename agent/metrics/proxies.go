@@ -43,9 +43,11 @@ func (g proxyGauges) Describe(out chan<- *prometheus.Desc) {
 // Collect implements prometheus.Collector.
 func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
 	for name, proxies := range g.proxies {
-		waiting, held := 0, 0
+		waiting := 0
+		held := 0
 		for _, p := range proxies {
-			waiting, held = waiting+p.Waiting(), held+p.HeldPaths()
+			waiting = waiting + p.Waiting()
+			held = held + p.HeldPaths()
 		}
 		out <- prometheus.MustNewConstMetric(g.waiting, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
 		out <- prometheus.MustNewConstMetric(g.held, prometheus.GaugeValue, float64(held), name.Mount, name.Name)

@@ -43,7 +43,8 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	e.Mount = i.Mount
 	e.Name = i.Name
 	e.URL = i.URL
-	e.Since, e.About = i.Since, i.About
+	e.Since = i.Since
+	e.About = i.About
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
@@ -86,9 +87,11 @@ func (p *planner) resolved(key string, e Entry) receiver.Message {
 // ended rebuilds the message that resolved an alert, so that it can be sent again. The message keeps the original end time.
 func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	m := p.resolved(key, e)
-	m.Was, m.Time = ending.AlertClass, ending.At
+	m.Was = ending.AlertClass
+	m.Time = ending.At
 	if !e.Resolved {
-		m.Outcome, m.Text = receiver.Changed, fmt.Sprintf("The severity is %s now.", e.Severity)
+		m.Outcome = receiver.Changed
+		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
 	}
 	return m
 }

@@ -126,7 +126,9 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 		Expiry: &due.At, ExpiryMisleads: due.OnlyMaxAge, About: due.About,
 	}
 	if i, troubled := p.current[due.Key]; troubled {
-		m.State, m.Reason, m.Since = i.State, i.Reason, i.Since
+		m.State = i.State
+		m.Reason = i.Reason
+		m.Since = i.Since
 	}
 	return m
 }
@@ -149,10 +151,12 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
 func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
-	first, verb := all[0], "expire"
+	first := all[0]
+	verb := "expire"
 	key := keyOf("expiry", first.Mount, hostOf(first.URL), first.day())
 	if first.OnlyMaxAge {
-		key, verb = key+"/max-age", "reach their maximum age"
+		key = key + "/max-age"
+		verb = "reach their maximum age"
 	}
 	m := receiver.Message{
 		Key:            key,
@@ -173,7 +177,8 @@ func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
 	var members []Member
 	for _, e := range all {
 		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], Action: e.Action, About: e.About}
-		members, m.Members = append(members, Member{Key: e.Key, Member: member}), append(m.Members, member)
+		members = append(members, Member{Key: e.Key, Member: member})
+		m.Members = append(m.Members, member)
 	}
 	m.About, m.Action = sharedAbout(members), sharedAction(members)
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
@@ -192,7 +197,8 @@ func (p *planner) openReminder(m receiver.Message, day string, members []string)
 	e.Members = members
 	e.Fingerprint = StateExpiry + "/" + day
 	e.Day = day
-	e.State, e.Reason = m.State, m.Reason
+	e.State = m.State
+	e.Reason = m.Reason
 	e.Severity = m.Severity
 	e.Title = e.titleAfter(before, m.Title, m.Severity)
 	e.Mount = m.Mount
@@ -222,7 +228,11 @@ func (p *planner) openReminderOf(key string, e Entry) (m receiver.Message, found
 	default:
 		m = p.reminderOf(left[0])
 	}
-	m.ID, m.Key, m.Thread, m.Severity, m.Time = e.ID, key, e.Thread, e.Severity, e.Since
+	m.ID = e.ID
+	m.Key = key
+	m.Thread = e.Thread
+	m.Severity = e.Severity
+	m.Time = e.Since
 	return m, true
 }
 

@@ -73,7 +73,8 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	}
 	for _, threshold := range Thresholds() {
 		if expiry.Sub(now) <= time.Duration(threshold)*account.Day {
-			days, near = threshold, true
+			days = threshold
+			near = true
 		}
 	}
 	return days, near

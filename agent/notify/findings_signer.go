@@ -23,7 +23,8 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 	}
 	severities := mount.SignerSeverities(now)
 	for _, signer := range mount.Signers {
-		key, name := keyOf("signer", signer.Mount, signer.Name), "signers/"+signer.Name
+		key := keyOf("signer", signer.Mount, signer.Name)
+		name := "signers/" + signer.Name
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)

@@ -277,7 +277,8 @@ func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
 // delays reports whether the announcement of i must wait because of recent messages. The start of a critical problem never waits. Its end
 // does if the last end was recent, which limits the messages about a problem that comes and goes.
 func (e Entry) delays(i Incident, now time.Time) bool {
-	critical, repeated := i.Severity == account.SeverityCritical, e.inCooldown(i.fingerprint(), i.Severity, now)
+	critical := i.Severity == account.SeverityCritical
+	repeated := e.inCooldown(i.fingerprint(), i.Severity, now)
 	switch {
 	case critical && !e.isCritical():
 		return false
@@ -308,7 +309,9 @@ func (e Entry) withoutCooldown() Entry {
 // because receivers may drop a message whose ID they have already seen.
 func (e Entry) withNewID(base string) Entry {
 	if e.Base != base {
-		e.Base, e.Turn, e.ID = base, 0, base
+		e.Base = base
+		e.Turn = 0
+		e.ID = base
 		return e
 	}
 	e.Turn++

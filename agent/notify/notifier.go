@@ -169,7 +169,8 @@ func (n *Notifier) Look(now time.Time) {
 	n.lookMu.Lock()
 	defer n.lookMu.Unlock()
 	n.mu.Lock()
-	g, state := n.generation, n.state
+	g := n.generation
+	state := n.state
 	n.mu.Unlock()
 	snapshot := n.Snapshot()
 	n.down = n.down.After(snapshot, now)
@@ -208,7 +209,8 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 		names = append(names, s.name)
 	}
 	next := n.state.only(names)
-	changed, urgent := n.store.fault != "" || len(next.Receivers) != len(n.state.Receivers), false
+	changed := n.store.fault != "" || len(next.Receivers) != len(n.state.Receivers)
+	urgent := false
 	for _, s := range all {
 		box := next.Receivers[s.name]
 		box.Ledger = s.ledger
@@ -217,7 +219,8 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 		n.overflow(s.name, len(box.Pending), lost)
 		next.Receivers[s.name] = box
 		n.open[s.name] = s.open
-		changed, urgent = changed || s.changed, urgent || len(s.fresh) > 0
+		changed = changed || s.changed
+		urgent = urgent || len(s.fresh) > 0
 	}
 	if !changed && !urgent {
 		return

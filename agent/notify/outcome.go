@@ -150,7 +150,8 @@ func (p *planner) firstToExpire(subjects []string) (first Password) {
 // explain says what happened to subjects whose problem is not known to be over.
 func (p *planner) explain(subjects []string, e Entry) (receiver.Outcome, string) {
 	first := subjects[0]
-	outcome, pause := p.outcomeFor(first, e), p.seen.Pauses[first]
+	outcome := p.outcomeFor(first, e)
+	pause := p.seen.Pauses[first]
 	for _, subject := range subjects {
 		if p.outcomeFor(subject, e) != outcome {
 			outcome = receiver.Closed

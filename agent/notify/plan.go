@@ -202,7 +202,8 @@ func (p *planner) endings() {
 		case e.Interrupted != nil:
 			p.ledger.Entries[key] = *e.Interrupted
 		case !e.hasOwnAlert():
-			e.Resolved, e.At = true, p.now
+			e.Resolved = true
+			e.At = p.now
 			p.ledger.Entries[key] = p.rearmed(key, e)
 		default:
 			p.end(key, e)

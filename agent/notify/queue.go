@@ -80,7 +80,9 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 		case !tried, r.failures > 0 && r.until.IsZero(): // new messages, and retries whose delay was cancelled, go in queue order
 			return queued, true, 0
 		case !found || r.before(best):
-			m, found, best = queued, true, r
+			m = queued
+			found = true
+			best = r
 		}
 	}
 	if found || soonest.IsZero() {
@@ -108,7 +110,8 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 	r := before
 	r.keepDelay = before.keepDelay || retryAfter > 0
 	if refused != nil && refused.Permanent {
-		r.failures, r.until = 0, now.Add(refusedWait)
+		r.failures = 0
+		r.until = now.Add(refusedWait)
 		shouldLog = !tried && q.loggedCount() < maxLoggedRefusals
 	} else {
 		r.failures = min(r.failures+1, maxFailures)
@@ -156,7 +159,8 @@ func (q queue) afterSuccess(id string) queue {
 		case other == id:
 			continue
 		case !r.keepDelay:
-			r.keepDelay, r.until = true, time.Time{}
+			r.keepDelay = true
+			r.until = time.Time{}
 		}
 		next.retries[other] = r
 	}

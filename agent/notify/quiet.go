@@ -18,7 +18,8 @@ func Quiet(hours []config.QuietHours, now time.Time) bool {
 
 func within(span config.QuietHours, wall time.Time) bool {
 	at := config.TimeOfDay(wall.Hour()*60 + wall.Minute())
-	today, yesterday := config.Day(wall.Weekday()), config.Day((wall.Weekday()+6)%7)
+	today := config.Day(wall.Weekday())
+	yesterday := config.Day((wall.Weekday() + 6) % 7)
 	if span.From <= span.To {
 		return begins(span, today) && at >= span.From && at < span.To
 	}

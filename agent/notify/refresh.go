@@ -102,7 +102,8 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	var refused *receiver.Refused
 	answered := errors.As(err, &refused)
 	if answered && len(keys) > 1 && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
-		r.round, r.single = append(append([]string(nil), keys...), r.round...), len(keys)
+		r.round = append(append([]string(nil), keys...), r.round...)
+		r.single = len(keys)
 		return
 	}
 	failed := 0
@@ -111,7 +112,8 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	}
 	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver seems to be down, so skip the rest of the batch
 		failed += r.single
-		r.round, r.single = r.round[r.single:], 0
+		r.round = r.round[r.single:]
+		r.single = 0
 	}
 	n.recordRefresh(r, failed, err)
 }
@@ -147,7 +149,8 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		n.mu.Lock()
 		n.count(r.name, Failed, 1)
 		n.mu.Unlock()
-		r.failed, r.err = r.failed+failed, err
+		r.failed = r.failed + failed
+		r.err = err
 		if !r.logged {
 			r.logged = true
 			log.Warn("open problems could not be sent again, the agent tries again: "+

@@ -68,6 +68,7 @@ func (p *planner) roleChanges() {
 	if p.quiet {
 		p.ledger.Delayed = messages
 	} else {
-		p.messages, p.ledger.Delayed = append(p.messages, messages...), nil
+		p.messages = append(p.messages, messages...)
+		p.ledger.Delayed = nil
 	}
 }

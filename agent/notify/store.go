@@ -84,7 +84,8 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 // write stores the newest state. A failed write does not stop the delivery of messages.
 func (n *Notifier) write() {
 	n.mu.Lock()
-	state, wanted := n.state, n.store.wanted
+	state := n.state
+	wanted := n.store.wanted
 	due := n.store.tried < wanted
 	n.mu.Unlock()
 	if !due {
@@ -102,7 +103,8 @@ func (n *Notifier) write() {
 	}
 	n.setStoreFault(err)
 	close(n.store.ended)
-	n.store.ended, n.store.last = make(chan struct{}), time.Now()
+	n.store.ended = make(chan struct{})
+	n.store.last = time.Now()
 }
 
 // markStored records that all messages queued up to the given state version are on disk.

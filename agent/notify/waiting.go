@@ -71,7 +71,8 @@ func (n *Notifier) Waiting() []Waiting {
 
 // backlog returns what waits for one receiver. The caller must hold n.mu.
 func (n *Notifier) backlog(name string) Waiting {
-	pending, failures := n.state.Receivers[name].Pending, n.refreshFailures[name]
+	pending := n.state.Receivers[name].Pending
+	failures := n.refreshFailures[name]
 	backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
 	if backlog.Count == 0 {
 		backlog.Since = n.failures[name].since

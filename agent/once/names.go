@@ -109,7 +109,8 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name,
 // split separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.
 func split(mounts []string, text string) (Name, error) {
 	at := strings.LastIndex(text, "/")
-	mount, name := strings.Trim(text[:max(at, 0)], "/"), text[at+1:]
+	mount := strings.Trim(text[:max(at, 0)], "/")
+	name := text[at+1:]
 	switch {
 	case !engine.ValidName(name):
 		return Name{}, errors.New("NAME is not a valid integration name: use letters, digits, _, - and . " +

@@ -25,7 +25,8 @@ func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 // readPages reads all pages of a mount's report.
 func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, error) {
 	var read []estate.Report
-	after, rows := "", 0
+	after := ""
+	rows := 0
 	for {
 		page, err := e.Report(ctx, mount, "", after)
 		if err != nil {

@@ -49,7 +49,8 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return classifyError(ctx, e, name, report, err)
 	}
 	report(Update{now.Phase, warnings})
-	phase, waited := now.Phase, now.RotationOpen()
+	phase := now.Phase
+	waited := now.RotationOpen()
 	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
 			phase = s.Phase

@@ -53,7 +53,8 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 			swept.Progress.Remaining = 0 // our sweep ended between two requests, and this response describes a new sweep
 			return swept
 		}
-		swept.Started, swept.Progress = true, progress
+		swept.Started = true
+		swept.Progress = progress
 		report(progress)
 		if dryRun || progress.Remaining == 0 {
 			return swept

@@ -43,7 +43,8 @@ func (p *Progress) Set(done, total int, name string) {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.done, p.total = done, total
+	p.done = done
+	p.total = total
 	p.draw(name)
 }
 

@@ -89,7 +89,8 @@ func wrap(text, indent string, bound int) string {
 		case line == "":
 			line = indent + word
 		case columns(line)+1+columns(word) > bound:
-			lines, line = append(lines, line), indent+word
+			lines = append(lines, line)
+			line = indent + word
 		default:
 			line += " " + word
 		}

@@ -33,9 +33,11 @@ func (e Estate) empty(w io.Writer) error {
 	if len(e.Faults) > 0 {
 		return nil // the integrations may exist but could not be read
 	}
-	where, mount := "", "oracle-financials"
+	where := ""
+	mount := "oracle-financials"
 	if len(e.Mounts) > 0 {
-		where, mount = " in "+plain(strings.Join(e.Mounts, ", ")), plain(e.Mounts[0])
+		where = " in " + plain(strings.Join(e.Mounts, ", "))
+		mount = plain(e.Mounts[0])
 	}
 	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
 		"  vault write %s/integrations/NAME server_url=URL username=USER password=@FILE\n", where, mount)

@@ -50,7 +50,8 @@ func accountOf(r row, s details, now time.Time) accountCard {
 		outdate(a.View)
 	}
 	if s.Excess != nil {
-		a.Excess, a.ExcessRead = *s.Excess, true
+		a.Excess = *s.Excess
+		a.ExcessRead = true
 	}
 	return a
 }
@@ -59,7 +60,8 @@ func accountOf(r row, s details, now time.Time) accountCard {
 func outdate(facts []fact) {
 	for i := range facts {
 		if facts[i].Tone == toneCritical {
-			facts[i].Tone, facts[i].Note = toneQuiet, "A login has worked since."
+			facts[i].Tone = toneQuiet
+			facts[i].Note = "A login has worked since."
 		}
 	}
 }
@@ -89,7 +91,8 @@ func (s details) items(loginWorks bool) []checkItem {
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
 		case result == "pass" && needsLogin && !loginWorks:
-			item.Result, item.Tone = "passed earlier", toneQuiet
+			item.Result = "passed earlier"
+			item.Tone = toneQuiet
 		case result == "pass":
 			item.Tone = toneOK
 		case result == "fail":
@@ -112,14 +115,18 @@ func moduleLines(r row) []moduleLine {
 	for _, code := range codes {
 		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not known", Tone: toneUnknown}
 		if m, asked := r.Modules[code]; asked {
-			l.Result, l.HTTP, l.Probe = resultWords(m.Result), m.HTTPStatus, m.Probe
+			l.Result = resultWords(m.Result)
+			l.HTTP = m.HTTPStatus
+			l.Probe = m.Probe
 			switch {
 			case !m.Accessible():
 				l.Tone = toneWarning
 			case loginWorks(r):
 				l.Tone = toneOK
 			default:
-				l.Result, l.HTTP, l.Tone = "was available when the login last worked", 0, toneQuiet
+				l.Result = "was available when the login last worked"
+				l.HTTP = 0
+				l.Tone = toneQuiet
 			}
 		}
 		lines = append(lines, l)

@@ -39,7 +39,8 @@ func separate(groups []estate.Problem) []estate.Problem {
 		}
 	}
 	slices.SortStableFunc(problems, func(a, z estate.Problem) int {
-		first, other := &a[0], &z[0]
+		first := &a[0]
+		other := &z[0]
 		return cmp.Or(estate.CompareSeverities(other.Severity, first.Severity), min(len(z), 2)-min(len(a), 2),
 			estate.CompareTimes(first.Expiry, other.Expiry))
 	})
@@ -49,7 +50,8 @@ func separate(groups []estate.Problem) []estate.Problem {
 // problemsOf groups the integrations that need attention. It leaves out those that fail only because of their signer, and returns the
 // mounts and names of these signers, which the page reports instead. It also reports a directory's expiry only for the directory.
 func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, blamed map[[2]string]bool) {
-	failing, blamed := map[[2]string]bool{}, map[[2]string]bool{}
+	failing := map[[2]string]bool{}
+	blamed = map[[2]string]bool{}
 	for _, signer := range signers {
 		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble
 	}
@@ -69,7 +71,8 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	advice, forAll := p.Advice()
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
-	first, owners := row{&p[0], mount}, p.Owners()
+	first := row{&p[0], mount}
+	owners := p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) })
 	it := item{
 		line: lineOf(first, now), diagnosis: diagnosisOf(advice.Message, advice.Action, rowWarnings(first, advice.Warnings)),

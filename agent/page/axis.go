@@ -20,7 +20,8 @@ const (
 
 // newAxis returns an axis that covers the times, with some padding at both ends.
 func newAxis(times ...time.Time) axis {
-	first, last := slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)
+	first := slices.MinFunc(times, time.Time.Compare)
+	last := slices.MaxFunc(times, time.Time.Compare)
 	room := max(last.Sub(first)/40, time.Minute)
 	return axis{from: first.Add(-room), to: last.Add(room)}
 }

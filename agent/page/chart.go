@@ -66,7 +66,8 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifeOf(r row, events []estate.Event, now time.Time) *chart {
-	times, expires := []time.Time{now}, r.Expiry
+	times := []time.Time{now}
+	expires := r.Expiry
 	if r.PasswordFault(now) != estate.NoPasswordFault {
 		expires = nil
 	}
@@ -148,7 +149,8 @@ func lifeWords(r row, now time.Time) string {
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Word + "."
 	}
-	whole, left := int(r.Expiry.Sub(*r.PasswordSet)/account.Day), account.DaysUntil(*r.Expiry, now)
+	whole := int(r.Expiry.Sub(*r.PasswordSet) / account.Day)
+	left := account.DaysUntil(*r.Expiry, now)
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
 }
 

@@ -22,9 +22,11 @@ func credentialFacts(r row, now time.Time) panel {
 	e := expiryOf(r, now)
 	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: agedWords(r.Rules)}
 	if !e.At.Known {
-		expires.Text, expires.Note = e.Word, ""
+		expires.Text = e.Word
+		expires.Note = ""
 	} else if r.OutlivesMaxAge() {
-		expires.Term, expires.Note = "Maximum age", "Oracle does not expire this password."
+		expires.Term = "Maximum age"
+		expires.Note = "Oracle does not expire this password."
 	}
 	version := ""
 	if r.Version > 0 {
@@ -128,7 +130,8 @@ func rotationFacts(r row, now time.Time) panel {
 	code, words := estate.ParseRotationError(r.RotationError)
 	failed := fact{Term: "Last rotation failed", Text: r.RotationError, Tone: toneWarning}
 	if words != "" {
-		failed.Text, failed.Note = words, string(code)
+		failed.Text = words
+		failed.Note = string(code)
 	}
 	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed, directory)
 }

@@ -43,11 +43,14 @@ func guardOf(r row, now time.Time) guard {
 	g := guard{Detail: strings.Join(counts, ", ")}
 	switch guardRank(r, now) {
 	case guardWaits:
-		g.Word, g.Tone = guardStops, toneCritical
+		g.Word = guardStops
+		g.Tone = toneCritical
 	case guardHolds:
 		g.Word, g.Tone, g.Until = guardStops, toneWarning, momentOf(r.HeldUntil, now)
 	case guardCounts:
-		g.Word, g.Detail, g.Tone = counts[0], strings.Join(counts[1:], ", "), toneWarning
+		g.Word = counts[0]
+		g.Detail = strings.Join(counts[1:], ", ")
+		g.Tone = toneWarning
 	default:
 		g.Tone = toneQuiet
 	}

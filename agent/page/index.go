@@ -61,7 +61,8 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 			Count: len(m.Statuses), Version: m.Version, Finished: momentOf(m.Sweep.Finished, now), Due: m.Sweep.Due,
 		}
 		if lag := time.Duration(m.Sweep.Lag) * time.Second; lag > 0 {
-			l.Lag, l.Late = span(lag), lag >= lateLag
+			l.Lag = span(lag)
+			l.Late = lag >= lateLag
 		}
 		if !l.Up && l.Read {
 			l.Stale = "as of " + relative(m.Generated, now)
@@ -79,7 +80,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 			v.Unread = append(v.Unread, m)
 		}
 	}
-	directories, signers := 0, 0
+	directories := 0
+	signers := 0
 	v.Directories, directories = directoriesOf(v.Mounts, now)
 	v.Signers, signers = signersOf(v.Mounts, now)
 	v.Troubles, v.More = troublesOf(s, v, all, q, now)

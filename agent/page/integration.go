@@ -122,7 +122,8 @@ func standbyOf(r row, s details, now time.Time) *accountCard {
 	if err != nil {
 		return nil
 	}
-	status.ServerURL, status.Selected = cmp.Or(status.ServerURL, r.ServerURL), r.Selected
+	status.ServerURL = cmp.Or(status.ServerURL, r.ServerURL)
+	status.Selected = r.Selected
 	other := row{Status: &status, mount: r.mount}
 	extra := parseDetails(&status)
 	a := accountOf(other, extra, now)

@@ -77,7 +77,8 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 		l.Lines = append(l.Lines, shown)
 	}
 	if first := (chosen.page - 1) * q.Size; len(l.Lines) > 0 {
-		l.From, l.To = formatInt(first+1), formatInt(first+len(l.Lines))
+		l.From = formatInt(first + 1)
+		l.To = formatInt(first + len(l.Lines))
 	}
 	if chosen.page > 1 {
 		l.Prev = q.at(chosen.page - 1).link()
@@ -104,7 +105,8 @@ func pageLinks(q query, here, pages int) []pageLink {
 		if !link.Here {
 			link.Link = q.at(n).link()
 		}
-		links, before = append(links, link), n
+		links = append(links, link)
+		before = n
 	}
 	return links
 }

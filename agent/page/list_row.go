@@ -58,13 +58,17 @@ func rotationOf(r row, now time.Time) rotationView {
 	t := rotationView{Word: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
 	switch {
 	case r.Phase == account.PhaseUnresolved:
-		t.Word, t.Tone = "unresolved", toneCritical
+		t.Word = "unresolved"
+		t.Tone = toneCritical
 	case rotating(r):
-		t.Word, t.Tone = "in progress", toneWarning
+		t.Word = "in progress"
+		t.Tone = toneWarning
 	case r.RotationError != "":
-		t.Word, t.Tone = "last rotation failed", toneWarning
+		t.Word = "last rotation failed"
+		t.Tone = toneWarning
 	case r.RotationOff():
-		t.Word, t.Tone = "not rotating yet", tonePaused
+		t.Word = "not rotating yet"
+		t.Tone = tonePaused
 	case t.Next.Known:
 		t.Word = "scheduled"
 	case r.Access == account.AccessToken:

@@ -66,8 +66,12 @@ const (
 
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
-	counts, readers := map[estate.Step]int{}, map[readerID]int{}
-	known, passwords, read, withToken := 0, 0, 0, 0
+	counts := map[estate.Step]int{}
+	readers := map[readerID]int{}
+	known := 0
+	passwords := 0
+	read := 0
+	withToken := 0
 	for _, r := range all {
 		if r.Access == "" {
 			continue
@@ -104,7 +108,9 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	m.Steps = stepLines(counts, q)
 	lines := readerLines(readers, q)
 	shown := min(len(lines), openReaders)
-	m.Readers, m.Folded, m.More = lines[:shown], lines[shown:], len(readers)-len(lines)
+	m.Readers = lines[:shown]
+	m.Folded = lines[shown:]
+	m.More = len(readers) - len(lines)
 	m.setDeadline(mounts, read > 0, done == known, now)
 	return &m
 }
@@ -182,15 +188,20 @@ func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 		}
 	}
 	if end.IsZero() {
-		m.End, m.NoEnd, m.EndTone = "No deadline for password logins is set.", true, toneQuiet
+		m.End = "No deadline for password logins is set."
+		m.NoEnd = true
+		m.EndTone = toneQuiet
 		return
 	}
-	date, days := end.UTC().Format("2 January 2006"), account.DaysUntil(end, now)
+	date := end.UTC().Format("2 January 2006")
+	days := account.DaysUntil(end, now)
 	switch {
 	case !now.Before(end):
-		m.End, m.EndTone = "The reported deadline for password logins passed on "+date+".", toneCritical
+		m.End = "The reported deadline for password logins passed on " + date + "."
+		m.EndTone = toneCritical
 	case days < 1:
-		m.End, m.EndTone = "The reported deadline for password logins is within a day, on "+date+".", toneCritical
+		m.End = "The reported deadline for password logins is within a day, on " + date + "."
+		m.EndTone = toneCritical
 	default:
 		m.End = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
 		m.EndTone = toneQuiet

@@ -90,7 +90,8 @@ func readQuery(values url.Values) query {
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
 	for _, known := range columns() {
 		if name != "" && column(name) == known {
-			q.Sort, q.Down = known, down
+			q.Sort = known
+			q.Down = down
 		}
 	}
 	if n, err := strconv.Atoi(values.Get(keyPage)); err == nil && n > 1 {
@@ -150,7 +151,8 @@ func (q query) sortText() string {
 // sorted returns a query for the first page, sorted by the given column. If q already sorts by that column, the order is reversed.
 func (q query) sorted(by column) query {
 	q.Down = q.Sort == by && !q.Down
-	q.Sort, q.Page = by, 1
+	q.Sort = by
+	q.Page = 1
 	return q
 }
 

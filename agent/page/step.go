@@ -31,7 +31,8 @@ type reader struct {
 // adviceOf returns the advice for r. The readers argument limits the number of readers listed.
 func adviceOf(r row, now time.Time, readers int) advice {
 	n := advice{Step: stepOf(r, now), Access: accessWords(r.Access)}
-	n.Word, n.Tone = stepWord(n.Step), stepTone(n.Step)
+	n.Word = stepWord(n.Step)
+	n.Tone = stepTone(n.Step)
 	if r.Access != account.AccessToken {
 		n.Last = momentOf(r.Usage.LastRead, now)
 		still := r.Usage.RecentReaders(now)
@@ -53,7 +54,8 @@ func (a advice) aboutToken() bool { return a.Step == estate.StepToken || a.Step 
 // stepAdvice returns what to do at a step, and the command for it.
 func stepAdvice(r row, step estate.Step) (string, command) {
 	vault := r.vault()
-	removal, retire := "remove it, and reset it in Fusion so that old copies stop working:", command{Line: vault.Write("retire/" + r.Name)}
+	removal := "remove it, and reset it in Fusion so that old copies stop working:"
+	retire := command{Line: vault.Write("retire/" + r.Name)}
 	if r.Directory != "" {
 		removal = "remove it. The directory sets a password that nobody knows, so old copies stop working:"
 		retire.Line = vault.Write("retire/"+r.Name, "invalidate=true")

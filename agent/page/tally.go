@@ -37,7 +37,8 @@ func talliesOf(all []row, q query) []tally {
 		if n == 0 {
 			continue
 		}
-		kind.q.Size, kind.q.Refresh = q.Size, q.Refresh
+		kind.q.Size = q.Size
+		kind.q.Refresh = q.Refresh
 		width := max(minTallyWidth, 100*float64(n)/float64(len(all)))
 		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: formatInt(n), Link: kind.q.top(), Width: width})
 		wide += width

@@ -106,7 +106,8 @@ func expiryOf(r row, now time.Time) expiry {
 	e.Word = e.At.Relative
 	switch {
 	case r.PastMaxAge(now):
-		e.Word, e.Tone = "past its maximum age", toneWarning
+		e.Word = "past its maximum age"
+		e.Tone = toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical
 	case r.OutlivesMaxAge():

@@ -63,7 +63,8 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 			}
 		}
 		n, err := b.upload.Read(b.head[len(b.head):cap(b.head)])
-		b.head, b.whole = b.head[:len(b.head)+n], errors.Is(err, io.EOF)
+		b.head = b.head[:len(b.head)+n]
+		b.whole = errors.Is(err, io.EOF)
 		if err != nil && !b.whole {
 			return err
 		}
@@ -100,7 +101,8 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 
 // finish frees the body's memory as soon as the transport has no more use for it. The request cannot be repeated afterwards.
 func (b *body) finish() {
-	b.head, b.pages = nil, nil
+	b.head = nil
+	b.pages = nil
 	b.reserved.free()
 	if b.replay != nil {
 		b.replay.finish()
@@ -121,7 +123,9 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	if !known {
 		return errUnknownCoding
 	}
-	head, whole, err := b.head, b.whole, error(nil)
+	head := b.head
+	whole := b.whole
+	err := error(nil)
 	if coding != "" {
 		text, free := allocate(limit + 1)
 		defer free()

@@ -74,7 +74,8 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 
 // fail answers the request with err, in one sentence. A SOAP client gets it as a SOAP fault.
 func (x *exchange) fail(w http.ResponseWriter, err error) {
-	p, r := x.proxy, x.request
+	p := x.proxy
+	r := x.request
 	if errors.Is(err, context.Canceled) {
 		// Abort, because a plain return would send a 200. A program that only half-closed its connection would read the 200 as success.
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
@@ -100,7 +101,8 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(retryAfter.Seconds()))))
 	}
 	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Name, answer)
-	contentType, text := "text/plain; charset=utf-8", sentence+"\n"
+	contentType := "text/plain; charset=utf-8"
+	text := sentence + "\n"
 	if x.body.soap != nil || x.service.DeclaresSOAP(r.Header) {
 		contentType, text = message.Fault(r.Header.Get("Content-Type"), sentence, answer.status < http.StatusInternalServerError)
 	}

@@ -108,7 +108,8 @@ func rewrite(r *httputil.ProxyRequest) {
 	// Restore the original query and path: ReverseProxy drops parameters with a semicolon or a bad escape, and url.URL re-encodes some
 	// paths. URL.Opaque is sent unchanged, unless it starts with two slashes.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
-	r.Out.URL.Scheme, r.Out.URL.Host = "", "" // the request line may have had the proxy's own URL
+	r.Out.URL.Scheme = ""
+	r.Out.URL.Host = "" // the request line may have had the proxy's own URL
 	if path := rawPath(r.In); !strings.HasPrefix(path, "//") {
 		r.Out.URL.Opaque = path
 	}
@@ -126,7 +127,8 @@ func rewrite(r *httputil.ProxyRequest) {
 		r.Out.Header.Set("Connection", "TE") // RFC 9110, section 10.1.4
 	}
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
-	r.Out.Host, r.Out.Body = "", nil // set later by package client and by upstream.RoundTrip
+	r.Out.Host = ""
+	r.Out.Body = nil // set later by package client and by upstream.RoundTrip
 }
 
 // roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a

@@ -47,7 +47,8 @@ type caller struct {
 
 // authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
 func (x *exchange) authenticate(ctx context.Context) error {
-	p, r := x.proxy, x.request
+	p := x.proxy
+	r := x.request
 	if p.connector == nil {
 		return x.checkTestedNames(ctx)
 	}
@@ -61,7 +62,8 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	if len(sent) == 0 && r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery) {
 		// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
 		credential, err := p.client.Credential(ctx)
-		x.anonymous, x.serverURL = true, credential.ServerURL
+		x.anonymous = true
+		x.serverURL = credential.ServerURL
 		return cmp.Or(err, x.hidePassword(p.connector.recent(ctx)))
 	}
 	arrived := time.Now()

@@ -124,7 +124,8 @@ func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.We
 		return err
 	}
 	r.shrink(0)
-	r.from, r.size = reserve, final
+	r.from = reserve
+	r.size = final
 	return nil
 }
 
@@ -137,7 +138,8 @@ func (r *reservation) growShared(m *memory, size int) bool {
 		return false
 	}
 	r.shrink(held)
-	r.from, r.size = m.shared, size
+	r.from = m.shared
+	r.size = size
 	return true
 }
 

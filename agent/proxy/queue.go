@@ -88,7 +88,9 @@ func (t *ticket) stopTimers() bool {
 	}
 	t.slow.Stop()
 	inTime := t.expired.Stop()
-	t.slow, t.expired, t.waited = nil, nil, t.waited+time.Since(t.since)
+	t.slow = nil
+	t.expired = nil
+	t.waited = t.waited + time.Since(t.since)
 	return inTime
 }
 
@@ -121,7 +123,8 @@ func (t *ticket) awaitTurn() {
 func (t *ticket) rejoin() {
 	if !t.queued {
 		t.queue.waiting.Add(1)
-		t.queued, t.waited = true, 0
+		t.queued = true
+		t.waited = 0
 		t.awaitTurn()
 	}
 }
@@ -135,6 +138,7 @@ func (t *ticket) leave() bool {
 	if t.ready {
 		t.queue.ready.Add(-1)
 	}
-	t.queued, t.ready = false, false
+	t.queued = false
+	t.ready = false
 	return inTime
 }

@@ -38,7 +38,8 @@ type replay struct {
 // newReplay takes over the buffer of b.
 func newReplay(b *body, m *memory) *replay {
 	r := &replay{upload: b.upload, memory: m, length: b.upload.length, whole: b.whole, turn: make(chan struct{}, 1)}
-	r.pieces, r.reserved = [][]byte{b.head}, b.reserved
+	r.pieces = [][]byte{b.head}
+	r.reserved = b.reserved
 	if b.whole {
 		r.length = int64(len(b.head))
 	}
@@ -46,7 +47,9 @@ func newReplay(b *body, m *memory) *replay {
 		r.kept = r.reserved.size
 		r.reserved.shrink(0)
 	}
-	b.head, b.pages, b.reserved = nil, nil, reservation{}
+	b.head = nil
+	b.pages = nil
+	b.reserved = reservation{}
 	return r
 }
 
@@ -94,7 +97,8 @@ func (r *replay) forget() {
 		r.reserved.free()
 	}
 	r.memory.kept.Add(-int64(r.kept))
-	r.pieces, r.kept = nil, 0
+	r.pieces = nil
+	r.kept = 0
 }
 
 // An attempt reads a body from its start.
@@ -151,7 +155,8 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	case !a.atEnd():
 		if a.offset == len(a.pieces[a.piece]) {
-			a.piece, a.offset = a.piece+1, 0
+			a.piece = a.piece + 1
+			a.offset = 0
 		}
 		n := copy(p, a.pieces[a.piece][a.offset:]) // 0 only for an empty last piece
 		a.offset += n
@@ -180,7 +185,8 @@ func (a *attempt) makeRoom() []byte {
 		}
 		a.kept += pieceSize
 		a.pieces = append(a.pieces, make([]byte, 0, pieceSize))
-		a.piece, a.offset = a.piece+1, 0
+		a.piece = a.piece + 1
+		a.offset = 0
 	}
 	return a.pieces[a.piece][a.offset:cap(a.pieces[a.piece])]
 }

@@ -36,7 +36,8 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		refusal := response
 		response, err = x.sendOnce(transport, r, login, false)
 		if errors.Is(err, errRefused) {
-			x.lostTo417, refusal.Body = true, http.NoBody
+			x.lostTo417 = true
+			refusal.Body = http.NoBody
 			return refusal, nil
 		}
 	}
@@ -74,14 +75,16 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	if r.Trailer != nil {
 		length = -1
 	}
-	r.ContentLength, r.TransferEncoding = length, nil
+	r.ContentLength = length
+	r.TransferEncoding = nil
 	switch {
 	case a != nil || x.body.coding != "":
 		r.Body = newSentBody(content, a)
 	case length != 0:
 		r.Body = io.NopCloser(content) // the transport recognizes this type, and sends a short body in one packet with the header
 	case r.Header.Get("Content-Length") != "":
-		r.Body, r.TransferEncoding = http.NoBody, []string{"identity"} // keeps Content-Length: 0 on a DELETE
+		r.Body = http.NoBody
+		r.TransferEncoding = []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 	x.attempts = 0
 	response, err := transport.RoundTrip(r)
@@ -98,7 +101,8 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 // caller must call reacted once the pod has answered.
 func withExpect(r *http.Request, a *attempt) (_ *http.Request, reacted func()) {
 	verdict := make(chan struct{})
-	a.verdict, reacted = verdict, sync.OnceFunc(func() { close(verdict) })
+	a.verdict = verdict
+	reacted = sync.OnceFunc(func() { close(verdict) })
 	r = r.Clone(httptrace.WithClientTrace(r.Context(), &httptrace.ClientTrace{Got100Continue: reacted}))
 	r.Header.Set("Expect", "100-continue")
 	r.Close = true // otherwise the transport would send the body even after a refusal

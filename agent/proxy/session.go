@@ -28,7 +28,8 @@ const (
 // findSession returns the session of a request that has no valid login, or nil. Every session ID in a SOAP message must be known.
 // Cookies count only if the message has none.
 func (x *exchange) findSession() *session {
-	application, sessions := x.service.Application(), &x.proxy.sessions
+	application := x.service.Application()
+	sessions := &x.proxy.sessions
 	if application == "" {
 		return nil
 	}
@@ -74,13 +75,15 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 		return false, x.proxy.queue.waitedTooLong()
 	}
 	p.sessions.use(s)
-	x.anonymous, x.serverURL = true, server
+	x.anonymous = true
+	x.serverURL = server
 	return true, x.hidePassword(known)
 }
 
 // trackSession records the session that Oracle's response opens or closes.
 func (x *exchange) trackSession(response *http.Response) {
-	application, soap := x.service.Application(), x.body.soap
+	application := x.service.Application()
+	soap := x.body.soap
 	if x.proxy.connector == nil || application == "" || response.StatusCode >= http.StatusBadRequest {
 		return
 	}
@@ -174,7 +177,8 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.byKey == nil {
-		t.byKey, t.groups = map[sessionKey]*session{}, map[sessionGroup]*list.List{}
+		t.byKey = map[sessionKey]*session{}
+		t.groups = map[sessionGroup]*list.List{}
 	}
 	if t.count >= maxSessions {
 		largest := list.New()

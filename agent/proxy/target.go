@@ -24,9 +24,11 @@ func (p *Proxy) isOwnURL(r *http.Request) bool {
 	if err == nil && target.Scheme == public.Scheme && strings.EqualFold(name, public.Hostname()) && portOf(target) == portOf(public) {
 		return true
 	}
-	scheme, serverName := "http", ""
+	scheme := "http"
+	serverName := ""
 	if r.TLS != nil {
-		scheme, serverName = "https", r.TLS.ServerName
+		scheme = "https"
+		serverName = r.TLS.ServerName
 	}
 	address, _ := netip.ParseAddr(name)
 	loopback := address.IsLoopback() || strings.EqualFold(name, "localhost")

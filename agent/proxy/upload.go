@@ -82,7 +82,8 @@ func (u *upload) readStep(p []byte) (int, error) {
 	}
 	if u.search != nil {
 		if found := u.search(p[:n]); found != nil {
-			n, err = 0, found
+			n = 0
+			err = found
 		}
 	}
 	return n, u.update(err, time.Time{})

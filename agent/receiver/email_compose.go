@@ -51,7 +51,8 @@ func (e *email) messageID(id string) string {
 
 // threadIndex returns the header by which Outlook finds a thread: 22 bytes that identify the thread, and five more in a reply.
 func (e *email) threadIndex(m Message) string {
-	first, own := e.digest(cmp.Or(m.Thread, m.ID)), e.digest(m.ID)
+	first := e.digest(cmp.Or(m.Thread, m.ID))
+	own := e.digest(m.ID)
 	index := append([]byte{1}, first[:21]...)
 	if m.Thread != "" {
 		index = append(index, own[:5]...)

@@ -61,7 +61,8 @@ var entraCode = regexp.MustCompile(`^AADSTS[0-9]{4,9}\b`)
 
 // tokenResponseError explains a response without a token. It quotes only well-known codes, because any other text could repeat the secret.
 func tokenResponseError(answer *oauth2.RetrieveError) error {
-	status, header := answer.Response.StatusCode, answer.Response.Header
+	status := answer.Response.StatusCode
+	header := answer.Response.Header
 	switch {
 	case isTransient(status), status/100 == 3, status == http.StatusProxyAuthRequired:
 		return responseError(status, header, "", "", time.Now())

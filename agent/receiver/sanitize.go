@@ -34,7 +34,8 @@ func oneLine(text string, limit int) string {
 			r = unicode.ReplacementChar
 		}
 		if space {
-			line, space = append(line, ' '), false
+			line = append(line, ' ')
+			space = false
 		}
 		line = append(line, r)
 		if len(line) > limit {
@@ -53,7 +54,8 @@ func cleanLines(text string, limit int) string {
 		if line == "" {
 			continue
 		}
-		kept, size = append(kept, line), size+len(line)
+		kept = append(kept, line)
+		size = size + len(line)
 		if size > limit*utf8.UTFMax {
 			break
 		}
@@ -81,7 +83,8 @@ func truncate(text string, limit int) string {
 
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
 func (m Message) sanitized() Message {
-	m.Title, m.Text = oneLine(m.Title, maxTitle), cleanLines(m.Text, maxText)
+	m.Title = oneLine(m.Title, maxTitle)
+	m.Text = cleanLines(m.Text, maxText)
 	m.Action = pasteable(m.Action)
 	m.Link, m.About = webLink(m.Link), m.About.sanitized()
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {

@@ -110,14 +110,18 @@ func slackEscaped(text string, limit int) string {
 	var escaped strings.Builder
 	left := limit - 1 // leave room for the ellipsis
 	for _, r := range text {
-		out, size := string(r), utf16.RuneLen(r)
+		out := string(r)
+		size := utf16.RuneLen(r)
 		switch r {
 		case '&':
-			out, size = "&amp;", 5
+			out = "&amp;"
+			size = 5
 		case '<':
-			out, size = "&lt;", 4
+			out = "&lt;"
+			size = 4
 		case '>':
-			out, size = "&gt;", 4
+			out = "&gt;"
+			size = 4
 		}
 		left -= size
 		if left < 0 {

@@ -72,7 +72,8 @@ func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) 
 	if err != nil {
 		return payload{}, fmt.Errorf("write the event: %w", err)
 	}
-	id, seconds := quotedID(m.ID), strconv.FormatInt(now.Unix(), 10)
+	id := quotedID(m.ID)
+	seconds := strconv.FormatInt(now.Unix(), 10)
 	return payload{body: body, header: map[string]string{
 		"Content-Type":      "application/cloudevents+json; charset=utf-8",
 		"webhook-id":        id,

@@ -69,7 +69,8 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			Revision: mount.Revision, Version: mount.Version, Counts: mount.Counts, Access: mount.Access, PasswordEnd: mount.PasswordEnd,
 		}
 		if mount.Revision != "" {
-			m.Generated, m.Sweep = &mount.Generated, &mount.Sweep
+			m.Generated = &mount.Generated
+			m.Sweep = &mount.Sweep
 		}
 		for _, directory := range mount.Directories {
 			fields, err := newRow(mount.Path, directory.Name, directory.Raw)

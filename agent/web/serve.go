@@ -39,7 +39,8 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 	}
 	network := "tcp"
 	if path, is := strings.CutPrefix(address, socketPrefix); is {
-		network, address = "unix", path
+		network = "unix"
+		address = path
 		if info, err := os.Lstat(path); err == nil && info.Mode().Type() == os.ModeSocket {
 			_ = os.Remove(path) // a killed process may have left the socket behind
 		}
@@ -80,7 +81,8 @@ func ServeStreams(
 
 func serve(ctx context.Context, listener net.Listener, webConfigFile string, server *http.Server, grace time.Duration, log hclog.Logger) error {
 	defer listener.Close() //nolint:errcheck // the server has usually closed it already
-	server.ReadHeaderTimeout, server.IdleTimeout = headerTimeout, idleTimeout
+	server.ReadHeaderTimeout = headerTimeout
+	server.IdleTimeout = idleTimeout
 	// Failed TLS handshakes are common, so log them only at debug level.
 	server.ErrorLog = log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})
 	ended := make(chan error, 1)

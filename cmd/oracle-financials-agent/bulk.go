@@ -70,7 +70,8 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 	if err != nil {
 		return err
 	}
-	report.Command, report.DryRun = cmd.Name(), s.dryRun
+	report.Command = cmd.Name()
+	report.DryRun = s.dryRun
 	return finish(s.proc.out, func(w io.Writer) error {
 		if c.format == output.JSON {
 			return report.WriteJSON(w, time.Now())

@@ -36,7 +36,9 @@ func (s *settings) completeName(cmd *cobra.Command, args []string, prefix string
 // because a login could use up a secret ID or count towards the lockout of a role.
 func (s *settings) listNames(cmd *cobra.Command) []string {
 	quiet := *s
-	quiet.flags, quiet.timeout, quiet.proc.err = cmd.Flags(), 0, io.Discard
+	quiet.flags = cmd.Flags()
+	quiet.timeout = 0
+	quiet.proc.err = io.Discard
 	quiet.mounts = slices.Compact(slices.Sorted(slices.Values(s.mounts))) // cobra parses the flags twice for a completion
 	loaded, err := quiet.load()
 	if method := loaded.Vault.Auth.Method; err != nil || (method != config.MethodToken && method != config.MethodTokenFile) {

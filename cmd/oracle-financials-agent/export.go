@@ -68,7 +68,8 @@ func exportReport(outcome fleet.Outcome, summaries []export.Summary, notes ...st
 	for _, s := range summaries {
 		result := fleet.Resultf(outcome, "events: %d; users: %d compliant, %d not compliant, %d unknown; the record is complete since %s",
 			s.Events, s.Compliant, s.NotCompliant, s.Unknown, s.CompleteSince.Format(time.RFC3339))
-		result.Mount, result.Name = s.Mount, "audit"
+		result.Mount = s.Mount
+		result.Name = "audit"
 		if s.From.Before(s.CompleteSince) || s.Damaged > 0 {
 			result.Warnings = []string{"the record begins later than the period or has damaged events, so events and deleted users may be missing"}
 		}

@@ -144,7 +144,8 @@ func openProxies(
 	ctx context.Context, configured []config.Proxy, vault *sessionReader, registry prometheus.Registerer, log hclog.Logger,
 ) ([]func(context.Context) error, error) {
 	var parts []func(context.Context) error
-	counts, opened := metrics.NewProxyRequests(), map[metrics.ProxyName][]metrics.Proxy{}
+	counts := metrics.NewProxyRequests()
+	opened := map[metrics.ProxyName][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
 			counts.WithLabelValues(p.Mount, p.Name, string(result)) // start the counter at 0, or Prometheus would miss its first increase

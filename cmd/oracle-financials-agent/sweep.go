@@ -114,9 +114,11 @@ func sweepProgress(bar *output.Progress) func(estate.Progress) {
 		mu.Lock()
 		defer mu.Unlock()
 		mounts[p.Mount] = p
-		done, due := 0, 0
+		done := 0
+		due := 0
 		for _, mount := range mounts {
-			done, due = done+mount.Due-mount.Remaining, due+mount.Due
+			done = done + mount.Due - mount.Remaining
+			due = due + mount.Due
 		}
 		bar.Set(done, due, "")
 	}

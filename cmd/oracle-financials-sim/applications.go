@@ -133,7 +133,8 @@ func (c *client) applications(ctx context.Context, s streams, method, path strin
 	}
 	table := newTable(s)
 	for _, a := range answer.Applications {
-		active, secret := "inactive", "no secret"
+		active := "inactive"
+		secret := "no secret"
 		if a.Active {
 			active = "active"
 		}

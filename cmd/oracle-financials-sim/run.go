@@ -83,7 +83,8 @@ func newRoot(ctx context.Context, s streams) *cobra.Command {
 	var control client
 	address := cmp.Or(os.Getenv(controlVariable), defaultControl)
 	root.PersistentFlags().StringVar(&control.address, "control", address, "`ADDRESS` of the simulator's control port")
-	groups, verbs := make(map[string]*cobra.Command), make(map[string][]string)
+	groups := make(map[string]*cobra.Command)
+	verbs := make(map[string][]string)
 	for _, c := range commands() {
 		noun, verb, nested := strings.Cut(c.name, " ")
 		if !nested {

@@ -29,7 +29,8 @@ const maxChoices = 1 << 11
 // Choose calls ask until it gets a password that satisfies even the strictest interpretation of the rules. Usually ask runs a Vault
 // password policy. After maxChoices calls, Choose settles for the first password that passed Check. Errors come from ask or Check.
 func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error) {
-	strict, words := rules.strict(), rules.words()
+	strict := rules.strict()
+	words := rules.words()
 	var passable secret.Value
 	var wrong error
 	for range maxChoices {
@@ -59,9 +60,11 @@ func (r Rules) violation(password string, words []string) string {
 		return "has a space or another character that is not printable ASCII"
 	}
 	has := count(password)
-	unique, repeated := has.once, has.most
+	unique := has.once
+	repeated := has.most
 	if r.lenientCounts {
-		unique, repeated = has.different, has.run
+		unique = has.different
+		repeated = has.run
 	}
 	switch {
 	case len(password) < max(shortest, r.MinLength):

@@ -31,7 +31,8 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 	source := bufio.NewReaderSize(random, 4*maxChoice)
 	variants := rules.variants()
 	for i, read := range variants {
-		alphabet, tries := read.alphabet(), maxStrictTries
+		alphabet := read.alphabet()
+		tries := maxStrictTries
 		if i == len(variants)-1 {
 			tries = maxTries
 		}
@@ -63,7 +64,9 @@ func (r Rules) variants() []Rules {
 // find draws random passwords and returns the first that satisfies the rules, or the zero value if none does. It discards invalid
 // candidates, because repairing them would make some passwords more likely than others.
 func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (secret.Value, error) {
-	first, other, words := a.letters(), a.all(), r.words()
+	first := a.letters()
+	other := a.all()
+	words := r.words()
 	password := make([]byte, length)
 	var err error
 	for range tries {

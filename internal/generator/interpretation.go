@@ -15,7 +15,8 @@ import "strings"
 // interpretations returns the ways to read the ambiguous rules in r, strictest first. The second variant relaxes MinUnique, MaxRepeated and
 // MinNew. The third also relaxes Allowed, Forbidden and Required. Variants that would change nothing are left out.
 func (r Rules) interpretations() []Rules {
-	strict, lenient := r.strict(), r.lenient()
+	strict := r.strict()
+	lenient := r.lenient()
 	all := []Rules{strict}
 	if r.MaxRepeated > 0 || r.MinUnique > 0 || r.MinNew > 0 {
 		counts := strict
@@ -36,7 +37,8 @@ func (r Rules) strict() Rules {
 	case r.Required == ",":
 		r.Forbidden = unseparated(r.Forbidden, ",")
 	case strings.Contains(r.Forbidden, ",") || r.Allowed != "":
-		r.Required, r.Allowed = unseparated(r.Required, ","), unseparated(r.Allowed, ",")
+		r.Required = unseparated(r.Required, ",")
+		r.Allowed = unseparated(r.Allowed, ",")
 	}
 	return r
 }

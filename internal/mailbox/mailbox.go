@@ -123,7 +123,8 @@ func (s *session) Data(r io.Reader) error {
 	if err != nil {
 		return err
 	}
-	m.From, m.To = s.from, s.to
+	m.From = s.from
+	m.To = s.to
 	_, m.TLS = s.conn.TLSConnectionState()
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()
@@ -131,6 +132,9 @@ func (s *session) Data(r io.Reader) error {
 	return nil
 }
 
-func (s *session) Reset() { s.from, s.to = "", nil }
+func (s *session) Reset() {
+	s.from = ""
+	s.to = nil
+}
 
 func (*session) Logout() error { return nil }

@@ -34,7 +34,8 @@ func (d *deadline) passed() bool { return !d.at.IsZero() && !time.Now().Before(d
 // Pipe is like net.Pipe, but with buffers as in TCP.
 func Pipe() (net.Conn, net.Conn) {
 	changed := sync.NewCond(new(sync.Mutex))
-	near, far := &conn{changed: changed}, &conn{changed: changed}
+	near := &conn{changed: changed}
+	far := &conn{changed: changed}
 	near.peer, far.peer = far, near
 	return near, far
 }

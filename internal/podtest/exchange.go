@@ -50,9 +50,11 @@ func (c credential) header() string {
 	case !c.token.IsZero():
 		return "Bearer " + c.token.Reveal()
 	case c.isLogin():
-		name, word := c.username, c.secret.Reveal()
+		name := c.username
+		word := c.secret.Reveal()
 		if c.client {
-			name, word = url.QueryEscape(name), url.QueryEscape(word)
+			name = url.QueryEscape(name)
+			word = url.QueryEscape(word)
 		}
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+word))
 	}
@@ -98,12 +100,18 @@ var errUnsent = errors.New("not sent")
 
 // send sends the request once. It follows no redirect, because the password would go to the new address.
 func (q question) send(ctx context.Context, transport http.RoundTripper, now func() time.Time) (*exchange, error) {
-	method, media, body := http.MethodGet, "", ""
+	method := http.MethodGet
+	media := ""
+	body := ""
 	switch {
 	case q.form != nil:
-		method, media, body = http.MethodPost, "application/x-www-form-urlencoded", q.form.Encode()
+		method = http.MethodPost
+		media = "application/x-www-form-urlencoded"
+		body = q.form.Encode()
 	case q.json != "":
-		method, media, body = http.MethodPost, "application/json", q.json
+		method = http.MethodPost
+		media = "application/json"
+		body = q.json
 	}
 	sent := false // once there is a TLS connection, the request may have arrived
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent = true }})

@@ -61,11 +61,13 @@ func comparePolicy(sentence string, rules []rule) func(context.Context, *session
 			return inconclusive("not asked: the policy could not be read", nil)
 		}
 		var figures []any
-		asAssumed, known := true, true
+		asAssumed := true
+		known := true
 		for _, r := range rules {
 			figure, has := figureOf(s.rules.object()[r.name])
 			if !has {
-				figures, known = append(figures, "?"), false
+				figures = append(figures, "?")
+				known = false
 				continue
 			}
 			figures = append(figures, fmt.Sprint(figure))

@@ -54,7 +54,8 @@ func readSettings(from Source) (settings, error) {
 
 // validate returns an error if the settings, apart from the user's password, do not fit together.
 func (s settings) validate(from Source) error {
-	username, userLabel := from.Value("USERNAME"), from.Label("USERNAME")
+	username := from.Value("USERNAME")
+	userLabel := from.Label("USERNAME")
 	switch {
 	case (s.domain == "") != (s.client.username == ""):
 		return fmt.Errorf("set %s and %s together, or neither", from.Label("DIRECTORY_DOMAIN_URL"), from.Label("DIRECTORY_CLIENT_ID"))
@@ -79,7 +80,8 @@ func (s settings) validate(from Source) error {
 
 // validateChanges returns an error if a permission to change the user is incomplete, or does not fit the other settings.
 func (s settings) validateChanges(from Source) error {
-	username, setLabel := from.Value("USERNAME"), from.Label("SET_PASSWORDS")
+	username := from.Value("USERNAME")
+	setLabel := from.Label("SET_PASSWORDS")
 	for _, name := range []string{"SET_PASSWORDS", "LOCK_AND_UNLOCK"} {
 		switch {
 		case from.Value(name) == "":

@@ -77,9 +77,15 @@ func (s *session) tryPasswords(ctx context.Context) error {
 	if err := s.mayChange(); err != nil {
 		return err
 	}
-	kind, address, by, words := oracle.FusionDirectory, s.pod, s.admin, "Fusion SCIM"
+	kind := oracle.FusionDirectory
+	address := s.pod
+	by := s.admin
+	words := "Fusion SCIM"
 	if s.domain != "" {
-		kind, address, by, words = oracle.IdentityDomain, s.domain, s.client, "the domain"
+		kind = oracle.IdentityDomain
+		address = s.domain
+		by = s.client
+		words = "the domain"
 	}
 	s.trials.directory = words
 	look, err := s.lookUp(ctx, kind, address, by)
@@ -89,7 +95,9 @@ func (s *session) tryPasswords(ctx context.Context) error {
 	if look.Status.Found != oracle.Yes {
 		return notAskedError{lookUpResult(look)}
 	}
-	directory, control, accepted := s.directory(kind, address, by), "#", false
+	directory := s.directory(kind, address, by)
+	control := "#"
+	accepted := false
 	for _, special := range []string{"", "_", "-", "."} {
 		if accepted, err = s.tryPassword(ctx, directory, look.Status.ID, special); err != nil {
 			return err

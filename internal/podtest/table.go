@@ -67,10 +67,12 @@ func wrap(text string, width int) []string {
 	for _, word := range strings.Fields(text) {
 		for utf8.RuneCountInString(word) > width {
 			if line != "" {
-				lines, line = append(lines, line), ""
+				lines = append(lines, line)
+				line = ""
 			}
 			runes := []rune(word)
-			lines, word = append(lines, string(runes[:width])), string(runes[width:])
+			lines = append(lines, string(runes[:width]))
+			word = string(runes[width:])
 		}
 		switch {
 		case line == "":
@@ -78,7 +80,8 @@ func wrap(text string, width int) []string {
 		case utf8.RuneCountInString(line)+1+utf8.RuneCountInString(word) <= width:
 			line += " " + word
 		default:
-			lines, line = append(lines, line), word
+			lines = append(lines, line)
+			line = word
 		}
 	}
 	if line != "" {

@@ -88,14 +88,16 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	first := c.nodes[0]
 	first.mu.Lock()
 	first.member = true
-	key, token := first.unsealKey, first.rootToken
+	key := first.unsealKey
+	token := first.rootToken
 	first.mu.Unlock()
 	node.leader = first.Address()
 	if err := launchRaftNode(ctx, s, opts, node); err != nil {
 		return err
 	}
 	s.mu.Lock()
-	s.unsealKey, s.member = key, true
+	s.unsealKey = key
+	s.member = true
 	s.mu.Unlock()
 	s.setRootToken(token)
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)

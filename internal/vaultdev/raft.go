@@ -145,7 +145,8 @@ func (s *Server) Unseal(ctx context.Context) error {
 		return err
 	}
 	s.mu.Lock()
-	key, member := s.unsealKey, s.member
+	key := s.unsealKey
+	member := s.member
 	s.mu.Unlock()
 	if _, err := s.client.Sys().UnsealWithContext(ctx, key); err != nil {
 		return fmt.Errorf("unseal vault: %w", err)

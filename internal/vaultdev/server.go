@@ -153,7 +153,8 @@ func (s *Server) launch(ctx context.Context) error {
 		return err
 	}
 	s.mu.Lock()
-	s.process, s.suspended = p, false
+	s.process = p
+	s.suspended = false
 	s.mu.Unlock()
 	return nil
 }

@@ -40,7 +40,8 @@ func holdsSocket(pid int, inode string) bool {
 // socketInode returns the inode of the socket with these addresses in the contents of /proc/net/tcp, or "".
 func socketInode(table, local, remote string) string {
 	const inodeColumn = 9
-	here, there := procAddress(local), procAddress(remote)
+	here := procAddress(local)
+	there := procAddress(remote)
 	for line := range strings.Lines(table) {
 		columns := strings.Fields(line)
 		if len(columns) > inodeColumn && columns[1] == here && columns[2] == there {

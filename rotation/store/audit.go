@@ -91,7 +91,8 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 
 // writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
 func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
-	s, pending := tx.store, old.storedHeader().Audit
+	s := tx.store
+	pending := old.storedHeader().Audit
 	if entry, ok := next.(*IntegrationEntry); ok {
 		former, err := (ageKeeper{s}).carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
 		if err != nil {
@@ -234,7 +235,8 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	if len(ids) > q.Limit {
 		ids, page.Next = ids[:q.Limit], ids[q.Limit-1]
 	}
-	entries, errs := make([]auditEntry, len(ids)), make([]error, len(ids))
+	entries := make([]auditEntry, len(ids))
+	errs := make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
 		_, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i])
 		if errors.Is(errs[i], ErrDamaged) {
@@ -254,7 +256,8 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 
 // auditIDs returns the sorted IDs of the events that match q. It reads whole days until it has more than q.Limit IDs.
 func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err error) {
-	after, before := max(q.After, q.From.UTC().Format(auditIDLayout)), "~" // ~ sorts after every ID
+	after := max(q.After, q.From.UTC().Format(auditIDLayout))
+	before := "~" // ~ sorts after every ID
 	if !q.To.IsZero() {
 		before = q.To.UTC().Format(auditIDLayout)
 	}

@@ -46,7 +46,8 @@ func (s *Store) NoteLogin(ctx context.Context, user account.ID, password account
 			if directory.Entry.Kind != oracle.FusionDirectory { // the engine never changes a client secret
 				continue
 			}
-			snapshot, accepted = s.cache.DirectorySnapshot(ref.Name, directory), directory.Health.LastSuccess
+			snapshot = s.cache.DirectorySnapshot(ref.Name, directory)
+			accepted = directory.Health.LastSuccess
 		}
 		s.recordGap(ctx, ref, snapshot.Integration.Username, snapshot.GapAfterRefusal(accepted, s.started, now))
 	}
@@ -104,7 +105,8 @@ func (q *eventQueue) add(events ...account.AuditEvent) {
 func (q *eventQueue) take() (events []account.AuditEvent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	events, q.events = q.events, nil
+	events = q.events
+	q.events = nil
 	return events
 }
 

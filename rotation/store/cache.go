@@ -169,7 +169,8 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 	if known, found := c.directories[entry.Directory]; found {
-		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
+		integration.DirectoryID = known.Entry.ID
+		integration.DirectoryKind = known.Entry.Kind
 		directory := known.Entry.ToAccount(entry.Directory)
 		integration.NotServed = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
 		integration.NotOwnPod = directory.PermitsAddress(entry.ServerURL)
@@ -332,7 +333,8 @@ type podLogins struct {
 
 func (p *podLogins) add(name string, k CachedIntegration) {
 	if p.last == nil {
-		p.last, p.ended = map[string]time.Time{}, map[string]string{}
+		p.last = map[string]time.Time{}
+		p.ended = map[string]string{}
 	}
 	pod := k.Entry.ServerURL
 	if !k.Entry.NoPassword {
@@ -367,7 +369,8 @@ func (c *Cache) baseSnapshot(name string, k *CachedIntegration) account.Snapshot
 	if k.Entry.Standby != nil {
 		snapshot.Standby = new(c.snapshotFor(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
 	}
-	snapshot.Token, snapshot.PodLogin = c.tokenAccess(name, *k), c.pods.last[k.Entry.ServerURL]
+	snapshot.Token = c.tokenAccess(name, *k)
+	snapshot.PodLogin = c.pods.last[k.Entry.ServerURL]
 	return snapshot
 }
 

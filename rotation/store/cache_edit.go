@@ -121,7 +121,8 @@ func setLedger(user account.ID, ledger account.Ledger) cacheEdit {
 func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 	return func(c *Cache) []Reference {
 		k := c.integrations[name]
-		before, signed := k.Entry.Accounts(), k.Entry.signedUsers()
+		before := k.Entry.Accounts()
+		signed := k.Entry.signedUsers()
 		change(&k)
 		c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
 		k.Entry, k.revision = k.Entry.withoutPassword(), c.nextRevision(name)
@@ -145,7 +146,8 @@ func removeIntegration(name string) cacheEdit {
 			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
 			c.disown(name, k.Entry.Accounts(), nil)
 			if len(c.deleted) >= maxTombstones {
-				c.epoch, c.deleted = rand.Text()[:8], map[string]int64{}
+				c.epoch = rand.Text()[:8]
+				c.deleted = map[string]int64{}
 			}
 			c.deleted[name] = c.nextRevision(name)
 		}

@@ -125,7 +125,8 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	if c.writes != before {
 		return false
 	}
-	c.mountData, c.loaded = fresh, c.drops == drops
+	c.mountData = fresh
+	c.loaded = c.drops == drops
 	c.pods = podLogins{}
 	for name, k := range c.integrations {
 		c.pods.add(name, k)
@@ -251,7 +252,10 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 			return removeIntegration(name), err
 		}
 		results, err := c.readRecord(ctx, name)
-		return editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }), err
+		return editIntegration(name, func(k *CachedIntegration) {
+			k.Entry = entry
+			k.checkResults = results
+		}), err
 	case directoryPrefix:
 		var entry DirectoryEntry
 		if found, err := get("a directory", &entry); !found {

@@ -43,7 +43,8 @@ func (c *Cache) markStale(key string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.stale) >= maxStale {
-		c.loaded, c.stale = false, nil
+		c.loaded = false
+		c.stale = nil
 		c.drops++
 	}
 	if c.stale == nil {
@@ -58,7 +59,8 @@ func (c *Cache) markStale(key string) {
 // is invalidated again during the reload stays stale.
 func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
-	before, noted := c.writes, maps.Clone(c.stale)
+	before := c.writes
+	noted := maps.Clone(c.stale)
 	c.mu.RUnlock()
 	edits := make([]cacheEdit, len(noted))
 	err = c.readKeys(ctx, "", sortedKeys(noted), func(i int, edit cacheEdit) { edits[i] = edit })

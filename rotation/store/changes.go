@@ -90,7 +90,8 @@ func OnlyDisables(old, next versioned) bool {
 
 // changedFields returns the sorted names of the fields that differ, as the API spells them.
 func changedFields(old, next versioned) []string {
-	before, after := fieldValues(old), fieldValues(next)
+	before := fieldValues(old)
+	after := fieldValues(next)
 	all := maps.Clone(before)
 	maps.Copy(all, after)
 	return slices.DeleteFunc(sortedKeys(all), func(name string) bool { return bytes.Equal(before[name], after[name]) })

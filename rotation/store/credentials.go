@@ -162,7 +162,10 @@ func (s *Store) recordStep(
 		return err
 	}
 	// Cache the entry and its results in one edit, or the new password would briefly show as unchecked.
-	tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }))
+	tx.publish(editIntegration(name, func(k *CachedIntegration) {
+		k.Entry = entry
+		k.checkResults = results
+	}))
 	return nil
 }
 
@@ -217,18 +220,22 @@ func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry)
 	}
 	cred.Directory = entry.ToAccount(owner.Name)
 	cred.Directory.WatchedBy = s.cache.watcherOf(cred.Directory.Account())
-	cred.DirectoryLogin, cred.ServerURL = s.cache.DirectoryLogin(entry), entry.URL
+	cred.DirectoryLogin = s.cache.DirectoryLogin(entry)
+	cred.ServerURL = entry.URL
 	cred.Shared = s.cache.shared(cred.Directory.Account())
-	cred.Endpoint, cred.SetBy = cred.DirectoryLogin.Endpoint, entry.URL
+	cred.Endpoint = cred.DirectoryLogin.Endpoint
+	cred.SetBy = entry.URL
 	return cred
 }
 
 // SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument seen is the
 // credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrOvertaken.
 func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credential, step Step) (account.Credential, error) {
-	ref, save := IntegrationRef(seen.Owner.Name), s.saveIntegrationCredential
+	ref := IntegrationRef(seen.Owner.Name)
+	save := s.saveIntegrationCredential
 	if seen.Owner.Kind == account.OwnerDirectory {
-		ref, save = DirectoryRef(seen.Owner.Name), s.saveDirectoryCredential
+		ref = DirectoryRef(seen.Owner.Name)
+		save = s.saveDirectoryCredential
 	}
 	if step.Kind == account.EventRotation { // the caller may only be resuming a rotation that somebody else began
 		ctx = WithActor(ctx, step.Actor, seen.Progress.Entity)
@@ -249,7 +256,8 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 }
 
 func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, next account.Credential, step Step) (account.Credential, error) {
-	name, ref := seen.Owner.Name, IntegrationRef(seen.Owner.Name)
+	name := seen.Owner.Name
+	ref := IntegrationRef(seen.Owner.Name)
 	stored, err := s.Integration(ctx, name)
 	if err != nil {
 		return seen, err

@@ -26,14 +26,16 @@ type credsCache struct {
 func (s *credsCache) start() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.on, s.entries = true, map[string]IntegrationEntry{}
+	s.on = true
+	s.entries = map[string]IntegrationEntry{}
 	s.changes++
 }
 
 func (s *credsCache) stop() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.on, s.entries = false, nil
+	s.on = false
+	s.entries = nil
 	s.changes++
 }
 
@@ -138,7 +140,8 @@ func (s *credsCache) begin(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.writing == nil {
-		s.writing, s.lastWriteFailed = map[string]int{}, map[string]bool{}
+		s.writing = map[string]int{}
+		s.lastWriteFailed = map[string]bool{}
 	}
 	delete(s.entries, name)
 	s.writing[name]++

@@ -23,10 +23,12 @@ type DailyReaders struct {
 // Name returns a client's name, and reports whether this is the client's first read of the integration today. On that first read, Name
 // calls lookUp to get the name.
 func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
-	key, today := readerKey{integration, entity, displayName}, time.Now().Truncate(account.Day)
+	key := readerKey{integration, entity, displayName}
+	today := time.Now().Truncate(account.Day)
 	d.mu.Lock()
 	if !d.day.Equal(today) || len(d.names) >= maxDailyReaders {
-		d.day, d.names = today, map[readerKey]string{}
+		d.day = today
+		d.names = map[readerKey]string{}
 	}
 	name, found := d.names[key]
 	d.mu.Unlock()

@@ -101,7 +101,8 @@ func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Password
 func (e DirectoryEntry) Clone() DirectoryEntry {
 	e.AllowedUsernames = slices.Clone(e.AllowedUsernames)
 	e.AllowedServerHosts = slices.Clone(e.AllowedServerHosts)
-	e.AllowedIntegrations, e.Candidates = slices.Clone(e.AllowedIntegrations), slices.Clone(e.Candidates)
+	e.AllowedIntegrations = slices.Clone(e.AllowedIntegrations)
+	e.Candidates = slices.Clone(e.Candidates)
 	return e
 }
 
@@ -230,14 +231,16 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 	if err != nil || !found || entry.ID != seen.ID || entry.LoginRevision != seen.LoginRevision {
 		return err
 	}
-	entry.LoggedIn, entry.KnownUser = true, true
+	entry.LoggedIn = true
+	entry.KnownUser = true
 	entry.Revision++
 	return tx.PutDirectory(ctx, seen.Name, entry)
 }
 
 // DirectoryStatus returns the status of a directory. Commands in its advice name the given mount.
 func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
-	d, policy := k.Entry.ToAccount(name), c.DirectoryPolicy(k.Entry)
+	d := k.Entry.ToAccount(name)
+	policy := c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
 	d.Password = policy.Age(k.Entry.PasswordSet())

@@ -81,7 +81,8 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 // directory, or for none. The caller must hold the directory's lock.
 func (tx *Tx) AddPod(ctx context.Context, name, fromURL, toURL string) error {
 	directory, _ := tx.store.cache.Directory(name)
-	pods, address := directory.Entry.Pods, oracle.Host(toURL)
+	pods := directory.Entry.Pods
+	address := oracle.Host(toURL)
 	fromOwnPod := len(pods) > 0 && directory.Entry.ToAccount(name).PermitsAddress(fromURL) == nil
 	if !fromOwnPod || slices.Contains(pods, address) {
 		return nil

@@ -115,7 +115,8 @@ func (e IntegrationEntry) References() []Reference {
 // Swapped returns a pair with its accounts exchanged, as after a rotation.
 func (e IntegrationEntry) Swapped() IntegrationEntry {
 	current := e.PasswordsEntry
-	e.PasswordsEntry, e.Standby = *e.Standby, &current
+	e.PasswordsEntry = *e.Standby
+	e.Standby = &current
 	return e
 }
 

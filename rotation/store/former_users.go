@@ -56,7 +56,8 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		}
 		users = append(users, standby)
 	}
-	next.Former, next.RetiredStandby = nil, ""
+	next.Former = nil
+	next.RetiredStandby = ""
 	for _, user := range users {
 		if next.accountOf(user) != old.accountOf(user) { // the user stays behind on the old pod
 			user.ReplacedOn = old.ServerURL
@@ -66,7 +67,9 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		}
 	}
 	if !next.NoPassword || next.Account() != old.Account() {
-		next.Invalidated, next.Invalidation, next.Forgotten = false, account.Invalidation{}, false
+		next.Invalidated = false
+		next.Invalidation = account.Invalidation{}
+		next.Forgotten = false
 		next.LoginsEnded = time.Time{}
 	}
 	return next
@@ -80,7 +83,8 @@ func (e *IntegrationEntry) Forget(username string) bool {
 	found := slices.ContainsFunc(e.Former, named)
 	e.Former = slices.DeleteFunc(slices.Clone(e.Former), named)
 	if !found && e.NoPassword && named(account.FormerUser{Username: e.Username}) {
-		e.Forgotten, found = true, true
+		e.Forgotten = true
+		found = true
 	}
 	return found
 }
@@ -101,7 +105,8 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	for i, target := range targets {
 		targets[i].LoginsEnded = ended
 		asUser := entry
-		asUser.Username, asUser.Standby = target.Username, nil
+		asUser.Username = target.Username
+		asUser.Standby = nil
 		targets[i].Integration = c.SnapshotWith(name, asUser).Integration
 		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
@@ -145,7 +150,8 @@ func (s *Store) SaveInvalidation(
 		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOn == "" })
 		switch {
 		case entry.ServerURL == seen.ServerURL && entry.NoPassword && entry.Username == username:
-			entry.Invalidation, entry.Forgotten = step, false
+			entry.Invalidation = step
+			entry.Forgotten = false
 		case entry.ServerURL == seen.ServerURL && former >= 0:
 			entry.Former[former].Invalidation = step
 		case step.Result == account.ResultRequested:
@@ -181,7 +187,8 @@ func (s *Store) editIntegration(
 			return ErrOvertaken
 		}
 		entry := stored.Clone()
-		entry.Former, entry.RetiredStandby = entry.FormerUsers(), ""
+		entry.Former = entry.FormerUsers()
+		entry.RetiredStandby = ""
 		entry.Revision++
 		if err := edit(&entry); err != nil {
 			return err

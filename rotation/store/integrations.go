@@ -81,13 +81,16 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 			}
 		}
 		snapshot := s.cache.SnapshotOfCached(name, stored)
-		before, after := snapshot, snapshot
+		before := snapshot
+		after := snapshot
 		switch of := seen.Integration.Subject(); {
 		case snapshot.Integration.Subject() == of:
-			before.Ledger, after.Ledger = seen.Ledger, ledger
+			before.Ledger = seen.Ledger
+			after.Ledger = ledger
 			after.Record = change.Decide(after)
 		case snapshot.Standby != nil && snapshot.Standby.Integration.Subject() == of:
-			was, other := *snapshot.Standby, *snapshot.Standby
+			was := *snapshot.Standby
+			other := *snapshot.Standby
 			was.Ledger, before.Standby = seen.Ledger, &was
 			other.Ledger = ledger
 			other.Record = change.Decide(other)
@@ -118,7 +121,8 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 		if !found {
 			return nil
 		}
-		now, after := time.Now(), before
+		now := time.Now()
+		after := before
 		after.Record = account.CheckDue(before, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 		return tx.PutRecords(ctx, before, after, account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine})

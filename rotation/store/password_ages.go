@@ -73,7 +73,8 @@ func currentAges(entry *IntegrationEntry, user *account.Snapshot, verifiedOnly b
 			set, byDirectory := user.PasswordSet()
 			// Use the date from before the running rotation, because the directory may already show the date of the new password.
 			if progress := entry.Rotation.progress(); user.Standby == nil && !progress.Served && !progress.SetBefore.IsZero() {
-				set, byDirectory = progress.SetBefore, true
+				set = progress.SetBefore
+				byDirectory = true
 			}
 			trusted := byDirectory && (p.LoggedIn || !verifiedOnly)
 			if trusted && !set.After(age.HeldSince) { // a later date may be that of the next password
@@ -239,7 +240,8 @@ func (k ageKeeper) deleteFormerPasswords(ctx context.Context, id string) error {
 
 // UserFacts returns what the audit knows about the password of an integration's current user, and then about that of its standby.
 func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []account.UserFacts) {
-	user, passwords := &snapshot, entry.passwords()
+	user := &snapshot
+	passwords := entry.passwords()
 	for i, age := range currentAges(&entry, user, false) {
 		rules := user.Rules()
 		facts := account.UserFacts{
@@ -250,9 +252,11 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []accou
 			facts.SetSource = age.Source
 			facts.HeldSince = age.HeldSince
 			facts.Withdrawn = age.Withdrawn
-			facts.Unverified, facts.Retired = !entry.NoPassword && !passwords[i].LoggedIn, entry.NoPassword
+			facts.Unverified = !entry.NoPassword && !passwords[i].LoggedIn
+			facts.Retired = entry.NoPassword
 		}
-		users, user = append(users, facts), cmp.Or(user.Standby, user)
+		users = append(users, facts)
+		user = cmp.Or(user.Standby, user)
 	}
 	return users
 }
@@ -266,7 +270,8 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	snapshot := c.SnapshotOfCached(name, cached)
 	facts := snapshot.Policy.Limits(cached.Entry.Policy)
 	facts.ServerURL, facts.Users = cached.Entry.ServerURL, UserFacts(cached.Entry, snapshot)
-	facts.MaxAgeSeconds, facts.MaxAgeFromDirectory = facts.Users[0].MaxAgeSeconds, facts.Users[0].MaxAgeFromDirectory
+	facts.MaxAgeSeconds = facts.Users[0].MaxAgeSeconds
+	facts.MaxAgeFromDirectory = facts.Users[0].MaxAgeFromDirectory
 	if cached.Entry.NoPassword {
 		return facts
 	}

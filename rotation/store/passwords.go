@@ -154,7 +154,8 @@ func progressOf(progress account.Progress) *progressEntry {
 // Revision, so that a running rotation fails with ErrOvertaken.
 func (e rotationEntry) Moved() rotationEntry {
 	e.Revision++
-	e.Retry, e.CandidateWait = account.Retry{}, account.Retry{}
+	e.Retry = account.Retry{}
+	e.CandidateWait = account.Retry{}
 	if e.Progress != nil && !e.Progress.Propagating() { // that wait is no backoff
 		e.Progress = new(*e.Progress)
 		e.Progress.Wait = account.Retry{}

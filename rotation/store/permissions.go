@@ -19,7 +19,8 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	}
 	directory, hasDirectory := c.Directory(next.Directory)
 	for i, login := range next.Logins() {
-		field, err := "signer", checkSignerUse(c, name, old, next, login.Username)
+		field := "signer"
+		err := checkSignerUse(c, name, old, next, login.Username)
 		if err == nil && hasDirectory {
 			field = "directory"
 			err = directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
@@ -40,7 +41,8 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	signer, isNew := c.signers[next.Signer].Signer, AddsSignedUser(old, next, username)
+	signer := c.signers[next.Signer].Signer
+	isNew := AddsSignedUser(old, next, username)
 	if next.Signer == "" || !isNew && username != next.Username {
 		return nil
 	}

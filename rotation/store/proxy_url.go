@@ -22,7 +22,8 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 		return nil, usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: " +
 			"scheme, host and port, such as http://127.0.0.1:9721")
 	}
-	proxy, pod := url.URL{Host: oracle.Host(canonical)}, url.URL{Host: oracle.Host(serverURL)}
+	proxy := url.URL{Host: oracle.Host(canonical)}
+	pod := url.URL{Host: oracle.Host(serverURL)}
 	same := proxy.Hostname() == pod.Hostname()
 	if IsLoopback(pod.Hostname()) { // a local simulator or tunnel has the same host as the proxy, so compare ports
 		same = IsLoopback(proxy.Hostname()) && proxy.Port() == pod.Port()

@@ -101,7 +101,8 @@ func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (st
 	for _, name := range changed {
 		t.count(c, name, judge)
 	}
-	t.epoch, t.revision = c.epoch, c.revision
+	t.epoch = c.epoch
+	t.revision = c.revision
 	return numbers(t.states), numbers(t.access)
 }
 

@@ -14,7 +14,8 @@ import (
 // CheckSecretsSent returns an error if a write changes the URL, CA certificate or user name without supplying the secret again.
 // Otherwise a person with only write access could make the engine send the stored secret to their own server.
 func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
-	from, to := old.Endpoint(), next.Endpoint()
+	from := old.Endpoint()
+	to := next.Endpoint()
 	for before, after := range matchedLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
 		if !moved || after.SecretField == "" || sent(after.SecretField) {
@@ -101,7 +102,8 @@ func CheckUnused(c *Cache, ref Reference) error {
 
 // CutOff returns the names of the entries whose hosts are not in allowed_hosts. The keys are kinds of entry, such as "signers".
 func (c *Cache) CutOff() map[string][]string {
-	hosts, cut := c.Settings().AllowedHosts, map[string][]string{}
+	hosts := c.Settings().AllowedHosts
+	cut := map[string][]string{}
 	for _, ref := range c.Find(func(entry Entry) bool { return !oracle.HostAllowed(hosts, entry.Endpoint().URL) }) {
 		cut[ref.plural()] = append(cut[ref.plural()], ref.Name)
 	}

@@ -300,8 +300,10 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 
 // Clone returns a copy that can be modified without affecting the cache.
 func (e IntegrationEntry) Clone() IntegrationEntry {
-	e.Modules, e.Probes = slices.Clone(e.Modules), maps.Clone(e.Probes)
-	e.Candidates, e.Former = slices.Clone(e.Candidates), slices.Clone(e.Former)
+	e.Modules = slices.Clone(e.Modules)
+	e.Probes = maps.Clone(e.Probes)
+	e.Candidates = slices.Clone(e.Candidates)
+	e.Former = slices.Clone(e.Former)
 	if e.Standby != nil {
 		standby := *e.Standby
 		standby.Candidates = slices.Clone(standby.Candidates)

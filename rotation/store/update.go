@@ -164,13 +164,16 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 	if err := CheckUnused(tx.store.cache, ref); err != nil {
 		return err
 	}
-	keys, name := []string{ref.key()}, ref.Name
+	keys := []string{ref.key()}
+	name := ref.Name
 	var edit cacheEdit
 	switch ref.Kind {
 	case KindIntegration:
-		keys, edit = append(keys, recordPrefix+name, historyPrefix+name), removeIntegration(name)
+		keys = append(keys, recordPrefix+name, historyPrefix+name)
+		edit = removeIntegration(name)
 	case KindDirectory:
-		keys, edit = append(keys, healthPrefix+name), setDirectory(name, nil)
+		keys = append(keys, healthPrefix+name)
+		edit = setDirectory(name, nil)
 	case KindSigner:
 		edit = setSigner(name, nil)
 	case KindPolicy:
@@ -206,7 +209,8 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
 	name := after.Integration.Name
 	err := tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) {
-		k.Entry, k.Record = entry, after.Record
+		k.Entry = entry
+		k.Record = after.Record
 		if after.Standby != nil {
 			k.checkResults = k.withStandby(after.Standby.Record)
 		}
@@ -229,7 +233,9 @@ func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, ch
 // writeRecords is like PutRecords, but does not update the cache. If the check record has too many events, the older events are first
 // written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
 func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
-	s, name, id := tx.store, after.Integration.Name, after.Integration.ID
+	s := tx.store
+	name := after.Integration.Name
+	id := after.Integration.ID
 	cached, _ := s.cache.Cached(name)
 	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
 		cached.checkResults = checkResults{}

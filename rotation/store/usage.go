@@ -163,7 +163,8 @@ func (u *usage) recordTokenRead(name string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r := u.reads(name, now)
-	first, r.token = now.Sub(r.token) > account.Day, now
+	first = now.Sub(r.token) > account.Day
+	r.token = now
 	return first
 }
 
@@ -176,7 +177,8 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	if r, found := u.byName[name]; found {
-		last.Password, last.Token = clock.Later(last.Password, r.last), clock.Later(last.Token, r.token)
+		last.Password = clock.Later(last.Password, r.last)
+		last.Token = clock.Later(last.Token, r.token)
 	}
 	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
 }
@@ -235,7 +237,8 @@ func (r *reads) counter(hour int64) *hourOfReads {
 
 func (u *usage) start(now time.Time) {
 	if u.byName == nil {
-		u.byName, u.since = map[string]*reads{}, now
+		u.byName = map[string]*reads{}
+		u.since = now
 	}
 }
 

@@ -205,7 +205,8 @@ func (s *Sweeper) share(host string, limits Limits) int {
 }
 
 func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
-	e.queued, e.running = false, true
+	e.queued = false
+	e.running = true
 	s.running[host]++
 	s.permits.ready++
 	s.jobs.Add(1)
@@ -272,7 +273,8 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		s.entries[name] = e
 	}
 	s.schedule.set(&e.inSchedule, times.earliest())
-	e.times, e.notBefore = times, time.Time{}
+	e.times = times
+	e.notBefore = time.Time{}
 	s.queue.set(&e.inQueue, e.at())
 }
 

@@ -114,7 +114,8 @@ func (t *userTokens) dropFailures(signerID string) {
 	defer t.mu.Unlock()
 	for owner, cached := range t.byUser {
 		if owner.signer == signerID {
-			cached.failed, cached.err = time.Time{}, nil
+			cached.failed = time.Time{}
+			cached.err = nil
 		}
 	}
 }

@@ -43,7 +43,9 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
-				s.Keys[i].Imported, s.Keys[i].ImportTried, s.Keys[i].Tried = done || k.Imported, now, time.Time{}
+				s.Keys[i].Imported = done || k.Imported
+				s.Keys[i].ImportTried = now
+				s.Keys[i].Tried = time.Time{}
 				s.Keys[i].DirectoryError = failure
 			}
 		}

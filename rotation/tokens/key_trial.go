@@ -133,7 +133,8 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		default:
 			result.issued = stored.LastSuccess
 		}
-		users, last[username] = append(users, username), result
+		users = append(users, username)
+		last[username] = result
 	}
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
 	for _, name := range append(mount.UsersOfSigner(signerName), others...) {

@@ -50,7 +50,8 @@ type pacer struct {
 func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	at, n := clock.Later(now, p.pausedUntil), len(p.slots)
+	at := clock.Later(now, p.pausedUntil)
+	n := len(p.slots)
 	if n >= burstSize {
 		at = clock.Later(at, p.slots[n-burstSize].Add(burstPeriod))
 	}
@@ -102,7 +103,8 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 		pause = min(max(time.Second, now.Sub(p.throttledSince)), requestInterval)
 	}
 	if until := now.Add(pause); pause > 0 && until.After(p.pausedUntil) {
-		p.pausedUntil, p.pauseCause = until, answer
+		p.pausedUntil = until
+		p.pauseCause = answer
 	}
 }
 

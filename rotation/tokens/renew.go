@@ -146,7 +146,8 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
 		for i, k := range s.Keys {
 			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
-				s.Keys[i].DirectoryError, s.Keys[i].ImportTried = failure, now
+				s.Keys[i].DirectoryError = failure
+				s.Keys[i].ImportTried = now
 			}
 		}
 		return s, nil
@@ -191,7 +192,8 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	var paced PacedError
 	var notBefore time.Time // delays the retry of an unfinished trial, which would otherwise run in a busy loop
 	if err := trial.tryUsers(limited, users); errors.As(err, &paced) {
-		result.Warnings, notBefore = []string{paced.Error()}, paced.RetryAt.UTC()
+		result.Warnings = []string{paced.Error()}
+		notBefore = paced.RetryAt.UTC()
 	} else if err != nil {
 		notBefore = clock.Now().Add(time.Minute)
 	}

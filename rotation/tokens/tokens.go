@@ -186,7 +186,10 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	}
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	trial.client.onDelay = func(until time.Time, err error) {
-		m.tokens.set(cached, func(k *cachedToken) { k.delayedUntil, k.delayErr = until, err })
+		m.tokens.set(cached, func(k *cachedToken) {
+			k.delayedUntil = until
+			k.delayErr = err
+		})
 	}
 	left := answerWait
 	trial.client.onSend = func() func() {
@@ -205,7 +208,8 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 			k.failed = time.Time{}
 			k.err = nil
 		} else if IsNoToken(err) {
-			k.failed, k.err = time.Now(), err
+			k.failed = time.Now()
+			k.err = err
 		}
 	})
 	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)

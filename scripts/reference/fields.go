@@ -104,7 +104,8 @@ func (t fieldTable) writeGroups(page *strings.Builder, path string, first firstU
 		if i == 0 || row.use() != t[i-1].use() {
 			fmt.Fprintf(page, "\n%s:\n\n", row.use())
 		}
-		text, key := cell(row.description), [2]string{row.name, row.description}
+		text := cell(row.description)
+		key := [2]string{row.name, row.description}
 		if earlier, found := first[key]; !found {
 			first[key] = path
 		} else if len(text) > longDescription && path != "/status/{name}" { // people read the status most, so it stays complete

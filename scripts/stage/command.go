@@ -31,7 +31,8 @@ func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	defer cancel()
 	cmd := s.command(ctx, line)
 	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 	err := cmd.Run()
 	var exit *exec.ExitError
 	switch {
@@ -51,7 +52,8 @@ func (s *Stage) Start(ctx context.Context, line, log string) error {
 	}
 	defer file.Close() //nolint:errcheck // the program holds its own copy; this one was never written to
 	cmd := s.command(ctx, line)
-	cmd.Stdout, cmd.Stderr = file, file
+	cmd.Stdout = file
+	cmd.Stderr = file
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: s.oracle.guard.Process.Pid} // the guard ends it if this process is killed
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", filepath.Base(cmd.Path), err)

@@ -66,7 +66,9 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 		return nil, fmt.Errorf("start the simulator's guard: %w", err)
 	}
 	o.program = exec.CommandContext(unbound, binary, strings.Fields(arguments)...)
-	o.program.Dir, o.program.Stdout, o.program.Stderr = dir, log, log
+	o.program.Dir = dir
+	o.program.Stdout = log
+	o.program.Stderr = log
 	o.program.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: o.guard.Process.Pid}
 	if err := o.program.Start(); err != nil {
 		close(o.exited)

@@ -102,7 +102,9 @@ func (s *Stage) makeDirectories(name string) error {
 	if err != nil {
 		return fmt.Errorf("make a directory: %w", err)
 	}
-	s.dir, s.work, s.bin = made, filepath.Join(made, "work"), filepath.Join(made, "bin")
+	s.dir = made
+	s.work = filepath.Join(made, "work")
+	s.bin = filepath.Join(made, "bin")
 	for _, dir := range []string{s.work, s.bin} {
 		if err := os.Mkdir(dir, 0o700); err != nil {
 			return fmt.Errorf("make a directory: %w", err)

@@ -74,7 +74,8 @@ func (s *testbed) fillAudit(ctx context.Context, mount string, count int) error 
 		return err
 	}
 	return forEach(ctx, count, writers, func(ctx context.Context, n int) error {
-		at, user := time.Now().UTC().AddDate(0, 0, -n%auditDays), n%auditIntegrations
+		at := time.Now().UTC().AddDate(0, 0, -n%auditDays)
+		user := n % auditIntegrations
 		id := fmt.Sprintf("%s-%08x", at.Format(time.DateOnly+"/150405.000000000"), n)
 		event, err := json.Marshal(account.AuditEvent{
 			ID: id, Time: at, Kind: account.AuditRotation, Result: account.ResultRotated, Actor: account.ActorEngine,

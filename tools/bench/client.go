@@ -82,8 +82,10 @@ func (r *reader) round(ctx context.Context, clients int, prefix string, s *serie
 		}
 		return nil
 	})
-	elapsed, latencies := time.Since(began), slices.Concat(byClient...)
+	elapsed := time.Since(began)
+	latencies := slices.Concat(byClient...)
 	s.perSecond = append(s.perSecond, float64(len(latencies))/elapsed.Seconds())
-	s.p50, s.latencies = append(s.p50, median(latencies)), append(s.latencies, latencies...)
+	s.p50 = append(s.p50, median(latencies))
+	s.latencies = append(s.latencies, latencies...)
 	return err
 }

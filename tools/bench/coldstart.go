@@ -71,7 +71,8 @@ func (b *bench) coldStart(ctx context.Context, readers int) (failed, requests fl
 		return 0, 0, err
 	}
 	var repeated atomic.Int64
-	before, began := s.pods.tokens.Load(), time.Now()
+	before := s.pods.tokens.Load()
+	began := time.Now()
 	err = forEach(ctx, b.scale(readers), readers, func(ctx context.Context, n int) error {
 		for {
 			_, err := s.reader().get(ctx, engineName+"/token/"+integrationName(n))

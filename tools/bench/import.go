@@ -18,7 +18,8 @@ func (b *bench) measureImport(ctx context.Context) error {
 	defer s.close()
 	var imports, exports [2]usage
 	for i, size := range []int{b.scale(100), b.scale(1000)} {
-		mount, file := fmt.Sprint("users-", size), filepath.Join(b.dir, "users.csv")
+		mount := fmt.Sprint("users-", size)
+		file := filepath.Join(b.dir, "users.csv")
 		sheet := []byte("name,server_url,username,password\n")
 		for n := range size {
 			sheet = fmt.Appendf(sheet, "%s,%s,%s,%s\n", integrationName(n), s.pods.url(n%3), userName(n), passwordOf(n))

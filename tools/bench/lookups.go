@@ -77,7 +77,8 @@ func startDomain() (*oraclesim.Server, error) {
 
 // fillDomain writes verified integrations with the simulator's domain as their directory. Those that timed reads use also have a signer.
 func (s *testbed) fillDomain(ctx context.Context, sim *oraclesim.Server, size int) error {
-	ca, domain := string(sim.CACertPEM()), sim.Pod().Domain
+	ca := string(sim.CACertPEM())
+	domain := sim.Pod().Domain
 	var key struct{ Alias, Certificate string }
 	if err := cmp.Or(
 		s.write(ctx, engineName+"/config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": false}),
@@ -115,7 +116,8 @@ func (s *testbed) fillDomain(ctx context.Context, sim *oraclesim.Server, size in
 // startNotifier starts an agent that sends warnings and worse to a webhook.
 func (b *bench) startNotifier(ctx context.Context, s *testbed, webhook string) (*process, error) {
 	return program{"the agent", func(ctx context.Context, address string) (*exec.Cmd, error) {
-		path, secret := filepath.Join(b.dir, "notifier.yaml"), filepath.Join(b.dir, "webhook-secret")
+		path := filepath.Join(b.dir, "notifier.yaml")
+		secret := filepath.Join(b.dir, "webhook-secret")
 		config := fmt.Appendf(nil, "vault:\n  address: %s\nmounts: [%s]\ninterval: 5s\nlisten: %s\nstate_dir: %s\n"+
 			"receivers:\n  - {name: bench, type: webhook, url: %q, secret_file: %q, min_severity: warning}\n",
 			s.Address(), engineName, address, filepath.Join(b.dir, "notifier"), webhook, secret)
@@ -132,7 +134,8 @@ func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Serve
 	if _, err := s.Client().Sys().ReloadPluginWithContext(ctx, &api.ReloadPluginInput{Mounts: []string{engineName}}); err != nil {
 		return err
 	}
-	during, after := readTimes{firstNew: readNames}, readTimes{firstNew: readNames + newTokens}
+	during := readTimes{firstNew: readNames}
+	after := readTimes{firstNew: readNames + newTokens}
 	for done := false; !done; done = len(sortRequests(sim).lookUps) >= size {
 		if time.Since(began) > lookUpLimit {
 			return errors.New("the engine did not look up every account")

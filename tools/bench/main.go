@@ -112,7 +112,8 @@ func choose(names string) ([]part, error) {
 }
 
 func (b *bench) build(ctx context.Context) (err error) {
-	b.empty, b.agent = filepath.Join(b.dir, "empty"), filepath.Join(b.dir, "agent")
+	b.empty = filepath.Join(b.dir, "empty")
+	b.agent = filepath.Join(b.dir, "agent")
 	for binary, source := range map[string]string{b.empty: "tools/bench/empty", b.agent: "cmd/oracle-financials-agent"} {
 		cmd := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary)
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")

@@ -86,7 +86,8 @@ type usage struct {
 // run runs cmd and adds its usage. It polls the peak, because the one that wait4 reports includes the parent's memory.
 func (u *usage) run(cmd *exec.Cmd) error {
 	var output bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &output, &output
+	cmd.Stdout = &output
+	cmd.Stderr = &output
 	began := time.Now()
 	if err := cmd.Start(); err != nil {
 		return err

@@ -58,7 +58,8 @@ func (b *bench) measureProxyLatency(ctx context.Context, server *upstream, agent
 	if err != nil {
 		return err
 	}
-	byNginx, byAgent := results[1].p50, results[2].p50
+	byNginx := results[1].p50
+	byAgent := results[2].p50
 	for i, direct := range results[0].p50 {
 		byNginx[i] -= direct
 		byAgent[i] -= direct

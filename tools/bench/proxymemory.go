@@ -26,7 +26,8 @@ type proxyLoad func(ctx context.Context, url string) error
 
 // measureProxyMemory measures the peak memory of the proxy under each load.
 func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent program) error {
-	size, reportSize := int64(b.scale(1e9)), int64(b.scale(2e6))
+	size := int64(b.scale(1e9))
+	reportSize := int64(b.scale(2e6))
 	short := func(ctx context.Context, url string) error { return upload(ctx, url, waitingSize) }
 	reports := fmt.Sprintf("%d waiting reports of %g MB", waitingRequests, float64(reportSize)/1e6)
 	for _, load := range []struct {

@@ -42,7 +42,8 @@ func (b *bench) measureReads(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	began, stop := time.Now(), s.startChecks(ctx)
+	began := time.Now()
+	stop := s.startChecks(ctx)
 	err = b.compareReads(ctx, s, func(kind string, clients int, engine, empty series) {
 		p99 := quantile(engine.latencies, 0.99)
 		b.row("reads", readLabel(kind, clients)+", during checks: p99, relative to the empty plugin", p99/quantile(empty.latencies, 0.99))

@@ -64,14 +64,18 @@ func (b *bench) sweep(ctx context.Context, f fleet, plugin int) error {
 	}); err != nil {
 		return err
 	}
-	stopPlugin, stopAll, began := startCPUTimer(plugin), startCPUTimer(plugin, f.PID(), os.Getpid()), time.Now()
+	stopPlugin := startCPUTimer(plugin)
+	stopAll := startCPUTimer(plugin, f.PID(), os.Getpid())
+	began := time.Now()
 	if err := f.write(ctx, engineName+"/sweep", map[string]any{"wait": 0}); err != nil {
 		return err
 	}
 	if err := poll(ctx, 10*time.Millisecond, func() error { return wantCount("logins", int(f.pods.logins.Load()), size) }); err != nil {
 		return err
 	}
-	checks, seconds, cpu := float64(size), time.Since(began).Seconds(), stopAll()
+	checks := float64(size)
+	seconds := time.Since(began).Seconds()
+	cpu := stopAll()
 	ideal := checks * podDelay.Seconds() / float64(f.workers)
 	b.row("sweep", fmt.Sprintf("%s checks, %d at once: time, relative to the ideal", format(checks), f.workers), seconds/ideal)
 	b.set(fmt.Sprint("sweepSeconds", f.workers), seconds)

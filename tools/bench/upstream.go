@@ -49,7 +49,8 @@ func (u *upstream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodPost:
 		u.uploads.RLock()
 		defer u.uploads.RUnlock()
-		body, err := io.Reader(r.Body), error(nil)
+		body := io.Reader(r.Body)
+		err := error(nil)
 		if r.Header.Get("Content-Encoding") == "gzip" {
 			body, err = gzip.NewReader(body)
 		}

@@ -54,7 +54,8 @@ func copySource(ctx context.Context, source, to string) error {
 		return fmt.Errorf("list the source: %w", err)
 	}
 	for name := range bytes.SplitSeq(bytes.TrimRight(names, "\x00"), []byte{0}) {
-		from, into := filepath.Join(source, string(name)), filepath.Join(to, string(name))
+		from := filepath.Join(source, string(name))
+		into := filepath.Join(to, string(name))
 		text, err := os.ReadFile(from)
 		if err != nil {
 			return fmt.Errorf("copy the source: %w", err)

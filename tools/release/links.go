@@ -40,7 +40,8 @@ func (r release) unlinkSource(source string, files []entry) error {
 func unlink(page, text string, sourceOnly func(name string) bool) string {
 	return relativeLink.ReplaceAllStringFunc(text, func(link string) string {
 		parts := relativeLink.FindStringSubmatch(link)
-		label, target := parts[1], path.Join(path.Dir(page), parts[2])
+		label := parts[1]
+		target := path.Join(path.Dir(page), parts[2])
 		switch {
 		case !sourceOnly(target):
 			return link

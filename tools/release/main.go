@@ -143,7 +143,8 @@ func (r release) makeOnce(ctx context.Context) error {
 
 // buildTwice builds a target from the source tree, then from a copy with this release's own cache, and compares the programs.
 func (r release) buildTwice(ctx context.Context, again string, t target) error {
-	first, second := filepath.Join(r.out, t.String()), filepath.Join(r.scratch, t.String())
+	first := filepath.Join(r.out, t.String())
+	second := filepath.Join(r.scratch, t.String())
 	if err := compile(ctx, r.source, first, "", t, r.build); err != nil {
 		return err
 	}

@@ -96,7 +96,9 @@ func (r release) buildLayer(img image, t target) (v1.Layer, error) {
 	for _, dir := range slices.Compact(dirs) {
 		header := &tar.Header{Typeflag: tar.TypeDir, Name: dir + "/", Mode: 0o755, ModTime: r.at}
 		if dir == stateDir {
-			header.Mode, header.Uid, header.Gid = 0o700, imageUser, imageUser
+			header.Mode = 0o700
+			header.Uid = imageUser
+			header.Gid = imageUser
 		}
 		if err := archive.WriteHeader(header); err != nil {
 			return nil, err

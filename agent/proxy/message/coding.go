@@ -87,6 +87,7 @@ func (c Coding) Verify(r io.Reader) io.Reader {
 	f := &filter{keep: 1, write: func([]byte, bool) error { return nil }}
 	raw := io.TeeReader(r, &f.out)
 	decoded, err := c.Decode(raw)
-	f.src, f.err = io.MultiReader(decoded, raw), err
+	f.src = io.MultiReader(decoded, raw)
+	f.err = err
 	return f
 }

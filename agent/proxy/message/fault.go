@@ -8,9 +8,11 @@ import (
 // Fault returns a SOAP fault in the SOAP version of requestType, the request's Content-Type. If bySender is true, the fault code
 // blames the client rather than the server.
 func Fault(requestType, reason string, bySender bool) (contentType, body string) {
-	code11, code12 := "Server", "Receiver"
+	code11 := "Server"
+	code12 := "Receiver"
 	if bySender {
-		code11, code12 = "Client", "Sender"
+		code11 = "Client"
+		code12 = "Sender"
 	}
 	const envelope = `<s:Envelope xmlns:s="%s"><s:Body><s:Fault>%s</s:Fault></s:Body></s:Envelope>` + "\n"
 	if strings.Contains(strings.ToLower(requestType), "application/soap+xml") {

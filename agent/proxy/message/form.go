@@ -91,7 +91,8 @@ func (f *Form) HasLogin(piece []byte) bool {
 	for _, c := range piece {
 		switch {
 		case c == '&' || c == ';':
-			f.start, f.inValue = f.start[:0], false
+			f.start = f.start[:0]
+			f.inValue = false
 		case f.inValue:
 		case c == '=':
 			if f.isPassword(string(f.start)) {
@@ -113,7 +114,8 @@ func (f *Form) scanParts(piece []byte) bool {
 		}
 		switch text := bytes.TrimSpace(f.start); {
 		case bytes.Equal(text, f.boundary):
-			f.header, f.inHeader = f.header[:0], true
+			f.header = f.header[:0]
+			f.inHeader = true
 		case f.inHeader && len(text) == 0:
 			f.inHeader = false
 			if f.isPasswordPart() {

@@ -107,7 +107,8 @@ func (t *jsonTokenizer) endPending() {
 		}
 	case betweenStrings, inText:
 	}
-	t.state, t.pending = inText, t.pending[:0]
+	t.state = inText
+	t.pending = t.pending[:0]
 }
 
 func (t *jsonTokenizer) punctuation(c byte) {

@@ -66,7 +66,8 @@ func rootPart(head []byte, contentType string) (part, error) {
 			}
 		}
 		size, err := io.Copy(io.Discard, p)
-		root.size, root.whole = int(size), err == nil
+		root.size = int(size)
+		root.whole = err == nil
 		return root, nil
 	}
 }

@@ -183,7 +183,9 @@ func (in *inspection) section(e *element) error {
 // header marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
 // element, because Oracle refuses an empty Security element.
 func (in *inspection) header(e *element) error {
-	security, others, first := e.Name.Local == "Security", 0, len(in.slots)
+	security := e.Name.Local == "Security"
+	others := 0
+	first := len(in.slots)
 	err := in.doc.children(e, func(child *element) error {
 		switch name := child.Name.Local; {
 		case name == "UsernameToken", security && name == "Assertion":
@@ -277,7 +279,8 @@ func (in *inspection) operation(e *element) error {
 		if parameters[name] == noField {
 			return nil
 		}
-		found[parameters[name]], in.readsAll = append(found[parameters[name]], child), true
+		found[parameters[name]] = append(found[parameters[name]], child)
+		in.readsAll = true
 		return in.plainText(child)
 	})
 	switch {
@@ -290,9 +293,11 @@ func (in *inspection) operation(e *element) error {
 	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
 		return errors.New("its operation does not have exactly one login")
 	}
-	username, password := cmp.Or(append(found[usernameField], otherName)...), found[passwordField][0]
+	username := cmp.Or(append(found[usernameField], otherName)...)
+	password := found[passwordField][0]
 	in.addLogin(username, password)
-	in.BodyLogin, in.NeedsPassword = true, in.NeedsPassword || needsPassword
+	in.BodyLogin = true
+	in.NeedsPassword = in.NeedsPassword || needsPassword
 	if operation == "validatelogin" {
 		in.Tested = append(in.Tested, in.Logins[len(in.Logins)-1])
 	} else if needsPassword {

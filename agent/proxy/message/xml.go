@@ -155,13 +155,16 @@ func (d *document) rawOffsets(offsets []*int) {
 	if d.charset == nil {
 		return
 	}
-	decoder, scratch := d.charset.NewDecoder(), make([]byte, 4<<10)
-	inText, inRaw := 0, 0
+	decoder := d.charset.NewDecoder()
+	scratch := make([]byte, 4<<10)
+	inText := 0
+	inRaw := 0
 	for _, offset := range offsets {
 		for written := 1; inText < *offset && written > 0; {
 			var read int
 			written, read, _ = decoder.Transform(scratch[:min(len(scratch), *offset-inText)], d.raw[inRaw:], true) // stops when scratch is full
-			inText, inRaw = inText+written, inRaw+read
+			inText = inText + written
+			inRaw = inRaw + read
 		}
 		*offset = inRaw
 	}

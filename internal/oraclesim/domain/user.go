@@ -130,7 +130,8 @@ func setAttribute(user map[string]any, schema string, a attribute) {
 	}
 	name := a.name
 	if parent, child, nested := strings.Cut(name, "."); nested {
-		in, name = childObject(in, parent), child
+		in = childObject(in, parent)
+		name = child
 	}
 	in[name] = a.value
 }

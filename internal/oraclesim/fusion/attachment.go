@@ -39,7 +39,8 @@ func newAttachments(host, self string) []attachment {
 	}
 	for i := range items {
 		href := self + "/" + strconv.Itoa(i+1)
-		items[i].ID, items[i].URL = i+1, deepLink
+		items[i].ID = i + 1
+		items[i].URL = deepLink
 		items[i].Links = []link{
 			{Rel: "self", Href: href, Name: "attachments", Kind: "item"},
 			{Rel: "enclosure", Href: href + enclosurePath, Name: "FileContents", Kind: "other"},

@@ -105,7 +105,8 @@ func (c *collection[Item]) linkNext(query url.Values) {
 	query.Set("limit", strconv.Itoa(c.Limit))
 	query.Set("offset", strconv.Itoa(c.Offset+c.Count))
 	next := c.Links[0]
-	next.Rel, next.Href = "next", next.Href+"?"+query.Encode()
+	next.Rel = "next"
+	next.Href = next.Href + "?" + query.Encode()
 	c.Links = append(c.Links, next)
 }
 

@@ -69,7 +69,9 @@ func (a *API) locate(path string) target {
 	case len(parts) == 3 && parts[2] == "describe":
 		t.kind = targetDescribe
 	case len(parts) >= 5 && parts[3] == "child" && parts[4] == "attachments":
-		t.kind, t.self, t.below = targetAttachments, restRoot+"/"+strings.Join(parts[:5], "/"), parts[5:]
+		t.kind = targetAttachments
+		t.self = restRoot + "/" + strings.Join(parts[:5], "/")
+		t.below = parts[5:]
 	}
 	return t
 }

@@ -66,7 +66,8 @@ func (s *scimAPI) patch(w http.ResponseWriter, r *http.Request, id string, admin
 
 // apply changes the user atomically.
 func (s *scimAPI) apply(id string, patch userPatch, admin bool) (status int, refusal string) {
-	status, refusal = http.StatusNotFound, "User "+strconv.Quote(id)+" not found"
+	status = http.StatusNotFound
+	refusal = "User " + strconv.Quote(id) + " not found"
 	s.users.Visit(scim.ByID(id), users.FusionID, func(a *users.Account, now time.Time) {
 		if s.mayRead(a, admin) {
 			status, refusal = s.applyTo(a, patch, admin, now)

@@ -121,7 +121,8 @@ func (c *Counter) Add(now func() time.Time) (all, inSecond int) {
 	defer c.mu.Unlock()
 	c.all++
 	if second := now().Truncate(time.Second); !second.Equal(c.second) {
-		c.second, c.inSecond = second, 0
+		c.second = second
+		c.inSecond = 0
 	}
 	c.inSecond++
 	return c.all, c.inSecond

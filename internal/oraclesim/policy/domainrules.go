@@ -92,11 +92,13 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 
 // countRepeats returns the number of unique characters in password, and the highest repeat count of any character.
 func countRepeats(password string, s switches.Switches) (unique, repeated int) {
-	run, before := 0, utf8.RuneError
+	run := 0
+	before := utf8.RuneError
 	for i, char := range password {
 		run++
 		if char != before {
-			run, before = 1, char
+			run = 1
+			before = char
 		}
 		times := strings.Count(password, string(char))
 		if times == 1 || s.UniqueIsDifferent && strings.IndexRune(password, char) == i {
@@ -134,7 +136,8 @@ func parseCharList(list string, s switches.Switches) string {
 // allowContent checks the rules about particular characters and substrings.
 func (r DomainRules) allowContent(password, name string, s switches.Switches) error {
 	first, _ := utf8.DecodeRuneInString(password)
-	allowed, disallowed := parseCharList(r.AllowedChars, s), parseCharList(r.DisallowedChars, s)
+	allowed := parseCharList(r.AllowedChars, s)
+	disallowed := parseCharList(r.DisallowedChars, s)
 	for _, char := range password {
 		if allowed != "" && !strings.ContainsRune(allowed, char) || strings.ContainsRune(disallowed, char) {
 			return errors.New("it holds a character that is not allowed")

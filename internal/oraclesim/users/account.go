@@ -150,7 +150,8 @@ func (a *Account) login(password string, now time.Time, s switches.Switches) Rea
 	a.streak.add(reason == ReasonAccepted)
 	if reason == ReasonAccepted {
 		a.Failed = 0
-		a.AcceptedEarlier, a.Accepted = a.Accepted, now
+		a.AcceptedEarlier = a.Accepted
+		a.Accepted = now
 		return reason
 	}
 	a.refuse(counts(reason, s), now, s)
@@ -170,7 +171,8 @@ func (a *Account) refuse(counts bool, now time.Time, s switches.Switches) {
 }
 
 func (a *Account) judge(password string, now time.Time, s switches.Switches) Reason {
-	given, effectivePassword := DigestOf(password), a.effectivePassword(now)
+	given := DigestOf(password)
+	effectivePassword := a.effectivePassword(now)
 	switch {
 	case a.Disabled:
 		return ReasonDisabled

@@ -56,7 +56,8 @@ func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.
 	}
 	before := a.effectivePassword(now)
 	a.ReplacePassword(password, by, now)
-	a.previous, a.effectiveAt = before, now.Add(s.PasswordDelay)
+	a.previous = before
+	a.effectiveAt = now.Add(s.PasswordDelay)
 	a.MustChange = s.ResetForcesChange && by != bySelf
 	if s.PatchUnlocks {
 		a.Unlock(now, s)

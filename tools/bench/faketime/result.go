@@ -35,7 +35,8 @@ type Load struct {
 
 // Peak returns the largest number of sorted times within any window of the given length.
 func Peak(times []time.Time, window time.Duration) float64 {
-	most, first := 0, 0
+	most := 0
+	first := 0
 	for last, at := range times {
 		for at.Sub(times[first]) >= window {
 			first++
