@@ -50,7 +50,8 @@ func (s Snapshot) Barred() bool {
 // RecordAfterLookup returns the record after a check that only queried the directory. It does not update the verdict.
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.Current()
-	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
+	r.ForeignFailures = foreignAfter(verification)
+	r.DirectorySilent = silent(s, verification)
 	r = r.withoutContradicted(verification.Ledger)
 	if !s.NextSlot(now).After(now) {
 		r = r.scheduled(s, now)
@@ -72,7 +73,8 @@ func (r Record) withoutContradicted(l Ledger) Record {
 // CheckDue returns the record with a check due at once.
 func CheckDue(s Snapshot, now time.Time) Record {
 	r := s.own()
-	r.Slot, r.SlotKey = now, s.Policy.ScheduleKey()
+	r.Slot = now
+	r.SlotKey = s.Policy.ScheduleKey()
 	return r
 }
 
@@ -100,7 +102,8 @@ func silent(s Snapshot, verification Verification) bool {
 // scheduled returns the record of a check at the given time, with the time of the next one.
 func (r Record) scheduled(s Snapshot, now time.Time) Record {
 	r.Interrupted = r.interruptedAt(now)
-	r.SlotBase, r.SlotKey = now, s.Policy.ScheduleKey()
+	r.SlotBase = now
+	r.SlotKey = s.Policy.ScheduleKey()
 	r.Slot = s.Policy.NextSlot(s.Integration.Name, now)
 	return r
 }
@@ -121,7 +124,8 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	r := s.Current().scheduled(s, now)
 	f := verification.Findings
 	r.LastCheck = now
-	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
+	r.ForeignFailures = foreignAfter(verification)
+	r.DirectorySilent = silent(s, verification)
 	selected, excess := split(s.Integration, f.Modules)
 	switch f.Login {
 	case oracle.LoginAccepted:
@@ -135,7 +139,9 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 		r.Excess = accessibleModules(excess)
 		r.ExcessProbed = leastPrivilege
 	case oracle.LoginRefused:
-		r.Login, r.Modules, r.UserRefused = LoginRefused, nil, s.userRefused()
+		r.Login = LoginRefused
+		r.Modules = nil
+		r.UserRefused = s.userRefused()
 		r.Excess = nil
 		r.ExcessProbed = false
 		r.Failures = 0
@@ -144,7 +150,8 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 		r = r.withoutContradicted(verification.Ledger)
 		r.Failures++
-		r.Cause, r.CauseDetail = causeOf(f, selected), CauseText(f)
+		r.Cause = causeOf(f, selected)
+		r.CauseDetail = CauseText(f)
 	}
 	return r
 }
@@ -220,7 +227,8 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 		r.Login = old.Login
 		r.LastCheck = old.LastCheck
 		r.LastSuccess = old.LastSuccess
-		r.UserRefused, r.Interrupted = old.UserRefused, old.interruptedAt(now)
+		r.UserRefused = old.UserRefused
+		r.Interrupted = old.interruptedAt(now)
 	}
 	return after
 }

@@ -220,7 +220,8 @@ func (c Credential) HasFutureTimestamps(now time.Time) bool {
 // Rebased returns the credential with its future timestamps corrected.
 func (c Credential) Rebased(now time.Time) Credential {
 	c = c.Cloned()
-	c.Progress, c.Current = c.Progress.rebased(now), c.Current.rebased(now)
+	c.Progress = c.Progress.rebased(now)
+	c.Current = c.Current.rebased(now)
 	if c.Standby != nil {
 		*c.Standby = c.Standby.rebased(now)
 	}

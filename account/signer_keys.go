@@ -272,9 +272,11 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 		next.Detail = ""
 		next.LastSuccess = now
 	case refusal != oracle.NotRefused:
-		next.State, next.Detail = SignerRefused, AnswerText(answer)
+		next.State = SignerRefused
+		next.Detail = AnswerText(answer)
 	default:
-		next.State, next.Detail = SignerUnreachable, AnswerText(answer)
+		next.State = SignerUnreachable
+		next.Detail = AnswerText(answer)
 	}
 	if next.State != h.State || h.Since.After(now) {
 		next.Since = now

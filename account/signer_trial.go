@@ -32,7 +32,8 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 		return s, false
 	}
 	health, changed := s.Health.After(result.Refusal, result.Answer, now)
-	s.Health, s.Health.Named = health, result.User
+	s.Health = health
+	s.Health.Named = result.User
 	return s, changed || promoted
 }
 
@@ -42,7 +43,8 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.OK {
-			s.Keys[i].Tried, s.Keys[i].TrialError = now, AnswerText(result.Answer)
+			s.Keys[i].Tried = now
+			s.Keys[i].TrialError = AnswerText(result.Answer)
 		}
 	}
 	return s

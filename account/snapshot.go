@@ -84,7 +84,9 @@ func (s Snapshot) own() Record {
 			r.Reported = s.Record.Reported
 		}
 		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
-			r.Slot, r.SlotBase, r.SlotKey = at, at, s.Policy.ScheduleKey() // the login is verified, but the modules still need a check
+			r.Slot = at
+			r.SlotBase = at
+			r.SlotKey = s.Policy.ScheduleKey() // the login is verified, but the modules still need a check
 		}
 	}
 	return r

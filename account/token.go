@@ -114,7 +114,8 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 		r.CauseDetail = ""
 	default:
 		r.Failures++
-		r.Cause, r.CauseDetail = causeOf(f, selected), CauseText(f)
+		r.Cause = causeOf(f, selected)
+		r.CauseDetail = CauseText(f)
 	}
 	return r
 }

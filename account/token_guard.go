@@ -48,7 +48,10 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 // freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops
 // to an hour if the signer has recovered since.
 func (s Snapshot) freshTokenAt(r Record) time.Time {
-	const longer, longest = 5, 3
+	const (
+		longer  = 5
+		longest = 3
+	)
 	pause := keyRetry
 	for range min(s.Ledger.refusedTokens(), longest) - 1 {
 		pause *= longer

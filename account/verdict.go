@@ -233,7 +233,8 @@ func TokenVerdict(s Snapshot, now time.Time) Verdict {
 func judgeToken(s Snapshot, now time.Time) Verdict {
 	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, byToken: true}
 	if s.Token != nil {
-		v.Reason, v.Expiry = tokenReason(s, now), s.Token.Signer.CertificateEnds()
+		v.Reason = tokenReason(s, now)
+		v.Expiry = s.Token.Signer.CertificateEnds()
 	}
 	if v.Reason != ReasonNeverChecked {
 		v.Confidence = Confirmed

@@ -27,13 +27,15 @@ type pollResult struct {
 
 // after returns the state updated with the result of a poll.
 func (m mountState) after(result pollResult) mountState {
-	m.busy, m.fault = false, kindOf(result.fault)
+	m.busy = false
+	m.fault = kindOf(result.fault)
 	if result.fault != nil {
 		m.mount = m.mount.Down(faultText(result.fault))
 		return m
 	}
 	m.mount = m.mount.With(result.pages...)
-	m.mount.ReadAt, m.mount.SweepFault = result.at, faultText(result.sweep)
+	m.mount.ReadAt = result.at
+	m.mount.SweepFault = faultText(result.sweep)
 	m.sweep = kindOf(result.sweep)
 	return m
 }

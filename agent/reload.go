@@ -90,7 +90,8 @@ func (a *Agent) adopt(loaded *generation) {
 		previous = nil
 	}
 	now := time.Now()
-	a.generation, a.mounts = loaded, statesFor(previous, loaded.config.Mounts)
+	a.generation = loaded
+	a.mounts = statesFor(previous, loaded.config.Mounts)
 	a.reloadOK = true
 	a.lastTick = now
 	a.updatedAt = now

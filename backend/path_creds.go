@@ -229,7 +229,8 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 	if err != nil {
 		ttl = min(ttl, account.MinCredentialTTL)
 	}
-	data["ttl"], data["rotation_period"] = seconds(ttl), rotationPeriod(snapshot.Policy, entry.BecameCurrent)
+	data["ttl"] = seconds(ttl)
+	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.BecameCurrent)
 	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
 		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}

@@ -227,7 +227,8 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 		data["standby_username"] = e.Standby.Username
 	}
 	if !e.PausedUntil.IsZero() {
-		data["paused_until"], data["pause_reason"] = clock.Stamp(e.PausedUntil), e.PauseReason
+		data["paused_until"] = clock.Stamp(e.PausedUntil)
+		data["pause_reason"] = e.PauseReason
 	}
 	return data
 }

@@ -238,9 +238,11 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
 		untested := b.writer.UntestedUsers(move, ref)
 		if get(req.fields, "dry_run", false) {
-			row["result"], err = "would_move", b.writer.CheckMove(ctx, move, ref)
+			row["result"] = "would_move"
+			err = b.writer.CheckMove(ctx, move, ref)
 		} else {
-			row["result"], err = "moved", b.writer.Move(ctx, move, ref, req.actor)
+			row["result"] = "moved"
+			err = b.writer.Move(ctx, move, ref, req.actor)
 		}
 		if err != nil {
 			row["result"] = "failed"

@@ -138,7 +138,8 @@ func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now t
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
 	row["name"] = name
-	row["modules_selected"], row["policy"] = moduleCodes(integration.Modules), k.Entry.Policy
+	row["modules_selected"] = moduleCodes(integration.Modules)
+	row["policy"] = k.Entry.Policy
 	return row
 }
 

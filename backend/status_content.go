@@ -92,7 +92,8 @@ func statusContent() map[string]*framework.FieldSchema {
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
 	shown, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
-	data["event_seq"], data["credential_version"] = shown.Seq, snapshot.Integration.CredentialVersion
+	data["event_seq"] = shown.Seq
+	data["credential_version"] = snapshot.Integration.CredentialVersion
 	cached, _ := b.cache.Cached(snapshot.Integration.Name)
 	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
 	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
@@ -106,7 +107,8 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		data["password_invalidated"] = true
 	}
 	addTimes(data, map[string]time.Time{"state_since": shown.Since})
-	data["access"], data["server_url"] = string(snapshot.Access()), entry.ServerURL
+	data["access"] = string(snapshot.Access())
+	data["server_url"] = entry.ServerURL
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}

@@ -156,7 +156,9 @@ func (cc *cachedCredential) update(got Credential, began, now time.Time) {
 	}
 	cc.charges.add(got.engineFailures-cc.engineFailures, byEngine, now)
 	cc.charges.limit(byEngine, got.engineFailures)
-	cc.Credential, cc.readAt, cc.end = got, now, got.end(began)
+	cc.Credential = got
+	cc.readAt = now
+	cc.end = got.end(began)
 }
 
 var _ http.RoundTripper = (*Client)(nil)

@@ -151,7 +151,8 @@ func (f *fields) passwordInto(c *Credential) {
 	c.state = passwordState(state)
 	_, c.engineCountsTests = f.data["failed_logins"]
 	if c.engineCountsTests {
-		c.engineFailures, c.readerFailures = int(f.number("failed_logins")), int(f.number("reported_logins"))
+		c.engineFailures = int(f.number("failed_logins"))
+		c.readerFailures = int(f.number("reported_logins"))
 	}
 	if _, scheduled := f.data["ttl"]; scheduled {
 		c.TTL = f.seconds("ttl")

@@ -112,7 +112,8 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 	}
 	sent := request.Clone(httptrace.WithClientTrace(ctx, w.trace()))
 	if sent.URL.Host == "" {
-		sent.URL.Scheme, sent.URL.Host = "https", l.credential.host()
+		sent.URL.Scheme = "https"
+		sent.URL.Host = l.credential.host()
 	}
 	l.credential.authorize(sent)
 	preventReplay(sent)

@@ -43,7 +43,8 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, key.token)
 	}
-	look.Login, look.Answer = login, deniedWithNewToken(look.Answer)
+	look.Login = login
+	look.Answer = deniedWithNewToken(look.Answer)
 	return look
 }
 

@@ -159,7 +159,8 @@ func (c *Client) setInDomain(
 		return setting
 	}
 	setting := c.setByToken(ctx, directory, key.token, userID, password)
-	setting.Login, setting.Answer = login, deniedWithNewToken(setting.Answer)
+	setting.Login = login
+	setting.Answer = deniedWithNewToken(setting.Answer)
 	return setting
 }
 

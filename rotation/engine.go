@@ -86,7 +86,8 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 			signal(e.directoriesChanged)
 		}
 	})
-	e.sweeper, e.cache = sweeper, e.store.Cache()
+	e.sweeper = sweeper
+	e.cache = e.store.Cache()
 	e.verifier = NewVerifier(client, e.store)
 	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)

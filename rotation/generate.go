@@ -69,7 +69,8 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	rules.Forbidden = d.Forbidden
 	rules.Required = d.Required
 	if d.MinNew > 0 {
-		rules.MinNew, rules.Previous = d.MinNew, cred.Served(username)
+		rules.MinNew = d.MinNew
+		rules.Previous = cred.Served(username)
 	}
 	return rules
 }

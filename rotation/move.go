@@ -192,7 +192,9 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 	}
 	verify := old.Rotation.Phase() == account.PhaseIdle && !w.cache.DirectorySnapshot(name, store.CachedDirectory{Entry: old}).Refusal().Charged
 	change := DirectoryChange{Entry: old.Clone(), Changed: verify, Verification: verify}
-	change.Entry.URL, change.Entry.CACert, change.Entry.Rotation = target.URL, target.CACert, old.Rotation.Moved()
+	change.Entry.URL = target.URL
+	change.Entry.CACert = target.CACert
+	change.Entry.Rotation = old.Rotation.Moved()
 	change.Entry.PasswordSetTime = old.PasswordSet()
 	return change, nil
 }

@@ -205,7 +205,8 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of acco
 		after := before
 		access := *before.Token
 		access.Record = change.Decide(before)
-		after.Token, after.Record = &access, before.Scheduled(change.At)
+		after.Token = &access
+		after.Record = before.Scheduled(change.At)
 		after.Record.Reported = account.StateAfter(before, after, change.At)
 		return tx.PutRecords(ctx, before, after, change)
 	})

@@ -119,7 +119,8 @@ func (c *Config) normalize() {
 	}
 	c.Proxies = slices.Clone(c.Proxies)
 	for i := range c.Proxies {
-		c.Proxies[i].Login, c.Proxies[i].Mount = lower(c.Proxies[i].Login), strings.Trim(c.Proxies[i].Mount, "/")
+		c.Proxies[i].Login = lower(c.Proxies[i].Login)
+		c.Proxies[i].Mount = strings.Trim(c.Proxies[i].Mount, "/")
 	}
 }
 

@@ -21,7 +21,8 @@ func (gaps Gaps) with(gap account.Gap) Gaps {
 	if i < 0 {
 		return append(gaps, gap)
 	}
-	gaps[i].From, gaps[i].To = clock.Earlier(gaps[i].From, gap.From), clock.Later(gaps[i].To, gap.To)
+	gaps[i].From = clock.Earlier(gaps[i].From, gap.From)
+	gaps[i].To = clock.Later(gaps[i].To, gap.To)
 	return gaps
 }
 

@@ -48,9 +48,11 @@ func Import(
 		case found:
 			result.Name = s.Name
 		case result.Outcome == fleet.Done:
-			result.Name, created = u.name(), u.name()
+			result.Name = u.name()
+			created = u.name()
 		case result.Outcome == fleet.Planned:
-			result.Name, created = cmp.Or(u.label(), u.Where), cmp.Or(u.label(), "NAME")
+			result.Name = cmp.Or(u.label(), u.Where)
+			created = cmp.Or(u.label(), "NAME")
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}

@@ -140,7 +140,9 @@ func (o Options) newUser(r record) User {
 		}
 	}
 	for _, pair := range [][2]string{{fieldUsername, fieldPassword}, {fieldStandbyUsername, fieldStandbyPassword}} {
-		if username, password := r.fields[pair[0]].text, r.fields[pair[1]].text; hasText(username) && hasText(password) {
+		username := r.fields[pair[0]].text
+		password := r.fields[pair[1]].text
+		if hasText(username) && hasText(password) {
 			u.mentions = append(u.mentions, newMention(pair[0], username, pod, secret.New(password)))
 		}
 	}

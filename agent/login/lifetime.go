@@ -16,9 +16,11 @@ const (
 // When to renew, replace or look up a token, as fractions of its remaining TTL.
 const (
 	// The agent renews a token while at least a third of its TTL is left, so that there is time to retry if Vault is down.
-	renewFrom, renewTo = 0.5, 2.0 / 3
+	renewFrom = 0.5
+	renewTo   = 2.0 / 3
 	// A new login costs more than a renewal, so it is put off until closer to the expiry.
-	logInFrom, logInTo = 0.8, 0.9
+	logInFrom = 0.8
+	logInTo   = 0.9
 	// If another program such as Vault Agent renews the token, the agent must look the token up to learn its new expiry time. The agent
 	// does so whenever half of the remaining TTL has passed, so that monitoring does not alert on an outdated expiry time.
 	lookupAt = 0.5

@@ -14,7 +14,8 @@ import (
 // announce adds the message for a new or changed incident.
 func (p *planner) announce(i Incident) {
 	i.Text += p.givesWay(i)
-	before, e := p.ledger.Entries[i.Key], p.openEntry(i, p.baseID(i))
+	before := p.ledger.Entries[i.Key]
+	e := p.openEntry(i, p.baseID(i))
 	e.Affected = affectedBy(i, before)
 	e.Told = keysOf(i.Members)
 	p.ledger.Entries[i.Key] = e

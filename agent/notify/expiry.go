@@ -180,7 +180,8 @@ func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
 		members = append(members, Member{Key: e.Key, Member: member})
 		m.Members = append(m.Members, member)
 	}
-	m.About, m.Action = sharedAbout(members), sharedAction(members)
+	m.About = sharedAbout(members)
+	m.Action = sharedAction(members)
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
 	return m
 }
@@ -207,7 +208,8 @@ func (p *planner) openReminder(m receiver.Message, day string, members []string)
 	e.Since = p.now
 	e.About = m.About
 	e.Ended = e.endedAfter(before, p.now)
-	m.ID, m.Was = e.ID, e.replacedAlert(before)
+	m.ID = e.ID
+	m.Was = e.replacedAlert(before)
 	p.ledger.Entries[m.Key] = e
 	p.messages = append(p.messages, m)
 }

@@ -59,7 +59,9 @@ func (a axis) placePins(pins []pin) []pin {
 	}
 	for i := range pins {
 		p := &pins[i]
-		p.Number, p.X, p.Lane = i+1, a.at(p.time), lanes-1
+		p.Number = i + 1
+		p.X = a.at(p.time)
+		p.Lane = lanes - 1
 		for lane, x := range last {
 			if p.X-x >= pinGap {
 				p.Lane = lane
@@ -186,7 +188,9 @@ func widenLast(parts []segment) []segment {
 		return parts
 	}
 	now := &parts[len(parts)-1]
-	now.X, now.Width = max(0, now.X+now.Width-minLastWidth), min(minLastWidth, now.X+now.Width)
+	end := now.X + now.Width
+	now.X = max(0, end-minLastWidth)
+	now.Width = min(minLastWidth, end)
 	for i := range parts[:len(parts)-1] {
 		part := &parts[i]
 		part.X = min(part.X, now.X)

@@ -90,7 +90,8 @@ func observation(name string, value any, now time.Time) fact {
 	case string:
 		f.Text = v
 		if at, err := time.Parse(time.RFC3339, v); err == nil {
-			f.Text, f.At = "", momentOf(&at, now)
+			f.Text = ""
+			f.At = momentOf(&at, now)
 		}
 	case []any:
 		var texts []string

@@ -46,7 +46,9 @@ func guardOf(r row, now time.Time) guard {
 		g.Word = guardStops
 		g.Tone = toneCritical
 	case guardHolds:
-		g.Word, g.Tone, g.Until = guardStops, toneWarning, momentOf(r.HeldUntil, now)
+		g.Word = guardStops
+		g.Tone = toneWarning
+		g.Until = momentOf(r.HeldUntil, now)
 	case guardCounts:
 		g.Word = counts[0]
 		g.Detail = strings.Join(counts[1:], ", ")

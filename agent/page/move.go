@@ -61,7 +61,8 @@ const (
 	// soonEnd is how far in advance the page warns of the deadline for password logins. The Prometheus alerts use the same period.
 	soonEnd = 60 * account.Day
 	// The index page lists at most maxReaders clients that read passwords. It shows the first openReaders and collapses the rest.
-	openReaders, maxReaders = 8, 200
+	openReaders = 8
+	maxReaders  = 200
 )
 
 // moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.

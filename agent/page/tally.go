@@ -45,7 +45,8 @@ func talliesOf(all []row, q query) []tally {
 	}
 	x := 0.0
 	for i := range tallies {
-		tallies[i].X, tallies[i].Width = x, tallies[i].Width*100/wide
+		tallies[i].X = x
+		tallies[i].Width = tallies[i].Width * 100 / wide
 		x += tallies[i].Width
 	}
 	return tallies

@@ -55,7 +55,9 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		if x.buffered {
 			reverse.FlushInterval = 0 // there is nothing to wait for, and setting a timer often wakes another thread
 		}
-		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil // keep net/http from adding headers that the pod did not send
+		// Keep net/http from adding headers that the pod did not send.
+		w.Header()["Content-Type"] = nil
+		w.Header()["Date"] = nil
 		if !x.body.upload.complete() {
 			w.Header().Set("Connection", "close") // otherwise net/http discards the rest of the upload while it is being forwarded
 			awaitUpload = x.answerEarly(response)

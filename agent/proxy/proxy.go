@@ -67,7 +67,8 @@ func New(o Options) (*Proxy, error) {
 	path := func(kind string) string { return o.Config.Mount + "/" + kind + "/" + o.Config.Name }
 	o.Transport = withoutWriteErrors(o.Transport)
 	p := &Proxy{options: o, log: o.Log.With("integration", o.Config.Name)}
-	p.queue, p.reverse = newQueue(p.log), newReverseProxy(p.log)
+	p.queue = newQueue(p.log)
+	p.reverse = newReverseProxy(p.log)
 	if o.Config.Login == config.LoginConnector {
 		p.connector = &connector{vault: o.Vault, path: path("connector")}
 		p.users = web.NewUsers(o.Config.WebConfigFile)

@@ -157,7 +157,8 @@ func withoutWriteErrors(transport *http.Transport) *http.Transport {
 		}
 	}
 	transport = transport.Clone()
-	transport.DialContext, transport.DialTLSContext = wrap(transport.DialContext), wrap(transport.DialTLSContext)
+	transport.DialContext = wrap(transport.DialContext)
+	transport.DialTLSContext = wrap(transport.DialTLSContext)
 	return transport
 }
 

@@ -51,7 +51,8 @@ func (x *exchange) findSession() *session {
 // resumeSession reports whether the request belongs to a session that is still allowed. Such a request is forwarded without the
 // integration's credential, so Oracle alone decides what the session may do.
 func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
-	p, s := x.proxy, x.findSession()
+	p := x.proxy
+	s := x.findSession()
 	if s == nil || x.body.soap != nil && x.body.soap.BodyLogin {
 		return false, nil
 	}
@@ -191,7 +192,8 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 	}
 	for _, id := range ids {
 		key := keyOf(s.group.application, id)
-		s.keys, t.byKey[key] = append(s.keys, key), s
+		s.keys = append(s.keys, key)
+		t.byKey[key] = s
 	}
 	t.link(s)
 }

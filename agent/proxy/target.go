@@ -16,7 +16,8 @@ const allowedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"
 // isOwnURL reports whether the absolute URL in r's request line names the proxy: by its public URL, or by the scheme, the port and the
 // address or TLS server name of the connection. The Host header proves nothing, because users of HTTP_PROXY send the other host there.
 func (p *Proxy) isOwnURL(r *http.Request) bool {
-	target, name := r.URL, r.URL.Hostname()
+	target := r.URL
+	name := r.URL.Hostname()
 	if name == "" || target.User != nil {
 		return false
 	}

@@ -86,7 +86,8 @@ func (m Message) sanitized() Message {
 	m.Title = oneLine(m.Title, maxTitle)
 	m.Text = cleanLines(m.Text, maxText)
 	m.Action = pasteable(m.Action)
-	m.Link, m.About = webLink(m.Link), m.About.sanitized()
+	m.Link = webLink(m.Link)
+	m.About = m.About.sanitized()
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}

@@ -113,7 +113,8 @@ func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Messa
 		err = made.Send(ctx, message)
 	}
 	if err != nil {
-		tried.Taken, tried.Message = false, err.Error()
+		tried.Taken = false
+		tried.Message = err.Error()
 	}
 	return tried
 }

@@ -36,7 +36,8 @@ func Pipe() (net.Conn, net.Conn) {
 	changed := sync.NewCond(new(sync.Mutex))
 	near := &conn{changed: changed}
 	far := &conn{changed: changed}
-	near.peer, far.peer = far, near
+	near.peer = far
+	far.peer = near
 	return near, far
 }
 

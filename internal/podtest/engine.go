@@ -35,7 +35,8 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 		s.settle(false)
 	}
 	if answer.Delivery != oracle.Answered || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Unavailable {
-		s.over, s.detail = "the engine's request failed with "+string(answer.Outcome), s.redactor.printable(answer.Detail)
+		s.over = "the engine's request failed with " + string(answer.Outcome)
+		s.detail = s.redactor.printable(answer.Detail)
 	}
 	return nil
 }

@@ -103,7 +103,8 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		if q.by.isLogin() && !errors.Is(err, errUnsent) {
 			s.refused++
 		}
-		s.over, s.detail = noAnswer(err), s.redactor.printable(err.Error())
+		s.over = noAnswer(err)
+		s.detail = s.redactor.printable(err.Error())
 		return nil, notAskedError{s.over}
 	}
 	s.journal = append(s.journal, answer)

@@ -118,7 +118,8 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 	password := newPassword(special)
 	s.redactor.add(credential{username: s.user.username, secret: password})
 	if err := s.saved.add(password); err != nil {
-		s.over, s.detail = "a new password could not be saved, so it was not set", err.Error()
+		s.over = "a new password could not be saved, so it was not set"
+		s.detail = err.Error()
 		return false, ErrEnded
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}

@@ -67,7 +67,9 @@ func EntityOf(ctx context.Context, actor string) account.Entity {
 // newEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
 func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
 	c, _ := ctx.Value(callerKey{}).(caller)
-	event.Time, event.EntryType, event.Name = clock.Now().UTC(), ref.Noun(), ref.Name
+	event.Time = clock.Now().UTC()
+	event.EntryType = ref.Noun()
+	event.Name = ref.Name
 	event.Actor = cmp.Or(event.Actor, c.actor, account.ActorEngine)
 	event.Entity = EntityOf(ctx, event.Actor)
 	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
@@ -78,10 +80,12 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 		}
 	}
 	if entry, ok := value.(*IntegrationEntry); ok {
-		event.CredentialVersion, event.Before = entry.CredentialVersion, passwordFacts(s.cache, ref.Name)
+		event.CredentialVersion = entry.CredentialVersion
+		event.Before = passwordFacts(s.cache, ref.Name)
 	}
 	if move, ok := value.(*Move); ok {
-		event.ServerURL, event.Values = move.To, move.auditValues()
+		event.ServerURL = move.To
+		event.Values = move.auditValues()
 	}
 	if policy, found := s.cache.Policy(ref.Name); found && ref.Kind == KindPolicy {
 		event.Before = policy.Limits(ref.Name)
@@ -233,7 +237,8 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 		return page, err
 	}
 	if len(ids) > q.Limit {
-		ids, page.Next = ids[:q.Limit], ids[q.Limit-1]
+		ids = ids[:q.Limit]
+		page.Next = ids[q.Limit-1]
 	}
 	entries := make([]auditEntry, len(ids))
 	errs := make([]error, len(ids))

@@ -125,7 +125,8 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 		signed := k.Entry.signedUsers()
 		change(&k)
 		c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
-		k.Entry, k.revision = k.Entry.withoutPassword(), c.nextRevision(name)
+		k.Entry = k.Entry.withoutPassword()
+		k.revision = c.nextRevision(name)
 		c.integrations[name] = k
 		c.pods.add(name, k)
 		held := k.Entry.Accounts()

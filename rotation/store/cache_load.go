@@ -211,7 +211,10 @@ func (c *Cache) loadKeys(ctx context.Context, prefix string, names []string) err
 // readKeys reads the key prefix+names[i] for each i, and calls use(i, edit) with the edit that caches it. Long lists are read
 // concurrently, because a read spends most of its time waiting for Vault.
 func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use func(int, cacheEdit)) error {
-	const longList, maxWorkers = 100, 16
+	const (
+		longList   = 100
+		maxWorkers = 16
+	)
 	workers := 1
 	if len(names) >= longList {
 		workers = maxWorkers

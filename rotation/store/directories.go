@@ -288,7 +288,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 	entry := k.Entry
 	state := entry.Rotation.state(entry.Passwords())
 	if entry.Kind == oracle.FusionDirectory {
-		state.Method, state.Shared = account.MethodSelf, c.shared(entry.Account())
+		state.Method = account.MethodSelf
+		state.Shared = c.shared(entry.Account())
 	}
 	return account.Snapshot{
 		Integration: account.Integration{

@@ -91,10 +91,12 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 		case snapshot.Standby != nil && snapshot.Standby.Integration.Subject() == of:
 			was := *snapshot.Standby
 			other := *snapshot.Standby
-			was.Ledger, before.Standby = seen.Ledger, &was
+			was.Ledger = seen.Ledger
+			before.Standby = &was
 			other.Ledger = ledger
 			other.Record = change.Decide(other)
-			after.Standby, after.Record = &other, after.Current()
+			after.Record = after.Current()
+			after.Standby = &other
 		default:
 			return nil // the login changed during the check
 		}

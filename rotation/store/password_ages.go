@@ -269,7 +269,8 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	}
 	snapshot := c.SnapshotOfCached(name, cached)
 	facts := snapshot.Policy.Limits(cached.Entry.Policy)
-	facts.ServerURL, facts.Users = cached.Entry.ServerURL, UserFacts(cached.Entry, snapshot)
+	facts.ServerURL = cached.Entry.ServerURL
+	facts.Users = UserFacts(cached.Entry, snapshot)
 	facts.MaxAgeSeconds = facts.Users[0].MaxAgeSeconds
 	facts.MaxAgeFromDirectory = facts.Users[0].MaxAgeFromDirectory
 	if cached.Entry.NoPassword {

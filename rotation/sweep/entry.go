@@ -21,7 +21,8 @@ type entry struct {
 
 func newEntry(name string) *entry {
 	e := &entry{name: name}
-	e.inQueue.entry, e.inSchedule.entry = e, e
+	e.inQueue.entry = e
+	e.inSchedule.entry = e
 	return e
 }
 

@@ -66,7 +66,8 @@ func (h timeHeap) Less(i, j int) bool { return h[i].at.Before(h[j].at) }
 
 func (h timeHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].index, h[j].index = i, j
+	h[i].index = i
+	h[j].index = j
 }
 
 // Push implements heap.Interface.

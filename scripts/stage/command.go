@@ -66,7 +66,8 @@ func (s *Stage) Start(ctx context.Context, line, log string) error {
 func (s *Stage) command(ctx context.Context, line string) *exec.Cmd {
 	words := strings.Fields(line)
 	cmd := exec.CommandContext(ctx, filepath.Join(s.bin, words[0]), words[1:]...)
-	cmd.Dir, cmd.Env = s.work, s.environment()
+	cmd.Dir = s.work
+	cmd.Env = s.environment()
 	return cmd
 }
 

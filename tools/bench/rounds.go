@@ -13,7 +13,8 @@ import (
 const (
 	// watchedSize is the number of integrations in the part rounds. A quick run has minWatchedSize, which keeps a round of look-ups
 	// longer than the reads that are timed during it.
-	watchedSize, minWatchedSize = 10_000, 2500
+	watchedSize    = 10_000
+	minWatchedSize = 2500
 	// shortestPeriod is the lowest lookup_period that the engine accepts.
 	shortestPeriod = time.Minute
 	// phaseTurns is how often each kind of read is timed during one round of look-ups. It is also the total before and after it.

@@ -245,7 +245,8 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 	case service.isPublisher(), strings.Contains(operation.Space, "xmlns.oracle.com/oxp/service"):
 		parameters = map[string]field{"adminuser": usernameField, "adminusername": usernameField, "adminpassword": passwordField}
 		if !strings.HasPrefix(name, "createuser") && !strings.HasSuffix(name, "insession") {
-			parameters["userid"], parameters["password"] = usernameField, passwordField
+			parameters["userid"] = usernameField
+			parameters["password"] = passwordField
 		}
 	case session && (service.isAnalytics() || strings.Contains(operation.Space, "oracle.bi.webservices")):
 		parameters = map[string]field{"name": usernameField, "password": passwordField}
@@ -315,7 +316,9 @@ func (in *inspection) fill(e *element, f field) {
 	tag := string(in.doc.text[e.from:e.content])
 	s := slot{from: e.from, to: e.to, field: f}
 	if e.content == e.to {
-		tag, s.after = strings.TrimSuffix(tag, "/>")+">", "</"+tag[1:strings.IndexAny(tag, " \t\r\n/")]+">"
+		name := tag[1:strings.IndexAny(tag, " \t\r\n/")]
+		tag = strings.TrimSuffix(tag, "/>") + ">"
+		s.after = "</" + name + ">"
 	} else {
 		s.to = bytes.LastIndexByte(in.doc.text[:e.to], '<')
 	}

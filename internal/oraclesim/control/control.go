@@ -141,7 +141,8 @@ func (c *control) showPod(*http.Request) (any, error) {
 		"url": c.pod.URL(), "ca_cert": string(c.pod.CACertPEM()), "down": c.pod.IsDown(), "now": c.pod.Now(),
 	}
 	if c.pod.DomainURL() != "" {
-		answer["domain_url"], answer["domain_down"] = c.pod.DomainURL(), c.pod.IsDomainDown()
+		answer["domain_url"] = c.pod.DomainURL()
+		answer["domain_down"] = c.pod.IsDomainDown()
 		answer["fusion_scope"] = c.pod.Domain.FusionScope()
 	}
 	return answer, nil

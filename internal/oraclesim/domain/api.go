@@ -64,7 +64,8 @@ func (d *Domain) throttles() bool {
 
 // throttlesToken reports whether a token request exceeds the limit per minute. Rejected requests do not count towards the limit.
 func (d *Domain) throttlesToken() bool {
-	limit, now := d.users.Switches().DomainTokensPerMinute, d.users.Now()
+	limit := d.users.Switches().DomainTokensPerMinute
+	now := d.users.Now()
 	if limit == 0 {
 		return false
 	}

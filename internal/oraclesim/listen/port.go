@@ -120,7 +120,8 @@ func (p *Port) listen() error {
 		if err != nil {
 			return fmt.Errorf("open the %s's port: %w", p.name, err)
 		}
-		p.reserved, p.address = reserved, reserved.Address()
+		p.reserved = reserved
+		p.address = reserved.Address()
 	}
 	listener, err := TCP(p.address)
 	if err != nil {
