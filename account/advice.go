@@ -141,11 +141,17 @@ type target struct {
 // target returns the account of s.
 func (s Snapshot) target() target {
 	name := s.Integration.Name
-	t := target{mount: s.Mount, entry: "integrations/" + name, reconcilePath: "reconcile/" + name, secretField: "password"}
+	t := target{
+		mount:         s.Mount,
+		entry:         "integrations/" + name,
+		reconcilePath: "reconcile/" + name,
+		secretField:   "password",
+	}
 	if s.Integration.Rotation.Standby {
 		t.side = []string{"account=standby"}
 		t.secretField = "standby_password"
 	}
+
 	return t
 }
 

@@ -97,7 +97,8 @@ type RotationSchedule struct {
 // Limits returns PasswordFacts with only the policy's name, maximum password age and rotation schedule set.
 func (p Policy) Limits(name string) PasswordFacts {
 	return PasswordFacts{
-		Policy: name, MaxAgeSeconds: int64(p.PasswordMaxAge / time.Second),
+		Policy:           name,
+		MaxAgeSeconds:    int64(p.PasswordMaxAge / time.Second),
 		RotationSchedule: RotationSchedule{int64(p.RotationPeriod / time.Second), p.RotationSchedule, int64(p.RotationWindow / time.Second)},
 	}
 }
@@ -115,11 +116,12 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 		return ResultUnresolved, username
 	case to == PhaseUnverified && (noteworthy || after.Progress.Served != before.Progress.Served):
 		return ResultUnverified, username
-	case failed || ended && after.LastError != NoFailure:
+	case failed || (ended && after.LastError != NoFailure):
 		return ResultFailed, username
 	case ended:
 		return ResultRotated, username
 	}
+
 	// Oracle may apply a password change late, after the rotation has ended. That also counts as a rotation.
 	old := before.Side(side)
 	next := after.Side(side)
@@ -152,6 +154,7 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 	if next.Directory != r.Directory {
 		r.ByUser = nil // forget the old roles, because the new directory may serve another pod
 	}
+
 	for user := &s; user != nil; user = user.Standby {
 		id := IDOf(user.Integration.Username, "")
 		roles, known := r.ByUser[id]
@@ -164,6 +167,7 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 			roles = status.Roles
 			known = true
 		}
+
 		if known {
 			if next.ByUser == nil {
 				next.ByUser = map[ID][]string{}
@@ -171,6 +175,7 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 			next.ByUser[id] = roles
 		}
 	}
+
 	return next, changes
 }
 

@@ -51,6 +51,7 @@ func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge
 	case !differsInYear(a.Stated, set):
 		a.Withdrawn = earliest(a.Withdrawn, a.Stated)
 	}
+
 	a.Stated = set
 	a.Source = source
 	return a
@@ -77,7 +78,7 @@ func differsInYear(a, b time.Time) bool {
 
 // earliest returns the earlier of two times, ignoring a zero time.
 func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
+	if a.IsZero() || (!b.IsZero() && b.Before(a)) {
 		return b
 	}
 	return a

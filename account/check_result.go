@@ -153,6 +153,7 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 		r.Cause = causeOf(f, selected)
 		r.CauseDetail = CauseText(f)
 	}
+
 	return r
 }
 
@@ -176,6 +177,7 @@ func split(i Integration, all []oracle.Finding) (selected, excess []oracle.Findi
 	for _, m := range i.Modules {
 		chosen[m] = true
 	}
+
 	for _, f := range all {
 		if chosen[f.Module] {
 			selected = append(selected, f)
@@ -201,8 +203,11 @@ func accessibleModules(findings []oracle.Finding) []oracle.Module {
 func neverVerified(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	return Record{
-		Of: s.Integration.Subject(), Reported: r.Reported,
-		SlotBase: now, SlotKey: s.Policy.ScheduleKey(), Slot: s.Policy.NextSlot(s.Integration.Name, now),
+		Of:       s.Integration.Subject(),
+		Reported: r.Reported,
+		SlotBase: now,
+		SlotKey:  s.Policy.ScheduleKey(),
+		Slot:     s.Policy.NextSlot(s.Integration.Name, now),
 	}
 }
 
@@ -230,6 +235,7 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 		r.UserRefused = old.UserRefused
 		r.Interrupted = old.interruptedAt(now)
 	}
+
 	return after
 }
 

@@ -35,6 +35,7 @@ func ChecklistOf(s Snapshot) Checklist {
 		list.fromModules(r)
 	case LoginNever:
 	}
+
 	list.fromDirectory(s)
 	wrongServer := r.Cause == ReasonNoOracleAPI || r.Cause == ReasonUnexpected || r.Cause == ReasonTLSFailure
 	if r.Failures > 0 && wrongServer {
@@ -53,6 +54,7 @@ func (list *Checklist) fromDirectory(s Snapshot) {
 	if !fresh {
 		return
 	}
+
 	switch {
 	case status.Found == oracle.No && list.AccountActive == Pass: // the user can log in but is missing from the directory
 	case hasProblem(status):
@@ -60,6 +62,7 @@ func (list *Checklist) fromDirectory(s Snapshot) {
 	case status.Active == oracle.Yes && list.AccountActive == Unknown && status.Locked == oracle.No:
 		list.AccountActive = Pass
 	}
+
 	switch {
 	case slices.ContainsFunc(status.Roles, isIntegrationRole):
 		list.RoleAssigned = Pass
@@ -85,9 +88,11 @@ func (list *Checklist) fromModules(r Record) {
 	case forbidden+countResults(r, oracle.Missing) > 0:
 		list.ModulesAccessible = Fail
 	}
+
 	if forbidden > 0 {
 		list.RoleAssigned = Fail
 	}
+
 	if accessibleModules > 0 {
 		list.RESTPrivilege = Pass
 		list.APITested = Pass

@@ -187,6 +187,7 @@ func (c Credential) Renewed(password secret.Value, verified, now time.Time) Cred
 			*passwords = passwords.stillSent(c.Progress.Deadline)
 		}
 	}
+
 	c.Progress = Progress{}
 	c.Retry = Retry{}
 	c.VerifiedBy = c.SetBy
@@ -202,7 +203,7 @@ func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.Verifie
 // unusable until then. For an integration it is urgent if there is no standby and no earlier rotation was verified, because applications
 // then still read the old password.
 func (c Credential) Awaited() bool {
-	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
+	return c.Owner.Kind == OwnerDirectory || (c.Standby == nil && !c.verifiedOnce())
 }
 
 // Propagating returns the credential of a single account for the wait after Oracle confirmed a password change.
@@ -214,7 +215,7 @@ func (c Credential) Propagating(now time.Time) Credential {
 
 // HasFutureTimestamps reports whether the credential holds times written by a clock that was ahead.
 func (c Credential) HasFutureTimestamps(now time.Time) bool {
-	return c.Progress.hasFutureTimestamps(now) || c.Current.hasFutureTimestamps(now) || c.Standby != nil && c.Standby.hasFutureTimestamps(now)
+	return c.Progress.hasFutureTimestamps(now) || c.Current.hasFutureTimestamps(now) || (c.Standby != nil && c.Standby.hasFutureTimestamps(now))
 }
 
 // Rebased returns the credential with its future timestamps corrected.
@@ -249,6 +250,7 @@ func (c Credential) Unverified(refused bool, now time.Time) Credential {
 		c.Progress.Served = true
 		c.LastRotation = since
 	}
+
 	c.Progress.Phase = PhaseUnverified
 	if refused {
 		c.Progress.Refusals++
@@ -263,9 +265,13 @@ func (c Credential) Abandoned() Credential {
 	c = c.Cloned()
 	if passwords := c.Rotating(); c.Progress.Sends > 0 {
 		*passwords = passwords.withCandidate(Candidate{
-			Password: c.Progress.Password, Deadline: c.Progress.Deadline, Own: true, Acknowledged: c.Progress.Phase == PhaseUnverified,
+			Password:     c.Progress.Password,
+			Deadline:     c.Progress.Deadline,
+			Own:          true,
+			Acknowledged: c.Progress.Phase == PhaseUnverified,
 		})
 	}
+
 	c.Progress = Progress{}
 	return c
 }
@@ -309,6 +315,7 @@ func (c Credential) Stated(side Side, password secret.Value, own bool, set, veri
 	if c.Rotating() == c.Side(side) {
 		c = c.Abandoned()
 	}
+
 	passwords := c.Side(side)
 	c.CandidateWait = Retry{}
 	if passwords.Stored.Equal(password) {
@@ -316,6 +323,7 @@ func (c Credential) Stated(side Side, password secret.Value, own bool, set, veri
 		passwords.LoginRevision = c.NextLoginRevision() // invalidates earlier results for this password
 		return c
 	}
+
 	*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
 	passwords.Set = set
 	passwords.Own = own
@@ -334,6 +342,8 @@ func (c Credential) Watcher() string {
 func (c Credential) OwnDirectoryLogin() oracle.Directory {
 	passwords := *c.Rotating()
 	return oracle.Directory{
-		Kind: oracle.FusionDirectory, Endpoint: c.Endpoint, Login: oracle.Login{Username: passwords.Username, Password: passwords.Stored},
+		Kind:     oracle.FusionDirectory,
+		Endpoint: c.Endpoint,
+		Login:    oracle.Login{Username: passwords.Username, Password: passwords.Stored},
 	}
 }

@@ -48,6 +48,7 @@ func Denied(d Decision) string {
 		return fmt.Sprintf("operator_login_budget is used up, and one more failed login could lock the account: try again after %s", clock.Stamp(d.Until))
 	case Allowed:
 	}
+
 	return ""
 }
 
@@ -69,6 +70,7 @@ func (o Owner) Denied(d Decision, side Side) string {
 	case DenyLocked, DenyUnable, DenyRotating, DenyRejected:
 		remedy = o.statusAdvice()
 	}
+
 	if remedy != "" && side == "" {
 		remedy = o.statusAdvice()
 	}
@@ -100,6 +102,7 @@ func (o Owner) deniedPassword(d Decision, side Side, writeWith func(field string
 	case DenyInARow:
 		store += ", then run `" + t.releaseFromZero() + "`"
 	}
+
 	return Denied(d) + store
 }
 

@@ -67,6 +67,7 @@ func (d Directory) Permits(username, serverURL string) error {
 	if !matchesAny(d.AllowedUsernames, username) {
 		return ErrUserNotAllowed
 	}
+
 	ownPod := d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) == oracle.Host(d.URL)
 	listedPod := d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL)
 	if !ownPod && !listedPod {
@@ -143,6 +144,7 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	if h.LoginRevision != d.LoginRevision {
 		h = Health{LoginRevision: d.LoginRevision}
 	}
+
 	next = h
 	next.State = directoryState(l)
 	next.Detail = ""
@@ -153,9 +155,11 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	} else {
 		next.Detail = AnswerText(l.Answer)
 	}
+
 	if next.State != h.State {
 		next.Since = now
 	}
+
 	outdated := next.LastSuccess.Sub(h.LastSuccess) >= directoryHealthInterval || now.Before(h.LastSuccess)
 	worth = next.State != h.State || next.Detail != h.Detail || outdated
 	return next, worth
@@ -188,6 +192,7 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	if status.State != DirectoryUnchecked {
 		status.LastSuccess = h.LastSuccess
 	}
+
 	hold := HoldOf(l.HeldFor(d.ID), p, now)
 	if hold.Held {
 		status.State = DirectoryHeld
@@ -197,6 +202,7 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 		status.State = DirectoryHeld
 		status.HeldSince = d.RotatingSince
 	}
+
 	found := diagnoseDirectory(d, h, status.State, hold, now)
 	if Allow(l, p, ByPerson, now).Denial == DenyInARow {
 		found = found.do(inARowStep, d.target().releaseFromZero())
@@ -205,6 +211,7 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 				do(sentence(resetCount+", then enter that password"), d.target().adopt(countReset))
 		}
 	}
+
 	found.effect = cmp.Or(found.effect, directoryEffect(status.State))
 	status.Advice = found.withRole(d.Mount).advice()
 	return status

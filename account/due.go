@@ -19,14 +19,17 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 		}
 		return ActionRotate, resume
 	}
+
 	if candidate := s.candidateDueAt(now); !candidate.IsZero() && !candidate.After(now) {
 		return ActionCheck, candidate
 	}
+
 	check := s.DueAt(now)
 	rotate := s.beginsAt(now)
 	if candidate := s.candidateDueAt(now); !candidate.IsZero() && (check.IsZero() || candidate.Before(check)) {
 		check = candidate
 	}
+
 	checkFirst := !check.IsZero() && rotate.After(check) && rotate.After(now) // a rotation that is due precedes an overdue check
 	if !rotate.IsZero() && !checkFirst {
 		return ActionRotate, rotate
@@ -63,7 +66,7 @@ func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next := s.NextRotation(now)
 	ledger := s.rotating().Ledger
-	loginUnsafe := len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed
+	loginUnsafe := (len(ledger.Charges) > 0 && !s.ReplacesExpired(now)) || ledger.observedDenial() != Allowed
 	if next.IsZero() || loginUnsafe || len(s.StandbyLacks()) > 0 {
 		return time.Time{}
 	}
@@ -107,6 +110,7 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 	if !s.rotates() || !s.Integration.rotatable() || !s.HostAllowed || s.PasswordLoginsEnded() {
 		return time.Time{}
 	}
+
 	basis := s.RotationBasis()
 	basis.NotBefore = s.Integration.PausedUntil
 	if r.Retry.Failures > 0 {
@@ -116,6 +120,7 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 		}
 		basis.NotBefore = clock.Later(basis.NotBefore, at)
 	}
+
 	return s.Policy.NextRotation(basis, now)
 }
 
@@ -135,6 +140,7 @@ func (s Snapshot) RotationBasis() RotationBasis {
 		basis.StandbyExpiry = s.Standby.Expiry()
 		basis.StandbyOwn = s.Standby.Integration.Rotation.Own
 	}
+
 	return basis
 }
 
@@ -144,10 +150,12 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	if r.progress().hasFutureTimestamps(now) {
 		return now // resume at once, to correct the times written by a clock that was ahead
 	}
+
 	at := r.Begun
 	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // ignore an impossibly long wait, which comes from a wrong clock
 		at = clock.Later(at, wait) // ignore Wait.Stopped: the engine never gives up on an unfinished rotation
 	}
+
 	switch r.Phase {
 	case PhaseIdle:
 		return time.Time{}
@@ -164,6 +172,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 		}
 	case PhaseUnresolved:
 	}
+
 	switch decision := Allow(s.rotating().Ledger, s.Policy, BySettling, now); {
 	case decision.Denial == Allowed:
 		if r.Phase == PhaseUnresolved {
@@ -177,6 +186,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case s.Integration.Directory != "":
 		return clock.Later(at, s.NextSlot(now)) // the directory may show that logins are safe again
 	}
+
 	return time.Time{}
 }
 

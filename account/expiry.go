@@ -15,7 +15,7 @@ func (s Snapshot) expired(at time.Time) bool {
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
 	byAge := !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
-	return byAge || fresh && status.Expired == oracle.Yes
+	return byAge || (fresh && status.Expired == oracle.Yes)
 }
 
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
@@ -67,10 +67,12 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	case p.RotateBeforeExpiry > 0 || s.Expiry().IsZero():
 		return ""
 	}
+
 	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
 	if next := s.NextRotation(now); next.After(s.Expiry()) {
 		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s", clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
 	}
+
 	life := s.Rules().MaxAge
 	gap := p.longestGap(now)
 	if gap >= life {
@@ -79,6 +81,7 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	if s.Standby == nil {
 		return ""
 	}
+
 	expiresFirst := !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())
 	if 2*gap >= life || expiresFirst {
 		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice
@@ -102,6 +105,7 @@ func (p Policy) longestGap(now time.Time) time.Duration {
 	if err != nil {
 		return p.RotationPeriod
 	}
+
 	var longest time.Duration
 	slot := slotAfter(schedule, now)
 	for range 12 {
@@ -143,6 +147,7 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 	if !s.Integration.NoPassword && s.DirectoryPassword.warns(now) {
 		d = directoryExpiring(s.Mount, s.Integration.Directory, s.DirectoryPassword.Expiry, now)
 	}
+
 	for _, violation := range s.Violations {
 		if strings.Contains(violation, runs) {
 			d = d.note(s.Mount.Fill(violation))
@@ -150,6 +155,7 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 			d.causes = append(d.causes, violation)
 		}
 	}
+
 	if s.Token != nil && s.Token.StandbyNotServed != nil {
 		d.causes = append(d.causes, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
 	}

@@ -79,5 +79,6 @@ func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 	case l.observedDenial() != Allowed:
 		return LoginHeldBack
 	}
+
 	return NoFailure
 }

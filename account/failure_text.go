@@ -42,6 +42,7 @@ func (o Owner) FailureAdvice(why Failure, directory string) string {
 	case LoginsCharged, LoginHeldBack, NotOwnPassword, NotProved, CurrentRefused, OutcomeUnknown:
 		return o.statusAdvice()
 	}
+
 	return ""
 }
 
@@ -118,5 +119,6 @@ func errorText(why Failure, i Integration) string {
 		return "a directory logs in as this user too, and would lose its password: give the directory its own user"
 	case NoFailure:
 	}
+
 	return ""
 }

@@ -86,6 +86,7 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
 	}
+
 	l = l.at(p, now)
 	if denial := l.observedDenial(); denial != Allowed {
 		return Decision{Denial: denial}
@@ -93,10 +94,12 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if l.inARowSpent() {
 		return Decision{Denial: DenyInARow}
 	}
+
 	ping := l.Ping || l.anyPending()
 	if by == ByPerson {
 		return l.allowPerson(p, ping, now)
 	}
+
 	decision := l.allowEngine(p, by, ping, now)
 	triesNewPassword := l.NewPassword && by != BySettling && !l.Unable()
 	if decision.Denial == Allowed || !triesNewPassword {
@@ -105,6 +108,7 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if l.waitsAfterUnlock(p, now) { // Oracle would refuse even the right password, which would start a hold
 		return Decision{Denial: DenyUnlocked, Until: l.Lifted.Add(p.UnlockDelay)}
 	}
+
 	person := l.allowPerson(p, ping, now)
 	if person.Denial == Allowed || decision.Until.IsZero() || person.Until.Before(decision.Until) {
 		return person // the operator budget allows a login sooner than the engine's budget does
@@ -116,6 +120,7 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 	if l.Unable() {
 		return Decision{Denial: DenyUnable}
 	}
+
 	switch {
 	case l.spentUnanswered(p, now):
 		return Decision{Denial: DenyUnanswered}
@@ -124,9 +129,11 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 	case l.spentWithReaders() && l.ReaderFailures+len(l.Charges) > maxInARow && l.Lifted.IsZero():
 		return Decision{Denial: DenyWaits} // a rotation may verify a new password after four failures, but only once
 	}
+
 	if l.waitsAfterUnlock(p, now) {
 		return Decision{Denial: DenyUnlocked, Until: l.Lifted.Add(p.UnlockDelay)}
 	}
+
 	if end, held := l.holdUntil(p, now); held && by != BySettling {
 		if end.IsZero() {
 			return Decision{Denial: DenyWaits}
@@ -222,10 +229,12 @@ func HoldOf(l Ledger, p Policy, now time.Time) Hold {
 			hold.Since = c.Time
 		}
 	}
+
 	decision := Allow(l, p, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
 		return hold
 	}
+
 	hold.Held = true
 	hold.Until = decision.Until
 	if hold.Since.IsZero() && len(l.Charges) > 0 {
@@ -260,10 +269,12 @@ func AllowRelease(s Snapshot, countReset bool, now time.Time) Decision {
 	if countReset {
 		ledger = ledger.CountReset(s.Policy, now)
 	}
+
 	decision := Allow(ledger, s.Policy, ByPerson, now)
 	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
 		decision = AllowToken(ledger, now)
 	}
+
 	if decision.Denial != DenyPeopleBudget && decision.Denial != DenyInARow {
 		return Decision{By: ByPerson}
 	}

@@ -66,16 +66,19 @@ func (h History) With(integrationID string, events ...Event) History {
 	if h.IntegrationID != integrationID {
 		h = History{IntegrationID: integrationID}
 	}
+
 	all := make([]Event, 0, len(h.Events)+len(events))
 	for _, e := range h.Events {
 		if len(events) == 0 || e.Seq < events[0].Seq {
 			all = append(all, e)
 		}
 	}
+
 	all = append(all, events...)
 	if extra := len(all) - MaxEvents; extra > 0 {
 		all = all[extra:]
 	}
+
 	h.Events = all
 	return h
 }
@@ -119,16 +122,26 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 	var last time.Time
 	at := before.Current().Reported
 	version := before.Integration.CredentialVersion
+
 	add := func(next ReportedState, kind EventKind, when time.Time, actor string, entity Entity) {
 		if next.Seq > at.Seq {
 			last = clock.Later(last, when)
 			events = append(events, Event{
-				Seq: next.Seq, Time: last, Kind: kind, From: at.State, To: next.State, Reason: next.Reason,
-				CredentialVersion: version, Actor: actor, Entity: entity,
+				Seq:               next.Seq,
+				Time:              last,
+				Kind:              kind,
+				From:              at.State,
+				To:                next.State,
+				Reason:            next.Reason,
+				CredentialVersion: version,
+				Actor:             actor,
+				Entity:            entity,
 			})
 		}
+
 		at = next
 	}
+
 	if before.Integration.ID == after.Integration.ID {
 		walk(before, change.At, func(next ReportedState, when time.Time) {
 			add(next, timeKind(at, next), when, ActorEngine, Entity{})
@@ -142,6 +155,7 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 	} else {
 		at = ReportedState{}
 	}
+
 	version = after.Integration.CredentialVersion
 	n := len(events)
 	add(reported, kindOf(before, after, change), change.At, change.Actor, change.Entity)

@@ -133,6 +133,7 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	case len(t.Ledger.Charges) > 0:
 		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
 	}
+
 	return t.result(ResetPlanned, true, "would invalidate the password of "+t.Username)
 }
 
@@ -215,7 +216,7 @@ func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
 		return false
 	}
 	past := !s.PasswordsEnd.IsZero() && !now.Before(s.PasswordsEnd)
-	return found || past && s.PodLogin.Before(clock.Later(s.PasswordsEnd, now.Add(-UsageWindow)))
+	return found || (past && s.PodLogin.Before(clock.Later(s.PasswordsEnd, now.Add(-UsageWindow))))
 }
 
 // DomainShowsLoginsEnded reports whether PasswordLoginsEnded holds and an identity domain rules out that somebody changed the password.

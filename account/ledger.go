@@ -155,6 +155,7 @@ func (l Ledger) Failed(charge Charge, state ChargeState, now time.Time) Ledger {
 		l.NewPassword = false
 		l.Lifted = time.Time{}
 	}
+
 	return l
 }
 
@@ -174,8 +175,12 @@ func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
 // Accepted clears the failed logins, because an accepted login resets Oracle's failure count.
 func (l Ledger) Accepted() Ledger {
 	return Ledger{
-		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins,
-		AcceptedPassword: l.AcceptedPassword, Replaced: l.Replaced, AcceptedPasswordSet: l.AcceptedPasswordSet,
+		Revision:            l.Revision + 1,
+		Observation:         l.afterAcceptance(),
+		DirectorySeesLogins: l.DirectorySeesLogins,
+		AcceptedPassword:    l.AcceptedPassword,
+		Replaced:            l.Replaced,
+		AcceptedPasswordSet: l.AcceptedPasswordSet,
 	}
 }
 
@@ -255,11 +260,13 @@ func (l Ledger) Rebased(now time.Time) Ledger {
 			}
 		}
 	}
+
 	for i, r := range l.Rejections {
 		if r.Time.After(latest) {
 			l.Rejections[i].Time = now
 		}
 	}
+
 	if l.Lifted.After(latest) {
 		l.Lifted = now
 	}
@@ -350,6 +357,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 	if pinged {
 		l.Ping = false
 	}
+
 	switch f.Login {
 	case oracle.LoginAccepted:
 		l = l.acceptedAt(charge.ID)
@@ -368,5 +376,6 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 		return l.Failed(charge, ChargeUnanswered, now)
 	case oracle.LoginUnproved:
 	}
+
 	return l.Refunded(charge.ID)
 }

@@ -19,13 +19,15 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	if _, due := s.Due(now); !due.IsZero() && !due.After(now) {
 		return nil
 	}
+
 	accounts := []Snapshot{s}
 	if s.Standby != nil {
 		accounts = append(accounts, *s.Standby)
 	}
+
 	return slices.DeleteFunc(accounts, func(one Snapshot) bool {
 		_, observed, _ := one.UserStatus()
-		return one.Barred() || !observed.Before(since) && !observed.After(now) // a later time comes from a clock that was ahead
+		return one.Barred() || (!observed.Before(since) && !observed.After(now)) // a later time comes from a clock that was ahead
 	})
 }
 
@@ -48,8 +50,12 @@ type accountFacts struct {
 
 func factsOf(status oracle.UserStatus) accountFacts {
 	return accountFacts{
-		missing: status.Found == oracle.No, inactive: status.Active == oracle.No, locked: status.Locked == oracle.Yes,
-		expired: status.Expired == oracle.Yes, mustChange: status.MustChange == oracle.Yes, lockedSince: status.LockedSince.UTC(),
+		missing:     status.Found == oracle.No,
+		inactive:    status.Active == oracle.No,
+		locked:      status.Locked == oracle.Yes,
+		expired:     status.Expired == oracle.Yes,
+		mustChange:  status.MustChange == oracle.Yes,
+		lockedSince: status.LockedSince.UTC(),
 	}
 }
 

@@ -84,6 +84,7 @@ func (t messageInput) unblocked(d diagnosis) diagnosis {
 	default:
 		return d.caution("After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first.")
 	}
+
 	return d
 }
 
@@ -147,11 +148,13 @@ func (t messageInput) neverChecked() diagnosis {
 		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
 		return t.renewedNow(expired).note(wrongDateNote)
 	}
+
 	d := because("This password has not been verified yet.")
 	if status, _ := t.Ledger.Evidence(); t.Ledger.dateChanged(status) && t.Integration.Rotation.LoggedIn {
 		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
 			clock.Stamp(status.PasswordSet)))
 	}
+
 	switch decision := Allow(t.Ledger, t.Policy, ByEngine, t.now); {
 	case decision.Denial == Allowed || decision.Denial == DenyInFlight:
 		return d.do(scheduled, t.checkCommand())
@@ -163,6 +166,7 @@ func (t messageInput) neverChecked() diagnosis {
 	default:
 		return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(decision.Until)+"; the engine verifies it then.", "")
 	}
+
 	return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
 }
 
@@ -256,6 +260,7 @@ func (t messageInput) unlockText() string {
 	case status.Active == oracle.Yes:
 		return shown(user + " is active, but it cannot show a lock")
 	}
+
 	return fmt.Sprintf("The hold on %s was released.", user)
 }
 

@@ -128,6 +128,7 @@ func (t messageInput) howPasswordEnded() string {
 	case status.Expired != oracle.No && t.expired(t.now) && t.record.Login != LoginAccepted:
 		return "by its age the password has expired"
 	}
+
 	return ""
 }
 
@@ -149,10 +150,12 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	if t.verdict.byToken || t.Barred() {
 		return d
 	}
+
 	target := t.target()
 	if ended := t.howPasswordEnded(); ended != "" && d.action == target.release() {
 		d = t.replaced(d).after(sentence(ended))
 	}
+
 	switch d.action {
 	case target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset):
 	case t.rotateCommand():
@@ -165,6 +168,7 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	default:
 		return d
 	}
+
 	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
 		return t.whileStopped(d, "wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}

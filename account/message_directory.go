@@ -34,6 +34,7 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold Hold, n
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision {
 		detail = " (" + h.Detail + ")"
 	}
+
 	switch state {
 	case DirectoryOK:
 		if d.Password.warns(now) {
@@ -52,6 +53,7 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold Hold, n
 			do(sentence(RightsAdvice(d.Kind)), "")
 	case DirectoryUnreachable:
 	}
+
 	if h.Firewall {
 		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), "")
 	}
@@ -99,12 +101,14 @@ func directoryRefused(d Directory, h Health, hold Hold, detail string) diagnosis
 	if h.StateOf(d) == DirectoryRejected {
 		cause = fmt.Sprintf("Oracle refused the login of %s%s", d.User, detail)
 	}
+
 	switch {
 	case hold.Held && hold.Until.IsZero():
 		cause += ", so the engine does not log in again by itself"
 	case hold.Held:
 		cause += ", so the engine does not log in again before " + clock.Stamp(hold.Until)
 	}
+
 	refused := because(cause + ".")
 	if h.StateOf(d) == DirectoryRejected {
 		refused = refused.do("Store the right secret.", d.target().store()).note(orRun("If the stored one is right", d.target().release()))
@@ -112,6 +116,7 @@ func directoryRefused(d Directory, h Health, hold Hold, detail string) diagnosis
 		refused = refused.do("If the stored secret is right, release the hold.", d.target().release()).
 			note(orRun("To store another one", d.target().storeFile()))
 	}
+
 	if d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
 		return refused.note("If Oracle has ended password logins, no password helps: " +
 			"remove this directory from its integrations, or replace it by one of type identity_domain.")

@@ -57,6 +57,7 @@ func LackText(findings []oracle.Finding) string {
 			parts = append(parts, lack+modules)
 		}
 	}
+
 	add("has no privilege for ", forbiddenModules(findings))
 	add("gets no rows from ", modulesIn(findings, oracle.Empty))
 	add("finds no resource for ", modulesIn(findings, oracle.Missing))

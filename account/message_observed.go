@@ -119,6 +119,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	if directory == "" || t.verdict.State == StatePaused {
 		return d
 	}
+
 	status, fresh := t.Ledger.Evidence()
 	switch {
 	case t.Integration.NotServed != nil:
@@ -134,6 +135,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	default:
 		return d
 	}
+
 	read := t.Mount.Read("directories/" + directory)
 	switch {
 	case d.action == "" && d.step == "":
@@ -150,6 +152,7 @@ func DirectoryText(l Ledger) string {
 	if !fresh {
 		return ""
 	}
+
 	switch {
 	case status.Found == oracle.No:
 		return " the directory does not know this user;"
@@ -165,6 +168,7 @@ func DirectoryText(l Ledger) string {
 		return " the directory shows no other problem, so the password is probably wrong, " +
 			"unless a sign-on policy asks for a second factor or the environment refuses all logins for a while;"
 	}
+
 	return ""
 }
 
@@ -193,6 +197,7 @@ func lockText(s Snapshot, status oracle.UserStatus) string {
 		return fmt.Sprintf(" (%s)", status.LockReason)
 	case oracle.LockReasonNotKnown:
 	}
+
 	return ""
 }
 

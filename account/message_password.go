@@ -57,6 +57,7 @@ func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
 	case record.Login == LoginAccepted && record.Failures > 0:
 		return d.do("Check it again when the pod answers, because no login could verify a rotation now.", s.checkCommand())
 	}
+
 	return s.standbyRepaired(d.do(step, s.rotateCommand()))
 }
 
@@ -191,6 +192,7 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	if s.Standby == nil {
 		return d
 	}
+
 	l := s.Standby.Ledger
 	status, _ := l.Evidence()
 	must := "A rotation must log in as the standby account " + s.Standby.Integration.Username + ", but "
@@ -205,6 +207,7 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	case l.inARowSpent():
 		return d.do(must+"its last four logins failed: "+signIn, s.Standby.target().releaseFromZero())
 	}
+
 	return d
 }
 
@@ -221,6 +224,7 @@ func (s Snapshot) otherPasswordsNote(withStored bool) string {
 			offers = append(offers, "for "+password+", use action="+action)
 		}
 	}
+
 	offer(withStored, "release", "the stored password")
 	offer(r.Candidates > 0, string(UsePending), "the last password that was sent to Oracle")
 	offer(r.Previous, string(UsePrevious), "the last other password that worked")

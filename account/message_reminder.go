@@ -35,7 +35,11 @@ func (r Renewal) Cause() string {
 func (r Renewal) Advice() Advice {
 	pair := r.StandbyUsername != ""
 	t := messageInput{Snapshot: Snapshot{Mount: r.Mount}}
-	t.Integration = Integration{Name: r.Name, Username: r.Username, Rotation: RotationStatus{Pair: pair, Phase: PhaseIdle}}
+	t.Integration = Integration{
+		Name:     r.Name,
+		Username: r.Username,
+		Rotation: RotationStatus{Pair: pair, Phase: PhaseIdle},
+	}
 
 	d := because(r.Cause())
 	if r.LoginWorks {

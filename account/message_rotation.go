@@ -19,6 +19,7 @@ func (t messageInput) unresolved() diagnosis {
 	if Allow(t.Standby.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow {
 		return d.do(inARowStep, t.Standby.target().releaseFromZero()).caution(inARowCause)
 	}
+
 	return d
 }
 

@@ -39,9 +39,11 @@ func (s signerInput) diagnose() diagnosis {
 		other := s.diagnose()
 		return s.disabled().note("Apart from that: " + other.causes[0])
 	}
+
 	if _, trusted := s.Key(KeyCurrent); !trusted {
 		return s.untrusted()
 	}
+
 	d := s.ofState()
 	next := s.renewal()
 	switch {
@@ -52,6 +54,7 @@ func (s signerInput) diagnose() diagnosis {
 	default:
 		d = next.after(d.causes[0])
 	}
+
 	return d.note(s.retiredNotes()...)
 }
 
@@ -84,6 +87,7 @@ func (s signerInput) untrusted() diagnosis {
 	case next.Tried.IsZero():
 		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
 	}
+
 	return s.refusal("The identity domain refused it on " + clock.Stamp(next.Tried))
 }
 
@@ -100,6 +104,7 @@ func (s signerInput) ofState() diagnosis {
 	case state == SignerUnreachable:
 		return s.unreachable()
 	}
+
 	return because("The signer was changed, and the identity domain has not been queried since.").do("Check the signer.", s.checkCommand())
 }
 
@@ -146,6 +151,7 @@ func DirectoryFailure(directory string, answer oracle.Answer) string {
 	case answer.Delivery == oracle.Answered:
 		advice = "correct what the domain's answer names"
 	}
+
 	return fmt.Sprintf("(%s): %s", AnswerText(answer), advice)
 }
 
@@ -155,6 +161,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 	if !found {
 		key, _ = s.Key(KeyCurrent)
 	}
+
 	user := strings.TrimSpace("the user " + s.Health.Named)
 	cause := "it gives no reason"
 	step := ""
@@ -175,9 +182,11 @@ func (s signerInput) refusal(opening string) diagnosis {
 			" are active, and that client_id, scope and Vault's clock are right."
 	case oracle.NotRefused:
 	}
+
 	if s.Health.Detail != "" {
 		cause += " (" + s.Health.Detail + ")"
 	}
+
 	d := because(opening+": "+cause+".").do(step, s.checkCommand())
 	if s.Health.Refusal == oracle.ScopeRefused {
 		return d
@@ -202,6 +211,7 @@ func (s signerInput) renewal() diagnosis {
 	case s.Directory != "":
 		return is("is being imported by the directory " + s.Directory)
 	}
+
 	step := fmt.Sprintf("Read the next certificate, %s, and follow its steps to import it within %d days.",
 		next.Alias, max(0, DaysUntil(s.CertificateEnds(), s.now)))
 	return diagnosis{}.do(step, s.certificateCommand()).note(s.trialNote(next))
@@ -232,5 +242,6 @@ func (s signerInput) retiredNotes() []string {
 				clock.Stamp(k.Over), k.Alias))
 		}
 	}
+
 	return notes
 }

@@ -63,6 +63,7 @@ func (t messageInput) passwordsEnded() diagnosis {
 			do(fmt.Sprintf("Let applications read %s, then remove the password.", t.tokenPath()), removalCommand(t.Snapshot)).
 			note(orRun("If other users still log in by password, which shows that only this one has changed", t.target().storeFile())))
 	}
+
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
@@ -119,5 +120,6 @@ func (t messageInput) tokenRefused() diagnosis {
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")
 	}
+
 	return d.do(step, t.checkCommand()).note("The engine tries again after an hour, then at longer intervals.")
 }

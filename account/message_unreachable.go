@@ -18,6 +18,7 @@ func (t messageInput) noAnswer() diagnosis {
 		d = d.do("Check server_url; if the pod has a new certificate authority, make a move with new_ca_cert.", d.action).
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
+
 	if denial := Allow(t.Ledger, t.Policy, ByEngine, t.now).Denial; denial == DenyWaits || denial == DenyUnanswered {
 		return d.do(d.step+" When it answers, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
@@ -58,9 +59,11 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 	if r.Failures == 0 || r.Cause == "" {
 		r = s.TokenRecord()
 	}
+
 	if r.Failures == 0 || r.Cause == "" || v.Reason == ReasonTokenTrouble {
 		return ""
 	}
+
 	cause, _ := whyNotAsked(r.Cause, r.CauseDetail)
 	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
 	if r.AtDomain {
@@ -97,6 +100,7 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 	if s.Token != nil && (side == "" || s.Integration.NoPassword) {
 		parts = append(parts, part{"the token", s.TokenRecord()})
 	}
+
 	for _, p := range parts {
 		switch r := p.record; {
 		case r.LastCheck.Before(since):
@@ -106,6 +110,7 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 			return fmt.Sprintf("the check had no result for %s: %s", p.name, failureText(s, r))
 		}
 	}
+
 	return ""
 }
 
@@ -150,6 +155,7 @@ func whyNotAsked(reason Reason, detail string) (cause, next string) {
 		next = "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
 	default: // the pod answered
 	}
+
 	return cause, next
 }
 

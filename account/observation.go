@@ -67,6 +67,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // a login or write overlapped the lookup, or a login is still in flight
 	}
+
 	l.Ping = l.Ping || l.anyPending() // remember that a login got no answer, even if it is removed from Charges below
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
@@ -94,6 +95,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	case countsAll && *attempts == 0 && !held: // Oracle counts none of the charges any more
 		l.Charges = nil
 	}
+
 	l.DirectoryCountedRefusal = l.DirectoryCountedRefusal && l.refusals() > 0
 	switch {
 	case s.Status.Active == oracle.No:
@@ -105,11 +107,13 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 			l.Lifted = now
 		}
 	}
+
 	s.ChargesBefore = len(l.Charges)
 	if s.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
 		s.Status.Rules = l.Observation.Status.Rules // the rules could not be read this time, but still apply
 		s.PreviousRules = s.Status.Rules != oracle.Rules{}
 	}
+
 	l.Observation = &s
 	return l
 }
@@ -138,6 +142,7 @@ func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginRe
 		}
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
+
 	return l
 }
 
@@ -160,6 +165,7 @@ func (l Ledger) observedDenial() Denial {
 	if left, known := l.attemptsLeft(); known && left <= 1 {
 		return DenyLastAttempt
 	}
+
 	return Allowed
 }
 
@@ -176,7 +182,7 @@ func (l Ledger) Unable() bool {
 	if !fresh {
 		return false
 	}
-	return status.Active == oracle.No || l.refusals() > 0 && hasProblem(status)
+	return status.Active == oracle.No || (l.refusals() > 0 && hasProblem(status))
 }
 
 // afterAcceptance returns the directory's report to keep after an accepted login. Such a login resets Oracle's failure count to 0 (OCI SDK,

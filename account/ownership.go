@@ -28,7 +28,7 @@ func (l Ledger) dateChanged(status oracle.UserStatus) bool {
 
 // interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
 func (r Record) interruptedAt(now time.Time) bool {
-	return r.Interrupted || !r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap
+	return r.Interrupted || (!r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap)
 }
 
 // OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the

@@ -78,6 +78,7 @@ func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
 	case r.predatesPrevious(), r.Change == NextPassword && !r.OtherAccount && r.Stated.Before(r.Stored.Set):
 		return PasswordDate{r.Stated, SetByOperator}, BeforePrevious
 	}
+
 	return PasswordDate{r.Stated, SetByOperator}, NoRemark
 }
 
@@ -117,5 +118,6 @@ func (p Passwords) DateRequestFor(password secret.Value) DateRequest {
 			r.Known = p.PreviousSet
 		}
 	}
+
 	return r
 }

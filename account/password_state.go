@@ -31,6 +31,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 			return PasswordReplaced
 		}
 	}
+
 	s = s.asOf(now)
 	if _, unable := observedProblem(s, s.Current(), now); unable || s.Refusal().Refused {
 		return PasswordRefused

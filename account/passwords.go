@@ -67,6 +67,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 		p.Previous = secret.Value{}
 		p.PreviousSet = time.Time{}
 	}
+
 	switch {
 	case before.Equal(password):
 	case wasProved:
@@ -80,7 +81,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 
 // IsOwn reports whether the engine generated password. It looks only at Stored and Candidates.
 func (p Passwords) IsOwn(password secret.Value) bool {
-	return p.Own && p.Stored.Equal(password) ||
+	return (p.Own && p.Stored.Equal(password)) ||
 		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Own && c.Password.Equal(password) })
 }
 

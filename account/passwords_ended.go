@@ -12,6 +12,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	if s.Token == nil {
 		return false
 	}
+
 	refusal := s.Refusal()
 	switch {
 	case !refusal.Charged, refusal.onlyReported(): // the engine must have seen the refusal
@@ -29,13 +30,14 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	case s.own().UserRefused: // tokens failed along with the password, which points to the account
 		return false
 	}
+
 	return !s.expired(refusal.last)
 }
 
 // tokenWorkedAround reports whether a token worked after the given time, or shortly before it with no refusal since.
 func (s Snapshot) tokenWorkedAround(at time.Time) bool {
 	token := s.TokenRecord()
-	return token.LastSuccess.After(at) || token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry))
+	return token.LastSuccess.After(at) || (token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)))
 }
 
 // pastPasswordsEnd reports whether password_end_date had been reached at the given time.

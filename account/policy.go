@@ -78,11 +78,13 @@ func (p Policy) Validate() error {
 	} else if err := within("check_period", p.CheckPeriod, MinPeriod); err != nil {
 		return err
 	}
+
 	if p.HoldPeriod != 0 {
 		if err := within("hold_period", p.HoldPeriod, MinPeriod); err != nil {
 			return fmt.Errorf("%w, or 0 for never", err)
 		}
 	}
+
 	if err := within("unlock_delay", p.UnlockDelay, 0); err != nil {
 		return err
 	}
@@ -102,6 +104,7 @@ func (p Policy) Validate() error {
 	if err := p.validateCounts(); err != nil {
 		return err
 	}
+
 	return p.validateRotation()
 }
 
@@ -158,6 +161,7 @@ func (p Policy) validateRotation() error {
 	if p.PasswordLength < MinPasswordLength || p.PasswordLength > MaxPasswordLength {
 		return fmt.Errorf("password_length must be from %d to %d", MinPasswordLength, MaxPasswordLength)
 	}
+
 	return nil
 }
 
@@ -171,6 +175,7 @@ func (p Policy) validateRotationSchedule() error {
 		}
 		return orZero(within("rotation_period", p.RotationPeriod, MinPeriod), "for none")
 	}
+
 	if p.RotationPeriod != 0 {
 		return errors.New("rotation_period and rotation_schedule exclude each other: send one of them")
 	}
@@ -180,6 +185,7 @@ func (p Policy) validateRotationSchedule() error {
 	if p.RotationWindow == 0 {
 		return nil
 	}
+
 	return orZero(within("rotation_window", p.RotationWindow, MinRotationWindow), "for none")
 }
 
@@ -194,6 +200,7 @@ func (p Policy) validateBeforeExpiry() error {
 		return errors.New("rotate_before_expiry needs a password_max_age, because passwords never expire in this policy: " +
 			"send one, or 0 for rotate_before_expiry")
 	}
+
 	if p.PasswordMaxAge-p.RotateBeforeExpiry < MinPeriod {
 		return fmt.Errorf("rotate_before_expiry must be shorter than password_max_age by %s or more, "+
 			"because otherwise every password is rotated as soon as it is set",
@@ -215,6 +222,7 @@ func (p Policy) RotationKey() string {
 	if p.DisableAutomatedRotation {
 		return ""
 	}
+
 	key := ""
 	switch {
 	case p.RotationSchedule != "":
@@ -222,6 +230,7 @@ func (p Policy) RotationKey() string {
 	case p.RotationPeriod != 0:
 		key = "period " + p.RotationPeriod.String()
 	}
+
 	if p.RotateBeforeExpiry != 0 {
 		key = fmt.Sprintf("%s before expiry of %s, %s", p.RotateBeforeExpiry, p.PasswordMaxAge, key)
 	}

@@ -28,12 +28,14 @@ func (l Ledger) Reported(r Report, what Subject, chargeID string, now time.Time)
 		l.ReaderFailures = 0
 		return l, changed
 	}
+
 	// Two charges stop the engine. More would also use up the logins of operators, and let a reader grow the ledger without limit.
 	charged := r.TestRefused && len(l.Charges) < 2
 	if charged {
 		r.Logins--
 		l = l.Failed(Charge{ID: chargeID, For: what, By: ByEngine, Deadline: now, Reporter: &r.Reporter}, ChargeRefused, now)
 	}
+
 	before := l.ReaderFailures
 	l.ReaderFailures = max(before, min(r.Logins, maxInARow-1)) // a higher number would change no decision
 	return l, charged || l.ReaderFailures != before

@@ -245,5 +245,6 @@ func reasonOf(o oracle.Outcome) Reason {
 		return ReasonHostNotAllowed
 	case oracle.UnexpectedContent, oracle.OK, oracle.NoRows, oracle.Refused, oracle.Forbidden:
 	}
+
 	return ReasonUnexpected
 }

@@ -67,7 +67,14 @@ type RotationStatus struct {
 
 // progress returns the fields of the running rotation that determine when it resumes.
 func (r RotationStatus) progress() Progress {
-	return Progress{Phase: r.Phase, Deadline: r.Deadline, Began: r.Begun, Refusals: r.Refusals, RefusedAt: r.RefusedAt, Wait: r.Wait}
+	return Progress{
+		Phase:     r.Phase,
+		Deadline:  r.Deadline,
+		Began:     r.Begun,
+		Refusals:  r.Refusals,
+		RefusedAt: r.RefusedAt,
+		Wait:      r.Wait,
+	}
 }
 
 // propagating reports whether the engine gives the pod time to accept a new password; see Progress.Propagating.
@@ -126,6 +133,7 @@ func (i Integration) ExcessPlans() []oracle.Plan {
 	for _, m := range i.Modules {
 		selected[m] = true
 	}
+
 	var others []oracle.Module
 	for _, m := range oracle.Modules() {
 		if !selected[m] {

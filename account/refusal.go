@@ -23,6 +23,7 @@ func (s Snapshot) Refusal() Refusal {
 	if s.Integration.NoPassword {
 		return Refusal{}
 	}
+
 	var r Refusal
 	seenByEngine := false
 	for _, c := range s.Ledger.Charges {
@@ -37,9 +38,11 @@ func (s Snapshot) Refusal() Refusal {
 		r.reporter = cmp.Or(r.reporter, c.Reporter)
 		seenByEngine = seenByEngine || c.Reporter == nil
 	}
+
 	if seenByEngine {
 		r.reporter = nil
 	}
+
 	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
 	r.Refused = r.Charged || s.refusalRecorded() || s.refusedBeforeStored()
 	if !r.Refused && s.refusedInRotation() {

@@ -27,18 +27,22 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	if fingerprint == "" || fingerprint == l.AcceptedPassword {
 		return l
 	}
+
 	if l.AcceptedPassword != "" {
 		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.AcceptedPassword, Time: now})
 	}
+
 	for i, r := range l.Replaced {
 		if rotated && !r.Rotated {
 			l.Replaced[i].Rotated = true
 			l.Replaced[i].Time = now
 		}
 	}
+
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
 		l.Replaced = slices.Delete(l.Replaced, maxReplaced/2, maxReplaced/2+extra)
 	}
+
 	l.AcceptedPassword = fingerprint
 	l.AcceptedPasswordSet = time.Time{}
 	return l
@@ -97,7 +101,7 @@ func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	since := now.Add(-p.OperatorLoginWindow)
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {
-		outsideBudgets := c.Token || c.By == ByPerson && !c.Time.After(since)
+		outsideBudgets := c.Token || (c.By == ByPerson && !c.Time.After(since))
 		return c.State != ChargePending && outsideBudgets
 	})
 	l.Rejections = slices.DeleteFunc(slices.Clone(l.Rejections), func(r Rejection) bool { return !r.Time.After(since) })
@@ -109,7 +113,7 @@ func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 func (l Ledger) HeldFor(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
-		l.Charges[i].Other = c.Other || c.For != Subject{} && c.For.IntegrationID != id
+		l.Charges[i].Other = c.Other || (c.For != Subject{} && c.For.IntegrationID != id)
 	}
 	return l
 }

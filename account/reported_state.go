@@ -90,6 +90,7 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 		r.Raised = v.Raised
 		r.Seq++
 	}
+
 	r.ChangesAt = v.ChangesAt
 	return r
 }
@@ -103,6 +104,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
+
 	instants = append(instants, s.Ledger.Lifted.Add(s.Policy.UnlockDelay)) // the advice changes then
 	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
 	instants = append(instants, s.tokenChangesAt()...)
@@ -112,6 +114,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Access() == AccessBoth && v.Severity != SeverityOK {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
 	}
+
 	var first time.Time
 	for _, at := range instants {
 		if at.After(now) && (first.IsZero() || at.Before(first)) {

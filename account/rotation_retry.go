@@ -33,10 +33,12 @@ func (r Retry) Failed(now time.Time, jitter float64) Retry {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
 	}
+
 	delay := firstRetryDelay
 	for n := 0; n < r.Failures && delay < maxRetryDelay; n++ {
 		delay *= 2
 	}
+
 	r.Failures++
 	r.NotBefore = now.Add(time.Duration(float64(min(delay, maxRetryDelay)) * jitter)).UTC()
 	r.Stopped = r.Stopped || r.Failures >= MaxRotationRetries

@@ -29,6 +29,7 @@ func (s Snapshot) Rules() Rules {
 		rules.MaxAge = 0
 		rules.FromDirectory = true
 	}
+
 	rules.Warning = withinLife(s.Policy.ExpiryWarning, rules.MaxAge)
 	if warning := status.Rules.Warning; warning != nil {
 		rules.Warning = max(rules.Warning, withinLife(*warning, rules.MaxAge))
@@ -56,6 +57,7 @@ func (s Snapshot) PolicyWarning() string {
 	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
 		return ""
 	}
+
 	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
 	advice := fmt.Sprintf("let the client of the directory %s read PasswordPolicies, for example with the app role %s (untested)",
 		s.Integration.Directory, policyRole)
@@ -66,6 +68,7 @@ func (s Snapshot) PolicyWarning() string {
 	case s.Ledger.Observation.PreviousRules:
 		return unread + "the rules that were last read: " + advice
 	}
+
 	return ""
 }
 
@@ -76,10 +79,12 @@ func (s Snapshot) LifetimeWarning(now time.Time) string {
 	if s.Integration.NoPassword || p.Modified.IsZero() {
 		return ""
 	}
+
 	life := p.longestGap(now) // zero without a period or a cron schedule
 	if s.Integration.Rotation.Pair {
 		life *= 2 // each account gets every second rotation
 	}
+
 	rotatedInTime := life > 0 && (p.PasswordMaxAge == 0 || life <= p.PasswordMaxAge)
 	longer := p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge
 	const advice = ": to have it replaced sooner, give the policy a rotation_period that is short enough"
@@ -92,6 +97,7 @@ func (s Snapshot) LifetimeWarning(now time.Time) string {
 		return fmt.Sprintf("the identity domain never expires the password of %s, "+
 			"so the policy's password_max_age and rotate_before_expiry have no effect%s", user, advice)
 	}
+
 	if s.Standby != nil {
 		return s.Standby.LifetimeWarning(now)
 	}

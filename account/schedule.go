@@ -39,6 +39,7 @@ func ParseCron(text string) (cron.Schedule, error) {
 	if len(text) > maxCron || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
 		return nil, errCron
 	}
+
 	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
 	schedule, err := parser.Parse(PlainCron(text))
 	if err != nil {
@@ -57,6 +58,7 @@ func RotationCronWarnings(text string) (warnings []string) {
 	if !ok {
 		return nil
 	}
+
 	const star = 1 << 63 // the parser sets this bit for a field that is *
 	switch {
 	case bits.OnesCount64(spec.Minute&^star) > 1:
@@ -66,6 +68,7 @@ func RotationCronWarnings(text string) (warnings []string) {
 		warnings = append(warnings, "rotation_schedule rotates more than once in a day, because its second field is the hour: "+
 			"for once at 02:00 on Saturdays, write 0 2 * * SAT")
 	}
+
 	if spec.Dom&star == 0 && spec.Dow&star == 0 {
 		warnings = append(warnings, "rotation_schedule rotates on each of its days of the month, and also on each of its weekdays, "+
 			"because cron cannot mean the first Sunday of a month: write * for one of the two")
@@ -87,10 +90,12 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	if p.CheckSchedule == "" {
 		return base.Add(p.CheckPeriod - spread(name, p.CheckPeriod/spreadDivisor)).UTC()
 	}
+
 	schedule, err := ParseCron(p.CheckSchedule)
 	if err != nil {
 		return time.Time{} // Validate refuses such a policy
 	}
+
 	// Start before base, because an earlier cron time may fall after base once this integration's offset is added.
 	slot := schedule.Next(base.Add(-maxCronSpread).UTC())
 	for !slot.IsZero() {
@@ -103,6 +108,7 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 		}
 		slot = schedule.Next(slot)
 	}
+
 	return time.Time{}
 }
 
@@ -147,13 +153,16 @@ func plainWeekdays(part string) string {
 		}
 		known = known && named
 	}
+
 	step := 1
 	if stepped {
 		step, _ = strconv.Atoi(every)
 	}
+
 	if !known || to != sunday || from > to || step < 1 {
 		return part
 	}
+
 	var list []string
 	for day := from; day <= to; day += step {
 		if text := strconv.Itoa(day % sunday); !slices.Contains(list, text) {
@@ -217,6 +226,7 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 	if p.DisableAutomatedRotation || b.Last.IsZero() {
 		return time.Time{}
 	}
+
 	notEarlier := clock.Later(b.Last, b.NotBefore)
 	if b.Last.After(now.Add(clock.MaxStep)) {
 		// A wrong clock wrote Last, so the password's age is unknown. Rotate at once.
@@ -226,15 +236,18 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 			b.Expiry = now
 		}
 	}
+
 	var next time.Time
 	for _, at := range []time.Time{p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b)} {
-		if next.IsZero() || !at.IsZero() && at.Before(next) {
+		if next.IsZero() || (!at.IsZero() && at.Before(next)) {
 			next = at
 		}
 	}
+
 	if next.IsZero() {
 		return next
 	}
+
 	next = clock.Later(next, notEarlier).UTC()
 	if next.Year() > lastYear {
 		return time.Time{}
@@ -284,14 +297,17 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	if err != nil {
 		return time.Time{}
 	}
+
 	after := b.Last
 	if p.RotationWindow != 0 {
 		after = clock.Later(after, from.Add(-p.RotationWindow))
 	}
+
 	slot := slotAfter(schedule, after)
 	if slot.IsZero() {
 		return slot
 	}
+
 	gap := slotAfter(schedule, slot).Sub(slot)
 	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
 }
@@ -303,12 +319,14 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
+
 	set := b.Set
 	expiry := b.Expiry
 	lead := p.RotateBeforeExpiry
 	if set.IsZero() {
 		set = b.Last
 	}
+
 	life := max(0, expiry.Sub(set))
 	if b.Rotated && set.Before(b.Last) {
 		expiry = b.Last.Add(life)
@@ -363,6 +381,7 @@ func (p Policy) RotationGap(at time.Time) time.Duration {
 	case p.RotateBeforeExpiry != 0:
 		return max(0, p.PasswordMaxAge-p.RotateBeforeExpiry)
 	}
+
 	return 0
 }
 

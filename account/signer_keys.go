@@ -121,6 +121,7 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 			at = when
 		}
 	}
+
 	next, waits := s.Key(KeyNext)
 	current, trusted := s.Key(KeyCurrent)
 	switch {
@@ -137,9 +138,11 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		// Import again after a failed key test, in case the certificate was removed from the domain.
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
+
 	if trusted && s.Health.State == "" && s.Configured() { // a change of settings has cleared Health, so test the key again
 		first(TryKey, time.Time{})
 	}
+
 	switch {
 	case !s.Configured():
 	case waits:
@@ -148,6 +151,7 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		// Keep testing the key, since there may be no integration whose checks would notice a recovery.
 		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
 	}
+
 	for _, k := range s.Keys {
 		if k.Phase == KeyRetired {
 			first(DestroyKey, s.retiredDue(k))
@@ -237,6 +241,7 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 			s.Keys[i].Over = now.Add(longestToken)
 		}
 	}
+
 	return s
 }
 
@@ -278,9 +283,11 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 		next.State = SignerUnreachable
 		next.Detail = AnswerText(answer)
 	}
+
 	if next.State != h.State || h.Since.After(now) {
 		next.Since = now
 	}
+
 	outdated := next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
 	worth = next.State != h.State || next.Refusal != h.Refusal || outdated
 	return next, worth || h.NeedsUser || next.Throttled != h.Throttled

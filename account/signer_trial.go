@@ -23,14 +23,17 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 	if promoted {
 		s = s.Promoted(next.Alias, now)
 	}
+
 	key, trusted := s.Key(KeyCurrent)
 	if !trusted {
 		key = next
 	}
+
 	result, asked := results[key.Alias]
 	if !asked {
 		return s, false
 	}
+
 	health, changed := s.Health.After(result.Refusal, result.Answer, now)
 	s.Health = health
 	s.Health.Named = result.User

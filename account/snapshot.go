@@ -51,6 +51,7 @@ func (s Snapshot) Current() Record {
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
+
 	if refusal := s.Refusal(); refusal.Refused && !refusal.inRotation && r.Login != LoginRefused {
 		r.Login = LoginRefused
 		if !refusal.onlyReported() {
@@ -60,6 +61,7 @@ func (s Snapshot) Current() Record {
 		r.Failures = 0
 		r.Cause = ""
 	}
+
 	return r
 }
 
@@ -83,12 +85,14 @@ func (s Snapshot) own() Record {
 			r.SlotKey = s.Record.SlotKey
 			r.Reported = s.Record.Reported
 		}
+
 		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
 			r.Slot = at
 			r.SlotBase = at
 			r.SlotKey = s.Policy.ScheduleKey() // the login is verified, but the modules still need a check
 		}
 	}
+
 	return r
 }
 
@@ -100,6 +104,7 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 	if base.IsZero() {
 		base = s.Integration.Modified
 	}
+
 	if base.After(now.Add(clock.MaxStep)) {
 		return now
 	}
@@ -113,7 +118,7 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 func (s Snapshot) DueAt(now time.Time) time.Time {
 	password := s.PasswordDueAt(now)
 	token := s.TokenDueAt(now)
-	if password.IsZero() || !token.IsZero() && token.Before(password) {
+	if password.IsZero() || (!token.IsZero() && token.Before(password)) {
 		return token
 	}
 	return password
@@ -126,6 +131,7 @@ func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
 	if s.Integration.NoPassword || s.PasswordChecksSuspended() {
 		return time.Time{}
 	}
+
 	if s.PasswordLoginsEnded() {
 		due := s.passwordDueAt(now)
 		if due.IsZero() {
@@ -140,6 +146,7 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 	if s.Ledger.HasFutureTimestamps(now) {
 		return now // check at once, to correct the times written by a clock that was ahead
 	}
+
 	s = s.asOf(now)
 	due := s.NextSlot(now)
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
@@ -147,10 +154,11 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 		due = s.soonAfterLogin(due) // an early check is only useful if it may log in
 		due = s.soonAfterOthers(due, now)
 	}
+
 	switch {
 	case decision.Denial == DenyUnlocked && s.Integration.Directory == "": // the operator who released the hold is waiting for this login
 		due = decision.Until
-	case decision.Denial == DenyInFlight || decision.Denial != Allowed && s.Integration.Directory == "":
+	case decision.Denial == DenyInFlight || (decision.Denial != Allowed && s.Integration.Directory == ""):
 		if decision.Until.IsZero() {
 			return time.Time{}
 		}
@@ -161,6 +169,7 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 			due = clock.Earlier(due, try)
 		}
 	}
+
 	if end := s.Ledger.faultEnds(); (decision.Denial == Allowed || decision.Denial == DenyHeld) && s.Current().LastCheck.Before(end) {
 		due = clock.Earlier(due, clock.Later(end, decision.Until))
 	}
@@ -186,6 +195,7 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	if s.Standby != nil {
 		accounts = append(accounts, *s.Standby)
 	}
+
 	for _, of := range accounts {
 		charges := of.Ledger.Charges
 		r := of.Current()
@@ -195,10 +205,11 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 		if of.Barred() || Allow(of.Ledger, of.Policy, ByEngine, now).Denial != Allowed {
 			continue // a check would not be allowed to log in
 		}
-		if rotates := s.NextRotation(now); len(charges) > 1 || !rotates.IsZero() && !rotates.After(now) {
+		if rotates := s.NextRotation(now); len(charges) > 1 || (!rotates.IsZero() && !rotates.After(now)) {
 			slot = clock.Earlier(slot, charges[len(charges)-1].Time)
 		}
 	}
+
 	return slot
 }
 

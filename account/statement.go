@@ -36,11 +36,13 @@ func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.T
 	if o.Statement == UsePrevious {
 		request.Known = passwords.PreviousSet
 	}
+
 	for _, candidate := range passwords.Candidates {
 		if candidate.Password.Equal(password) && request.Known.IsZero() {
 			request.Known = clock.Earlier(candidate.Deadline, now)
 		}
 	}
+
 	date, remark := request.Date(now)
 	return date.Set, remark
 }
@@ -57,6 +59,7 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 		return o.Password
 	case UsePending:
 	}
+
 	rotating := passwords == c.Rotating()
 	switch {
 	case rotating && !c.Progress.Password.IsZero() && c.Progress.Phase != PhasePrepared: // a prepared password was never sent
@@ -64,6 +67,7 @@ func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
 	case rotating && c.Progress.Served:
 		return passwords.Stored
 	}
+
 	if candidates := passwords.Others(); len(candidates) > 0 {
 		return candidates[0].Password
 	}

@@ -53,6 +53,7 @@ func (s Snapshot) TokenRecord() Record {
 	if s.Token == nil || s.Token.Record.Of != s.TokenSubject() {
 		return Record{Of: s.TokenSubject()}
 	}
+
 	r := s.Token.Record
 	if s.signerRecovered() {
 		r.Failures = 0
@@ -117,6 +118,7 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 		r.Cause = causeOf(f, selected)
 		r.CauseDetail = CauseText(f)
 	}
+
 	return r
 }
 

@@ -21,6 +21,7 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	if s.Token == nil {
 		return time.Time{}
 	}
+
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
 	case s.Token.Record.Of != s.TokenSubject():
@@ -42,6 +43,7 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
 	}
+
 	return clock.Later(due, s.Integration.PausedUntil)
 }
 
@@ -56,6 +58,7 @@ func (s Snapshot) freshTokenAt(r Record) time.Time {
 	for range min(s.Ledger.refusedTokens(), longest) - 1 {
 		pause *= longer
 	}
+
 	at := r.LastCheck.Add(pause)
 	if health := s.Token.Signer.Health; health.State == SignerOK && health.Since.After(r.LastCheck) {
 		at = clock.Earlier(at, clock.Later(health.Since, r.LastCheck.Add(keyRetry)))
@@ -124,6 +127,7 @@ func (l Ledger) WithTokenOutcome(charge Charge, login oracle.LoginResult, now ti
 		}
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
+
 	return l
 }
 

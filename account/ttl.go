@@ -28,15 +28,17 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 	case r.Phase != PhaseIdle:
 		return MinCredentialTTL
 	}
+
 	// NextRotation moves an overdue retry up to the time that it is given, so ask it for the earliest time that matters here.
 	since := now.Add(-rotatingTime)
 	next := s.NextRotation(since)
-	if !next.After(since) || !next.After(now) && s.beginsAt(now).IsZero() {
+	if !next.After(since) || (!next.After(now) && s.beginsAt(now).IsZero()) {
 		next = s.NextRotation(now) // the window of a cron schedule may have closed since
 		if !next.After(now) {
 			return MinCredentialTTL
 		}
 	}
+
 	if end := s.Integration.PausedUntil; end.After(now) {
 		// An operator may end the pause early, and an overdue rotation then starts at once.
 		return ttlUntil(clock.Earlier(next, now.Add(MinCredentialTTL)), now, rotatingTTL)

@@ -32,6 +32,7 @@ func (l Ledger) lockEnds() time.Time {
 	if !lockedByLogins(status) {
 		return time.Time{}
 	}
+
 	var lasts time.Duration
 	switch {
 	case status.Rules == oracle.Rules{}:
@@ -39,6 +40,7 @@ func (l Ledger) lockEnds() time.Time {
 	case status.Rules.LockDuration != nil:
 		lasts = *status.Rules.LockDuration
 	}
+
 	if lasts == 0 {
 		return time.Time{}
 	}
@@ -58,6 +60,7 @@ func (l Ledger) at(p Policy, now time.Time) Ledger {
 	if !l.lockEnded(p, now) {
 		return l
 	}
+
 	cleared := *l.Observation
 	cleared.Status.Locked = oracle.No
 	cleared.Status.LoginAttempts = nil

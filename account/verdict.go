@@ -111,6 +111,7 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 	if ended, found := passwordsEnded(s, now); found && s.Integration.Rotation.Phase != PhaseUnresolved {
 		return ended.classified() // it explains the refusal, which is critical only if the password is in use
 	}
+
 	return s.worstOf(r, now,
 		unresolvedRotation, // critical: rotation_unresolved
 		observedProblem,    // critical: account_locked, then inactive, password_must_change and password_expired
@@ -140,6 +141,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 			first = v
 		}
 	}
+
 	if first.Reason == "" {
 		return verdictOf(ReasonNeverChecked, NoConfidence)
 	}
@@ -178,6 +180,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 	case r.Cause == ReasonTokenDenied:
 		return ReasonTokenDenied
 	}
+
 	return s.worstOf(r, now, tokenUnreachable, moduleWithheld, certificateExpiring, loggedIn).Reason
 }
 

@@ -32,6 +32,7 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	if !fresh {
 		return Verdict{}, false
 	}
+
 	said := Verdict{Confidence: Confirmed}
 	switch {
 	case status.Locked == oracle.Yes:
@@ -45,6 +46,7 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	default:
 		return Verdict{}, false
 	}
+
 	return said, true
 }
 
@@ -63,9 +65,11 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	case r.Login != LoginRefused:
 		return Verdict{}, false
 	}
+
 	if s.Refusal().onlyReported() {
 		refused.Confidence = Inferred
 	}
+
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
 	switch {
@@ -84,6 +88,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		refused.Reason = ReasonRefusedPastAge
 		refused.Confidence = Inferred
 	}
+
 	return refused, true
 }
 
@@ -107,6 +112,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	case r.Phase == PhaseSent && r.Wait.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
+
 	v.Raised = !r.Served || r.Refusals > 0 || s.Ledger.spentWithReaders() || r.Wait.Failures >= s.Policy.FailureThreshold
 	return v, r.Phase == PhaseUnverified
 }
@@ -126,6 +132,7 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	default:
 		return Verdict{}, false
 	}
+
 	return unreachable, true
 }
 
@@ -147,6 +154,7 @@ func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if r.Login != LoginAccepted {
 		return Verdict{}, false
 	}
+
 	limited := Verdict{Confidence: Confirmed}
 	forbidden := countResults(r, oracle.NoPrivilege)
 	missing := countResults(r, oracle.Missing)
@@ -162,6 +170,7 @@ func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	default:
 		return Verdict{}, false
 	}
+
 	return limited, true
 }
 
@@ -177,6 +186,7 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	if s.outlivesMaxAge() {
 		return Verdict{Reason: ReasonPastMaxAge, Confidence: Inferred}, true
 	}
+
 	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
 }
 

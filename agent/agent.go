@@ -60,11 +60,13 @@ func New(options Options) (*Agent, error) {
 	if options.Load == nil || options.Connect == nil || options.Log == nil {
 		return nil, errors.New("an agent needs Load, Connect and Log")
 	}
+
 	a := &Agent{options: options, phase: rand.Float64(), reloadOK: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
 	loaded, err := a.open(nil)
 	if err != nil {
 		return nil, err
 	}
+
 	now := time.Now()
 	a.generation = loaded
 	a.mounts = statesFor(nil, loaded.config.Mounts)

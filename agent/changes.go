@@ -27,6 +27,7 @@ func changes(before, after mountState) []change {
 		}
 		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.fault}}}
 	}
+
 	var entries []change
 	switch {
 	case before.mount.Revision == "":
@@ -37,11 +38,13 @@ func changes(before, after mountState) []change {
 	case before.fault != "":
 		entries = append(entries, change{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
 	}
+
 	if before.mount.Revision != "" && before.mount.Version != after.mount.Version {
 		entries = append(entries, change{hclog.Info, "engine version changed", []any{
 			"version", after.mount.Version, "before", before.mount.Version,
 		}})
 	}
+
 	switch after.sweep {
 	case before.sweep:
 	case "":
@@ -68,12 +71,14 @@ func formatCounts(counts map[account.State]int) string {
 			words = append(words, fmt.Sprintf("%s=%d", state, counts[state]))
 		}
 	}
+
 	var unknown []string
 	for state, n := range counts {
 		if n > 0 && !slices.Contains(states, state) {
 			unknown = append(unknown, fmt.Sprintf("%s=%d", state, n))
 		}
 	}
+
 	slices.Sort(unknown)
 	return strings.Join(append(words, unknown...), " ")
 }
@@ -94,6 +99,7 @@ func waitsForRestart(before, after config.Config) []string {
 			keys = append(keys, key.name)
 		}
 	}
+
 	if !slices.Equal(before.Proxies, after.Proxies) {
 		keys = append(keys, "proxies")
 	}

@@ -10,6 +10,7 @@ import (
 func (a *Agent) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	defer work.Wait()
+
 	var session *link
 	stop := func() {} // stops the current Vault session when a reload replaces it
 	for ctx.Err() == nil {
@@ -22,6 +23,7 @@ func (a *Agent) Run(ctx context.Context) error {
 		}
 		a.serve(ctx, g, &work)
 	}
+
 	return nil
 }
 
@@ -36,12 +38,14 @@ func start(ctx context.Context, work *sync.WaitGroup, run func(context.Context))
 func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
+
 	slots := make(chan struct{}, maxConcurrentPolls)
 	first := time.Now()
 	for now := first; ; now = time.Now() {
 		for _, mount := range a.tick(g, now) {
 			work.Go(func() { a.poll(ctx, g, slots, mount) })
 		}
+
 		timer := time.NewTimer(nextTick(first, g.config.Interval, a.phase, now).Sub(now))
 		select {
 		case <-timer.C:
@@ -59,9 +63,11 @@ func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) 
 func (a *Agent) tick(g *generation, now time.Time) []target {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.generation != g {
 		return nil
 	}
+
 	a.lastTick = now
 	var targets []target
 	for i, m := range a.mounts {

@@ -33,6 +33,7 @@ func (m mountState) after(result pollResult) mountState {
 		m.mount = m.mount.Down(faultText(result.fault))
 		return m
 	}
+
 	m.mount = m.mount.With(result.pages...)
 	m.mount.ReadAt = result.at
 	m.mount.SweepFault = faultText(result.sweep)
@@ -54,6 +55,7 @@ func statesFor(before []mountState, mounts []string) []mountState {
 		}
 		all = append(all, kept)
 	}
+
 	return all
 }
 

@@ -33,15 +33,20 @@ func (p pager) with(page estate.Report) (next pager, done bool, err error) {
 			return p, false, nil
 		}
 	}
+
 	page.Full = p.since == "" // a report without a base revision is always full
 	_, after := p.next()
 	p.pages = append(p.pages[:len(p.pages):len(p.pages)], page)
 	if engine.IsLast(page) {
 		return p, true, nil
 	}
+
 	if last := lastName(page); last <= after {
-		return p, false, &engine.Fault{Kind: engine.Broken, Text: fmt.Sprintf("a page of the report ends with %q, which is not "+
-			"after %q where it began: report this as an error in the engine", last, after)}
+		return p, false, &engine.Fault{
+			Kind: engine.Broken,
+			Text: fmt.Sprintf("a page of the report ends with %q, which is not "+
+				"after %q where it began: report this as an error in the engine", last, after),
+		}
 	}
 	return p, false, nil
 }

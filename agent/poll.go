@@ -101,6 +101,7 @@ func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, er
 			return nil, err
 		}
 	}
+
 	return report.pages, nil
 }
 
@@ -121,9 +122,11 @@ func (a *Agent) record(g *generation, mount string, result pollResult) {
 func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.generation != g {
 		return nil
 	}
+
 	for i, before := range a.mounts {
 		if before.mount.Path != mount {
 			continue
@@ -134,5 +137,6 @@ func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
 		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
 		return changes(before, after)
 	}
+
 	return nil
 }

@@ -31,6 +31,7 @@ type link struct {
 func (a *Agent) Reload() error {
 	a.reloadMu.Lock()
 	defer a.reloadMu.Unlock()
+
 	before := a.current()
 	loaded, err := a.open(before)
 	if err != nil {
@@ -40,14 +41,17 @@ func (a *Agent) Reload() error {
 		a.options.Log.Error("configuration not reloaded, the previous one stays active", "error", err)
 		return fmt.Errorf("the configuration was not reloaded, and the previous one stays active: %w", err)
 	}
+
 	a.adopt(loaded)
 	if a.options.Adopted != nil {
 		a.options.Adopted(loaded.config)
 	}
+
 	args := []any{"mounts", loaded.config.Mounts, "interval", loaded.config.Interval.String()}
 	if keys := waitsForRestart(before.config, loaded.config); len(keys) > 0 {
 		args = append(args, "needs_restart", keys)
 	}
+
 	a.options.Log.Info("configuration reloaded", args...)
 	if level := loaded.config.LogLevel; level != before.config.LogLevel {
 		a.options.Log.SetLevel(hclog.LevelFromString(level))
@@ -62,6 +66,7 @@ func (a *Agent) open(before *generation) (*generation, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	opened := &generation{config: loaded, certStamp: certStamp(loaded.Vault), replaced: make(chan struct{})}
 	if before != nil {
 		if err := loaded.Validate(); err != nil {
@@ -72,10 +77,12 @@ func (a *Agent) open(before *generation) (*generation, error) {
 			return opened, nil
 		}
 	}
+
 	connection, err := a.options.Connect(loaded)
 	if err != nil {
 		return nil, err
 	}
+
 	opened.link = &link{Connection: connection}
 	return opened, nil
 }
@@ -84,11 +91,13 @@ func (a *Agent) open(before *generation) (*generation, error) {
 func (a *Agent) adopt(loaded *generation) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	before := a.generation
 	previous := a.mounts
 	if !sameVault(before.config.Vault, loaded.config.Vault) {
 		previous = nil
 	}
+
 	now := time.Now()
 	a.generation = loaded
 	a.mounts = statesFor(previous, loaded.config.Mounts)
@@ -116,6 +125,7 @@ func certStamp(v config.Vault) string {
 			files = append(files, filepath.Join(folder, entry.Name()))
 		}
 	}
+
 	var text strings.Builder
 	for _, file := range files {
 		// A missing file is reported later, when connecting to Vault.

@@ -34,15 +34,18 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 	if err := checkUsernames(*a.usernames); err != nil {
 		return nil, usererror.BadRequest("allowed_usernames %v", err)
 	}
+
 	for _, pattern := range *a.usernames {
 		if err := checkVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
 			return nil, err
 		}
 	}
+
 	set(f, "allowed_server_hosts", a.hosts, nil)
 	if *a.hosts, err = parseServerHosts(*a.hosts); err != nil {
 		return nil, usererror.BadRequest("allowed_server_hosts: %v", err)
 	}
+
 	set(f, "allowed_integrations", a.integrations, nil)
 	invalid := func(pattern string) bool {
 		return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
@@ -51,6 +54,7 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 		return nil, usererror.BadRequest(
 			"allowed_integrations must be at most %d names of integrations in which * matches any characters, such as gl-*", maxPatterns)
 	}
+
 	switch {
 	case slices.ContainsFunc(*a.usernames, matchesAll):
 		warnings = append(warnings, "allowed_usernames matches every user, "+
@@ -59,6 +63,7 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: "+
 			"list the integration users, or a prefix that only they have")
 	}
+
 	if slices.ContainsFunc(*a.hosts, matchesAll) {
 		warnings = append(warnings, "allowed_server_hosts matches every host: list the hosts of your pods")
 	}
@@ -82,6 +87,7 @@ func checkUsernames(patterns []string) error {
 	if len(patterns) > maxPatterns {
 		return fmt.Errorf("must have at most %d patterns", maxPatterns)
 	}
+
 	for _, pattern := range patterns {
 		if !isLine(pattern, maxUsername) || strings.TrimSpace(pattern) != pattern {
 			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
@@ -93,6 +99,7 @@ func checkUsernames(patterns []string) error {
 			return errors.New("must not contain an empty pattern")
 		}
 	}
+
 	return nil
 }
 
@@ -101,6 +108,7 @@ func parseServerHosts(patterns []string) ([]string, error) {
 	if len(patterns) > maxPatterns {
 		return nil, fmt.Errorf("must have at most %d patterns", maxPatterns)
 	}
+
 	var hosts []string
 	for _, pattern := range patterns {
 		host, err := oracle.ParseHostPattern(pattern)
@@ -115,5 +123,6 @@ func parseServerHosts(patterns []string) ([]string, error) {
 			hosts = append(hosts, host)
 		}
 	}
+
 	return hosts, nil
 }

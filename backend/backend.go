@@ -102,6 +102,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		RunningVersion: options.Version.Version,
 		PathsSpecial:   &logical.Paths{SealWrapStorage: store.SealWrapped()},
 	}
+
 	mount := rotation.NewMount(b.Backend, storage, options.Oracle, options.Jitter)
 	b.engine = mount.Engine
 	b.writer = mount.Writer
@@ -114,11 +115,13 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
 		path.HelpDescription += durationHelp(path.Fields)
 	}
+
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop
 	b.Invalidate = b.engine.Forget
+
 	// Vault calls this every minute. It starts an engine whose Initialize was skipped, as after an interrupted reload. Start also asks
 	// Vault for its replication state, which keeps gRPC from closing the idle connection, whose socket file may be gone by then.
 	b.PeriodicFunc = func(ctx context.Context, _ *logical.Request) error { return b.engine.Start(ctx, nil) }

@@ -16,6 +16,7 @@ func identify(system logical.SystemView, req *logical.Request) (string, account.
 	if req.EntityID == "" {
 		return req.DisplayName, account.Entity{}
 	}
+
 	entity, _ := system.EntityInfo(req.EntityID) // on an error, fall back to the display name and the entity's ID
 	who := account.Entity{ID: req.EntityID, Name: entity.GetName()}
 	for _, alias := range entity.GetAliases() {

@@ -19,6 +19,7 @@ func cutOffAnswer(cache *store.Cache) *logical.Response {
 			cut = append(cut, kind+" "+usererror.SomeOf(names[kind]))
 		}
 	}
+
 	if len(cut) == 0 {
 		return nil
 	}
@@ -41,11 +42,13 @@ func signerWarnings(cache *store.Cache, name string) []string {
 			pairs = append(pairs, integration)
 		}
 	}
+
 	if len(pairs) > 0 {
 		warnings = append(warnings,
 			"this signer does not allow the standby accounts of "+usererror.SomeOf(pairs)+", which need tokens after the next rotation: "+
 				"add them to allowed_usernames")
 	}
+
 	if len(cut) > 0 {
 		warnings = append(warnings, "this signer does not allow the integrations "+usererror.SomeOf(cut)+", so they get no tokens and their proxies stop")
 	}

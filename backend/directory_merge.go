@@ -22,15 +22,18 @@ func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields,
 	if !found {
 		m.Entry = store.DirectoryEntry{Timeout: defaultTimeout}
 	}
+
 	for _, part := range []func(*rotation.DirectoryChange, store.DirectoryEntry, bool, fields) error{mergeKind, mergeURL, mergeDirectoryUser, mergeAllowed} {
 		if err := part(&m, old, found, f); err != nil {
 			return rotation.DirectoryChange{}, err
 		}
 	}
+
 	set(f, "policy", &m.Entry.Policy, "")
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
+
 	_, secretField := store.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
 	m.Changed = !found || moved || !m.Entry.Secret.Equal(old.Secret)
@@ -38,11 +41,13 @@ func mergeDirectory(name string, old store.DirectoryEntry, found bool, f fields,
 	if err != nil {
 		return rotation.DirectoryChange{}, err
 	}
+
 	m.Warnings = append(m.Warnings, dateWarnings(remark, "directories/"+name)...)
 	m.Verification = m.Changed || f.has(secretField)
 	if err := carryDirectoryPasswords(name, &m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
+
 	m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, remark, f)
 	return m, nil
 }
@@ -67,9 +72,11 @@ func carryDirectoryPasswords(name string, m *rotation.DirectoryChange, old store
 			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
 				"for the next step, run `vault read MOUNT/directories/%s`", phase, name)
 	}
+
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil
 	}
+
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User
 	same := m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL)
 	carried := store.CarryPasswords(old.Passwords(), m.Entry.Passwords(), moved, same, now)
@@ -101,6 +108,7 @@ func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool
 	if err := refuseNull(f, "type"); err != nil {
 		return err
 	}
+
 	kind := oracle.DirectoryKind(get(f, "type", string(m.Entry.Kind)))
 	switch {
 	case found && kind != old.Kind:
@@ -110,6 +118,7 @@ func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool
 	case kind != oracle.FusionDirectory && kind != oracle.IdentityDomain:
 		return usererror.BadRequest("type must be fusion or identity_domain")
 	}
+
 	m.Entry.Kind = kind
 	return nil
 }
@@ -134,9 +143,11 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 			return usererror.BadRequest("a directory of type %s uses %s and %s", m.Entry.Kind, userField, secretField)
 		}
 	}
+
 	if err := refuseNull(f, userField, secretField); err != nil {
 		return err
 	}
+
 	m.Entry.User = get(f, userField, old.User)
 	m.Entry.Secret = secret.NewStored(get(f, secretField, old.Secret.Reveal()))
 	switch {
@@ -147,11 +158,13 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 	case breaksSCIMFilter(m.Entry.User):
 		return usererror.BadRequest("%s must not contain a quotation mark or a backslash, because directories cannot look such a user up", userField)
 	}
+
 	if m.Entry.User != old.User {
 		if err := checkVisible(userField, m.Entry.User); err != nil {
 			return err
 		}
 	}
+
 	if !m.Entry.Secret.Equal(old.Secret) {
 		return checkSecret(secretField, m.Entry.Secret.Reveal())
 	}
@@ -173,6 +186,7 @@ func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f
 		m.Warnings = append(m.Warnings, "allowed_server_hosts has a pattern, so the directory takes the first address that accepts a login "+
 			"for its pod, and sets passwords at no other address unless it is listed exactly: list the hosts of your pods")
 	}
+
 	return nil
 }
 

@@ -20,6 +20,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	for _, field := range directoryReadOnly {
 		delete(sent, field)
 	}
+
 	m, err := b.writer.WriteDirectory(ctx, writeOf(req), func(old store.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.DirectoryChange{}, usererror.UnknownDirectory(req.name)
@@ -35,6 +36,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	if err != nil {
 		return nil, err
 	}
+
 	return b.directoryResponse(req.MountPoint, req.name, m), nil
 }
 
@@ -43,12 +45,14 @@ func (b *backend) directoryResponse(mount, name string, m rotation.DirectoryChan
 		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, "+
 			"because it does not allow their users or hosts, or their names")
 	}
+
 	if integrations, addresses := b.cache.OnOtherPods(name); m.OtherDomain && len(integrations) > 0 {
 		listed := shell.Quote(strings.Join(slices.Concat(m.Entry.AllowedServerHosts, addresses), ","))
 		m.Warnings = append(m.Warnings, "the directory has another address, so it sets passwords only for pods that are listed exactly, and not for "+
 			usererror.SomeOf(integrations)+": only if their users at "+usererror.SomeOf(addresses)+" log in through the new domain, run `"+
 			shell.AnyMount.Patch("directories/"+name, "allowed_server_hosts="+listed)+"`")
 	}
+
 	known, _ := b.cache.Directory(name)
 	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(mount, name, known, time.Now()).State)}}
 	return withWarnings(answer, m.Warnings)

@@ -63,6 +63,7 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any,
 				name, clock.Span(span)))
 		}
 	}
+
 	return warnings
 }
 
@@ -90,6 +91,7 @@ func likelyUnits(name string, n int) string {
 		// A number below fewSeconds was probably not meant as seconds, unless it is a multiple of 60.
 		fewSeconds = 300
 	)
+
 	switch {
 	case takesDays(name) && n < mostDays && n%hour != 0:
 		return fmt.Sprintf("days: send %dd for days, or %ds to confirm seconds", n, n)

@@ -17,18 +17,22 @@ func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, w
 	if err := refuseNull(f, e.Field); err != nil {
 		return e, nil, err
 	}
+
 	if text, sent := f[e.Field].(string); sent {
 		if e.URL, err = oracle.ParseServerURL(text); err != nil {
 			return e, nil, usererror.BadRequest("%s %v", e.Field, err)
 		}
 	}
+
 	if e.URL == "" {
 		return e, nil, usererror.BadRequest("%s is required: %s", e.Field, hint)
 	}
+
 	set(f, "timeout", &e.Timeout, defaultTimeout)
 	if e.Timeout < time.Second || e.Timeout > maxTimeout {
 		return e, nil, usererror.BadRequest("timeout must be from 1s to %s", clock.Span(maxTimeout))
 	}
+
 	e.CACert, warnings, err = readCACert(f, e.CACert)
 	return e, warnings, err
 }
@@ -47,10 +51,12 @@ func withPodAddress(f fields, name string) (_ fields, warnings []string) {
 	if !cut {
 		return f, nil
 	}
+
 	address, err := oracle.ParseServerURL(text)
 	if err != nil {
 		return f, nil // the caller refuses the field
 	}
+
 	f = maps.Clone(f)
 	f[name] = address
 	return f, []string{fmt.Sprintf("%s was shortened to the pod's address, %s, because the engine adds the path to each request", name, address)}
@@ -71,6 +77,7 @@ func readCACert(f fields, old string) (text string, warnings []string, err error
 	if _, err := oracle.ParseCACert(text); err != nil {
 		return "", nil, usererror.BadRequest("%v", err)
 	}
+
 	if read, all := oracle.CountCACert(text); read < all {
 		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, "+
 			"and the engine does not trust the others: replace them", read, all))

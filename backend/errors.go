@@ -22,7 +22,11 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
 		// Vault passes on data only with this status.
 		response := logical.ErrorResponse(mount.Fill(user.Text))
-		response.Data["data"] = map[string]any{"code": string(user.Code), "throttled": user.Throttled, "failure": user.Failure}
+		response.Data["data"] = map[string]any{
+			"code":      string(user.Code),
+			"throttled": user.Throttled,
+			"failure":   user.Failure,
+		}
 		return response, nil
 	case errors.As(err, &user):
 		return nil, logical.CodedError(user.Code.Status(), mount.Fill(user.Text))
@@ -40,5 +44,6 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	case store.StorageFailed(err):
 		return nil, logical.CodedError(http.StatusInternalServerError, err.Error()+": look for the cause in Vault's log, then send the request again")
 	}
+
 	return nil, err
 }

@@ -38,10 +38,12 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 		if !known || name == "name" { // the name comes from the path
 			continue
 		}
+
 		value, err := parseValue(definition.Type, raw)
 		if err != nil {
 			return nil, usererror.BadRequest("%s must be %v", name, err)
 		}
+
 		target := name
 		if original, isAlias := aliases[name]; isAlias {
 			target = original
@@ -49,11 +51,13 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 		if text, isText := value.(string); isText && slices.Contains(secretFields, target) {
 			value = secret.TrimLineBreaks(text)
 		}
+
 		if other, twice := read[target]; twice && !sameValue(other, value) {
 			return nil, usererror.BadRequest("%s was sent under two names with different values: send it once", target)
 		}
 		read[target] = value
 	}
+
 	return read, nil
 }
 
@@ -67,6 +71,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 	if text, isText := raw.(string); isText {
 		raw = normalizeText(text)
 	}
+
 	switch kind { //nolint:exhaustive // the schema uses these; the others are refused below
 	case framework.TypeString:
 		if text, ok := raw.(string); ok {
@@ -88,6 +93,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 	case framework.TypeSlice: // used only by read-only fields, which clients may write back
 		return raw, nil
 	}
+
 	return nil, fmt.Errorf("left out")
 }
 
@@ -106,6 +112,7 @@ func wholeNumber(raw any) (any, error) {
 	case float64:
 		text = strconv.FormatFloat(number, 'f', -1, 64)
 	}
+
 	if value, err := strconv.Atoi(text); err == nil {
 		return value, nil
 	}
@@ -137,12 +144,14 @@ func duration(raw any) (any, error) {
 		}
 		return nil, refused
 	}
+
 	if number, err := wholeNumber(raw); err == nil {
 		if seconds, ok := number.(int); ok && seconds >= 0 && seconds <= maxSeconds {
 			return time.Duration(seconds) * time.Second, nil
 		}
 		return nil, refused
 	}
+
 	if value, err := time.ParseDuration(text); isText && err == nil && value >= 0 {
 		return value, nil
 	}
@@ -155,6 +164,7 @@ func instant(raw any) (any, error) {
 	if ok && text == "" {
 		return time.Time{}, nil
 	}
+
 	text = strings.Replace(strings.TrimSpace(text), " ", "T", 1)
 	for _, timeOfDay := range []string{"T15:04:05", "T15:04", ""} {
 		for _, offset := range []string{"Z07:00", "Z0700", " Z07:00", " Z0700", ""} {
@@ -190,6 +200,7 @@ func stringList(raw any) (any, error) {
 		}
 		return list, nil
 	}
+
 	return nil, refused
 }
 
@@ -218,10 +229,12 @@ func stringMap(raw any) (any, error) {
 	case string:
 		raw = []any{value}
 	}
+
 	list, ok := raw.([]any)
 	if !ok {
 		return nil, refused
 	}
+
 	for _, element := range list {
 		text, isText := element.(string)
 		key, value, found := strings.Cut(text, "=")

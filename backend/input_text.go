@@ -25,13 +25,16 @@ func fromUTF16(text string) string {
 	if !strings.Contains(text, "\x00") {
 		return text
 	}
+
 	chars := []rune(text)
 	if len(chars) > 1 && chars[0] == utf8.RuneError && chars[1] == utf8.RuneError {
 		chars = chars[2:]
 	}
+
 	if len(chars)%2 != 0 {
 		return text
 	}
+
 	var little, big strings.Builder
 	for i := 0; i < len(chars); i += 2 {
 		for _, order := range []struct {
@@ -43,6 +46,7 @@ func fromUTF16(text string) string {
 			}
 		}
 	}
+
 	for _, read := range []string{little.String(), big.String()} {
 		if len(read) == len(chars)/2 {
 			return read
@@ -69,6 +73,7 @@ func checkSecret(field, text string) error {
 		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake: "+
 			"remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
 	}
+
 	return nil
 }
 
@@ -86,7 +91,7 @@ func checkVisible(field, text string) error {
 // isInvisible reports whether char is invisible or the Unicode replacement character. An ordinary space counts as visible.
 func isInvisible(char rune) bool {
 	return char == utf8.RuneError ||
-		char != ' ' && unicode.In(char, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point)
+		(char != ' ' && unicode.In(char, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point))
 }
 
 // invisibleName returns the name of an invisible character for an error message.
@@ -112,6 +117,7 @@ func invisibleName(char rune) string {
 	case unicode.Is(unicode.Zs, char):
 		name = "a space that is not the ordinary one"
 	}
+
 	return fmt.Sprintf("%s (U+%04X)", name, char)
 }
 

@@ -22,6 +22,7 @@ func mergeAccess(name string, m *integrationDraft, old store.IntegrationEntry, f
 	case m.Entry.NoPassword && m.Entry.Standby != nil:
 		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}
+
 	if removes {
 		m.RemovesPassword = true
 		m.NewPassword = false
@@ -29,10 +30,12 @@ func mergeAccess(name string, m *integrationDraft, old store.IntegrationEntry, f
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
 	}
+
 	if old.Retired() && !m.Entry.NoPassword {
 		m.warnings = append(m.warnings, "the password of this integration was retired, and this write stores one again: "+
 			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/"+name+"`")
 	}
+
 	if m.Entry.NoPassword {
 		m.Entry.PasswordSetTime = time.Time{}
 		m.Entry.PasswordSetSource = ""

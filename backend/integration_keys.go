@@ -36,12 +36,14 @@ func carryPasswords(m *integrationDraft, old store.IntegrationEntry, now time.Ti
 		carried := store.CarryPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
 		m.Entry.Standby = &carried
 	}
+
 	if changesLogin(m, old) {
 		m.Entry.Rotation.Revision++
 		m.Entry.Rotation.Retry = account.Retry{}
 		m.Entry.Rotation.LastError = account.NoFailure
 		m.Entry.Rotation.LastErrorDetail = ""
 	}
+
 	if otherAccount(m, old) {
 		m.Entry.Rotation.VerifiedBy = ""
 	}
@@ -83,22 +85,27 @@ func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now
 	case nameCleared || passwordCleared:
 		return usererror.BadRequest("standby_username and standby_password belong together: send both, or clear both to end the pair")
 	}
+
 	standby := store.PasswordsEntry{}
 	if old.Standby != nil {
 		standby = *old.Standby
 	}
+
 	if old.Standby == nil && !passwordSent {
 		return usererror.BadRequest("standby_username needs standby_password: send both")
 	}
+
 	if nameSent && name != standby.Username {
 		if err := checkVisible("standby_username", name); err != nil && validUsername(name) {
 			return err
 		}
 		standby.Username = name
 	}
+
 	if standby.Username == "" {
 		return usererror.BadRequest("standby_password needs standby_username: send both")
 	}
+
 	if passwordSent {
 		standby.Password = secret.NewStored(password)
 		otherPassword := old.Standby == nil || !standby.Password.Equal(old.Standby.Password)
@@ -107,6 +114,7 @@ func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now
 				return err
 			}
 		}
+
 		m.NewStandby = otherPassword || standby.Username != old.Standby.Username
 		before := cmp.Or(old.Standby, &store.PasswordsEntry{})
 		var date account.PasswordDate
@@ -114,6 +122,7 @@ func mergeStandby(m *integrationDraft, old store.IntegrationEntry, f fields, now
 		standby.PasswordSetTime = date.Set
 		standby.PasswordSetSource = date.Source
 	}
+
 	m.Entry.Standby = &standby
 	return checkStandby(m)
 }
@@ -132,6 +141,7 @@ func checkStandby(m *integrationDraft) error {
 	case m.Entry.Directory == "":
 		return usererror.BadRequest("a pair needs a directory that sets the standby's password: send directory too")
 	}
+
 	return nil
 }
 
@@ -147,6 +157,7 @@ func mergeSelfManaged(m *integrationDraft, old store.IntegrationEntry, f fields)
 		return usererror.BadRequest("self_managed needs accept_broad_privilege=true, " +
 			"because the privilege for it lets everybody who reads creds reset any Fusion user: use a directory if you can")
 	}
+
 	if !old.SelfManaged {
 		m.warnings = append(m.warnings, selfManagedWarning)
 	}

@@ -51,25 +51,32 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	if err := readOnlyUnchanged(old, found, f); err != nil {
 		return integrationDraft{}, err
 	}
+
 	// If the write removes the password, abandon a stuck rotation. Such a rotation could never finish after Oracle ends password logins.
 	if phase := old.Rotation.Phase(); clearsPassword(f) && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
 		old.Rotation.Progress = nil
 		old.Rotation.Revision++
 	}
+
 	var m integrationDraft
 	m.Entry = old.Clone()
 	m.ModulesAssumed = !found && !f.has("modules")
 	if !found {
 		m.Entry = store.IntegrationEntry{
-			Timeout: defaultTimeout, RetryAttempts: defaultRetries, Modules: []oracle.Module{oracle.GeneralLedger}, Policy: store.DefaultPolicyName,
+			Timeout:       defaultTimeout,
+			RetryAttempts: defaultRetries,
+			Modules:       []oracle.Module{oracle.GeneralLedger},
+			Policy:        store.DefaultPolicyName,
 		}
 	}
+
 	m.Entry.NoPassword = m.Entry.NoPassword || (!found && f["password"] == nil)
 	for _, part := range []func(fields, *integrationDraft) error{mergeAddress, mergeUser, mergeLimits, mergeLabels, mergeModules, mergeProbes} {
 		if err := part(f, &m); err != nil {
 			return integrationDraft{}, err
 		}
 	}
+
 	if err := mergePause(&m, f, now); err != nil {
 		return integrationDraft{}, err
 	}
@@ -85,12 +92,14 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 	if err := mergeAccess(name, &m, old, found, f); err != nil {
 		return integrationDraft{}, err
 	}
+
 	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		if exchangesUsers(old, m.Entry) { // the usual advice to set a password in Oracle would break the pair
 			err = errExchangedUsers(usererror.SecretRequired, fmt.Sprintf("both passwords and cas=%d", old.CredentialVersion))
 		}
 		return integrationDraft{}, err
 	}
+
 	if err := checkPhase(name, &m, old); err != nil {
 		return integrationDraft{}, err
 	}
@@ -104,6 +113,7 @@ func mergeIntegration(name string, old store.IntegrationEntry, found bool, f fie
 		carryPasswords(&m, old, now)
 		m.Entry.PreviousSet = previousSet(m.Entry.PreviousSet, m.date, f)
 	}
+
 	err := mergeFormerUsers(name, &m, old, f, now)
 	return m, err
 }
@@ -113,7 +123,7 @@ func required(f fields, found bool) error {
 	for _, name := range []string{"server_url", "username", "password"} {
 		value, sent := f[name]
 		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess later requires a password or a signer
-		empty := value == "" || value == nil && !optional
+		empty := value == "" || (value == nil && !optional)
 		if sent && empty {
 			return usererror.BadRequest("%s is required and must not be empty", name)
 		}
@@ -121,6 +131,7 @@ func required(f fields, found bool) error {
 			missing = append(missing, name)
 		}
 	}
+
 	if len(missing) > 0 {
 		return usererror.BadRequest("a new integration needs %s", strings.Join(missing, ", "))
 	}
@@ -130,13 +141,16 @@ func required(f fields, found bool) error {
 // readOnlyUnchanged refuses changes to read-only fields. It accepts unchanged values, so that a client can write back what it has read.
 func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 	current := map[string]any{
-		"password_set": found && !old.NoPassword, "password_set_source": old.PasswordSetSource, "credential_version": old.CredentialVersion,
+		"password_set":        found && !old.NoPassword,
+		"password_set_source": old.PasswordSetSource,
+		"credential_version":  old.CredentialVersion,
 	}
 	for _, name := range []string{"password_set", "password_set_source", "credential_version"} {
 		if value, sent := f[name]; sent && value != current[name] {
 			return usererror.BadRequest("%s is set by the engine: omit it", name)
 		}
 	}
+
 	return nil
 }
 
@@ -161,15 +175,18 @@ func mergeUser(f fields, m *integrationDraft) error {
 		return usererror.BadRequest("username must be the user's name as Fusion shows it: "+
 			"at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	}
+
 	if m.Entry.Username != before {
 		if err := checkVisible("username", m.Entry.Username); err != nil {
 			return err
 		}
 	}
+
 	text, sent := f["password"].(string)
 	if !sent {
 		return nil
 	}
+
 	password := secret.NewStored(text)
 	m.NewPassword = !password.Equal(m.Entry.Password)
 	if m.NewPassword {
@@ -177,6 +194,7 @@ func mergeUser(f fields, m *integrationDraft) error {
 			return err
 		}
 	}
+
 	m.Entry.Password = password
 	m.Entry.NoPassword = false
 	return nil
@@ -188,12 +206,14 @@ func mergeLimits(f fields, m *integrationDraft) error {
 	set(f, "directory", &m.Entry.Directory, "")
 	set(f, "signer", &m.Entry.Signer, "")
 	set(f, "disabled", &m.Entry.Disabled, false)
+
 	if _, sent := f["auto_rotate"]; sent {
 		m.Entry.NoAutoRotate = !get(f, "auto_rotate", true)
 	}
 	if m.Entry.Policy == "" {
 		m.Entry.Policy = store.DefaultPolicyName
 	}
+
 	if m.Entry.RetryAttempts < 0 || m.Entry.RetryAttempts > maxRetries {
 		return usererror.BadRequest("retry_attempts must be from 0 to %d", maxRetries)
 	}
@@ -219,14 +239,17 @@ func mergeModules(f fields, m *integrationDraft) error {
 	if !sent {
 		return nil
 	}
+
 	names, ok := value.([]string)
 	if !ok {
 		names = []string{string(oracle.GeneralLedger)}
 	}
+
 	modules, err := oracle.ParseModules(strings.FieldsFunc(strings.Join(names, ";"), func(r rune) bool { return r == ';' }))
 	if err != nil {
 		return usererror.BadRequest("modules: %v", err)
 	}
+
 	m.Entry.Modules = modules
 	return nil
 }
@@ -242,12 +265,14 @@ func mergePause(m *integrationDraft, f fields, now time.Time) error {
 		}
 		return nil // keep even an expired pause: a write that disables is exempt from some validation only if it changes nothing else
 	}
+
 	until := get(f, "paused_until", time.Time{})
 	meansPause := get(f, "pause_reason", "") != "" || !m.Entry.PausedUntil.After(now) // otherwise a past time is a way to end one
 	if !until.IsZero() && !until.After(now) && meansPause {
 		m.warnings = append(m.warnings, "nothing is paused, because paused_until has passed: it is "+clock.Stamp(until)+
 			", and a date alone means 00:00 UTC, so send the time at which the pause ends")
 	}
+
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")
 	onlyReason := reasonSent && !untilSent
@@ -259,6 +284,7 @@ func mergePause(m *integrationDraft, f fields, now time.Time) error {
 		m.Entry.PauseReason = ""
 		return nil
 	}
+
 	m.Entry.PauseReason = strings.TrimSpace(m.Entry.PauseReason)
 	if m.Entry.PauseReason == "" || !isLine(m.Entry.PauseReason, maxPauseReason) {
 		return usererror.BadRequest("a pause needs pause_reason: one line of at most %d characters that explains it", maxPauseReason)

@@ -54,6 +54,7 @@ func checkRefused(s account.Snapshot, f fields) error {
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		return errRotationOpen(s.Integration.Name, s.Integration.Rotation.Phase)
 	}
+
 	return nil
 }
 
@@ -65,16 +66,19 @@ func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bo
 		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
 		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
 	}
+
 	if !options.IfRefused {
 		if options.DryRun {
 			old = hidePasswords(old, f)
 		}
 		return mergeIntegration(req.name, old, found, f, now)
 	}
+
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if err := checkRefused(snapshot, f); err != nil {
 		return integrationDraft{}, err
 	}
+
 	m, err := mergeIntegration(req.name, old, found, f, now)
 	if err != nil || m.NewPassword || m.NewStandby {
 		return m, err
@@ -82,6 +86,7 @@ func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bo
 	if !options.Retry {
 		return integrationDraft{}, rotation.ErrRefusedBefore
 	}
+
 	m.Retried = account.SideStandby
 	if f["password"] != nil { // checkRefused allows exactly one of the two passwords
 		m.Retried = account.SideCurrent

@@ -26,6 +26,7 @@ func mergeProxy(m *integrationDraft, old store.IntegrationEntry, f fields) error
 		e.ProxyPassword = secret.Stored{}
 		return nil
 	}
+
 	if e.ProxyURL != old.ProxyURL || e.ServerURL != old.ServerURL {
 		address, err := store.ParseProxyURL(e.ProxyURL, e.ServerURL)
 		if err != nil {
@@ -36,6 +37,7 @@ func mergeProxy(m *integrationDraft, old store.IntegrationEntry, f fields) error
 			m.warnings = append(m.warnings, "proxy_url is plain HTTP to another machine, so connectors send their login and data unencrypted: use https")
 		}
 	}
+
 	if e.Username != old.Username {
 		e.ProxyUsername = ""
 	}

@@ -21,10 +21,17 @@ import (
 func writeOf(req request) rotation.Write {
 	cas, versioned := req.fields["cas"]
 	ifRefused := get(req.fields, "if_refused", false)
-	isImport := ifRefused || cas == 0 && !get(req.fields, "auto_rotate", true)
+	isImport := ifRefused || (cas == 0 && !get(req.fields, "auto_rotate", true))
+
 	return rotation.Write{
-		Name: req.name, Actor: req.actor, Verify: get(req.fields, "verify_connection", true), HasCAS: versioned && !isImport, Import: isImport,
-		DryRun: get(req.fields, "dry_run", false), IfRefused: ifRefused, Retry: get(req.fields, "retry_refused", false),
+		Name:      req.name,
+		Actor:     req.actor,
+		Verify:    get(req.fields, "verify_connection", true),
+		HasCAS:    versioned && !isImport,
+		Import:    isImport,
+		DryRun:    get(req.fields, "dry_run", false),
+		IfRefused: ifRefused,
+		Retry:     get(req.fields, "retry_refused", false),
 	}
 }
 
@@ -32,10 +39,12 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	now := time.Now().UTC()
 	var m integrationDraft
 	var losses []string
+
 	build := func(old store.IntegrationEntry, found bool) (rotation.IntegrationRequest, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.IntegrationRequest{}, usererror.UnknownIntegration(req.name)
 		}
+
 		err := checkCAS(req.name, req.fields, old)
 		if err != nil {
 			return rotation.IntegrationRequest{}, err
@@ -43,14 +52,17 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		if m, err = b.mergeRequest(req, old, found, now); err != nil {
 			return rotation.IntegrationRequest{}, err
 		}
+
 		m.Unconfirmed = checkSameUsers(old, m.Entry, found, req.fields)
 		losses = b.lossWarnings(req.name, old, m.Entry, now)
 		return m.IntegrationRequest, nil
 	}
+
 	result, err := b.writer.WriteIntegration(ctx, writeOf(req), build)
 	if err != nil {
 		return nil, err
 	}
+
 	if result.Plan.Current == rotation.LoginAfterRotation {
 		m.warnings = append(m.warnings, "stored without a login, because a rotation is running: the next check queries the modules")
 	}
@@ -94,15 +106,18 @@ func (b *backend) writeResponse(req request, m integrationDraft, result rotation
 	} else if !found {
 		return nil
 	}
+
 	snapshot = snapshot.At(req.MountPoint)
 	_, verdict := account.StateAt(snapshot, now)
 	answer := &logical.Response{Data: map[string]any{
 		"credential_version": snapshot.Integration.CredentialVersion,
-		"state":              string(verdict.State), "severity": string(verdict.Severity),
+		"state":              string(verdict.State),
+		"severity":           string(verdict.Severity),
 	}}
 	if dryRun {
 		answer.Data = map[string]any{"dry_run": true}
 	}
+
 	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": result.NextRotation})
 	if snapshot.Policy.RotationDue(result.NextRotation, time.Now()) {
 		m.warnings = append(m.warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
@@ -114,10 +129,12 @@ func (b *backend) writeResponse(req request, m integrationDraft, result rotation
 		m.warnings = append(m.warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
 		m.warnings = append(m.warnings, stillLogsIn(req.name, m.Entry))
 	}
+
 	m.warnings = append(m.warnings, accountDateWarnings(m.date, snapshot)...)
 	if snapshot.Standby != nil {
 		m.warnings = append(m.warnings, accountDateWarnings(m.standbyDate, *snapshot.Standby)...)
 	}
+
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
 		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
@@ -125,6 +142,7 @@ func (b *backend) writeResponse(req request, m integrationDraft, result rotation
 				"replace it as `vault read MOUNT/status/"+req.name+"` says, or correct password_set_time or the policy's password_max_age")
 		}
 	}
+
 	if req.fields["password"] != nil && !m.NewPassword && m.date == account.NoRemark && get(req.fields, "password_set_time", time.Time{}).IsZero() {
 		m.warnings = append(m.warnings, samePasswordWarnings(snapshot, now)...)
 	}
@@ -136,6 +154,7 @@ func (b *backend) writeResponse(req request, m integrationDraft, result rotation
 		m.warnings = append(m.warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" account=standby action=release`")
 	}
+
 	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
 		m.warnings = append(m.warnings, warning)
@@ -143,6 +162,7 @@ func (b *backend) writeResponse(req request, m integrationDraft, result rotation
 	if err := snapshot.Integration.NotOwnPod; err != nil {
 		m.warnings = append(m.warnings, err.Error())
 	}
+
 	for _, warning := range append([]string{snapshot.PolicyWarning(), snapshot.LifetimeWarning(now)}, snapshot.ConfigurationWarnings(now)...) {
 		if warning != "" && !slices.Contains(m.warnings, warning) {
 			m.warnings = append(m.warnings, warning)

@@ -34,6 +34,7 @@ func wholeMaps(sent fields) error {
 		}
 		sent[name] = all
 	}
+
 	return nil
 }
 
@@ -44,6 +45,7 @@ func mergeProbes(f fields, m *integrationDraft) error {
 	if !sent {
 		return nil
 	}
+
 	changes, patched := value.(mapPatch)
 	if !patched {
 		m.Entry.Probes = nil
@@ -53,23 +55,27 @@ func mergeProbes(f fields, m *integrationDraft) error {
 			changes[name] = text
 		}
 	}
+
 	named := map[oracle.Module]string{}
 	for name, text := range changes {
 		module, err := oracle.ParseModule(name)
 		if err != nil {
 			return usererror.BadRequest("probes: %v", err)
 		}
+
 		probe := "" // an empty probe removes the stored one
 		if text, is := text.(string); is {
 			if probe, err = oracle.ParseProbe(text); err != nil {
 				return usererror.BadRequest("probes: %v", err)
 			}
 		}
+
 		if other, twice := named[module]; twice && other != probe {
 			return usererror.BadRequest("probes names %s twice: send one probe for each module", module)
 		}
 		named[module] = probe
 	}
+
 	for module, probe := range named {
 		if probe == "" {
 			delete(m.Entry.Probes, string(module))
@@ -80,5 +86,6 @@ func mergeProbes(f fields, m *integrationDraft) error {
 		}
 		m.Entry.Probes[string(module)] = probe
 	}
+
 	return nil
 }

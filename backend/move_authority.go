@@ -15,6 +15,7 @@ func authorityWarnings(cache *store.Cache, move store.Move) (warnings []string) 
 	if move.CACert == nil {
 		return nil
 	}
+
 	domains := domainsOf(cache, move)
 	authorities := oracle.CAFingerprints(*move.CACert)
 	for _, ref := range cache.Find(func(entry store.Entry) bool {
@@ -29,6 +30,7 @@ func authorityWarnings(cache *store.Cache, move store.Move) (warnings []string) 
 		warnings = append(warnings, fmt.Sprintf("the %s %s keeps its old certificate authority, because a move changes no identity domain: "+
 			"if the domain has the new one too, ask an administrator to run `%s`", ref.Noun(), ref.Name, shell.AnyMount.Patch(ref.Path(), fields...)))
 	}
+
 	return warnings
 }
 

@@ -45,6 +45,7 @@ func withStatedDate(r account.DateRequest, f fields, now time.Time) (account.Dat
 			r.OnlyDate = false
 		}
 	}
+
 	if r.Stated.After(now.Add(clockSkew)) {
 		return r, usererror.BadRequest("password_set_time is in the future, because it is %s in UTC: "+
 			"send the time at which the password was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00", clock.Stamp(now))
@@ -80,6 +81,7 @@ func dateWarnings(remark account.DateRemark, entry string) []string {
 			"in Fusion, restore its date with " + patch + ", and omit the field from repeated writes"}
 	case account.NoRemark:
 	}
+
 	return nil
 }
 
@@ -96,6 +98,7 @@ func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string
 		return []string{"the age of the standby's password is counted from now, and the audit calls it unknown: " +
 			"if it is older, it can expire before a rotation replaces it, so set a new one in Fusion and store that"}
 	}
+
 	return []string{"the password's age is counted from now, because no date was given, and the audit needs that date even if it is today: " +
 		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
 }

@@ -21,6 +21,7 @@ func encodingWarning(f fields) string {
 			odd = append(odd, name)
 		}
 	}
+
 	if len(odd) == 0 {
 		return ""
 	}

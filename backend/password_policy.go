@@ -21,6 +21,7 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 	if name == "" {
 		return nil, nil
 	}
+
 	var fault error
 	for range policyDraws {
 		drawn, err := b.System().GeneratePasswordFromPolicy(ctx, name)
@@ -31,11 +32,13 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 			return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: the Vault password policy of this name generated no password: "+
 				"correct the name, or create a working policy under sys/policies/password/ first")
 		}
+
 		fault = generator.Check(secret.New(drawn), generator.Rules{})
 		if fault == nil && strings.ContainsAny(drawn, "0123456789") {
 			return nil, nil
 		}
 	}
+
 	if fault != nil {
 		return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: rotations cannot use the passwords of this Vault password policy: %v", fault)
 	}

@@ -29,7 +29,8 @@ func pathAudit(b *backend) *framework.Path {
 			logical.ReadOperation: newOperation(b.auditRead, primaryNode, "read", "audit-record",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"events": {
-						Type: framework.TypeSlice, Required: true,
+						Type:     framework.TypeSlice,
+						Required: true,
 						Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, " +
 							"entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, " +
 							"roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages.",
@@ -51,23 +52,29 @@ fields, with the new values of switches, limits and dates, and never contain a s
 
 func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response, error) {
 	query := store.AuditQuery{
-		From: get(req.fields, "from", time.Time{}), To: get(req.fields, "to", time.Time{}),
-		After: get(req.fields, "after", ""), Limit: get(req.fields, "limit", maxAuditLimit),
+		From:  get(req.fields, "from", time.Time{}),
+		To:    get(req.fields, "to", time.Time{}),
+		After: get(req.fields, "after", ""),
+		Limit: get(req.fields, "limit", maxAuditLimit),
 	}
+
 	switch {
 	case query.Limit < 1 || query.Limit > maxAuditLimit:
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxAuditLimit)
 	case !query.To.IsZero() && query.To.Before(query.From):
 		return nil, usererror.BadRequest("to must not be before from")
 	}
+
 	page, err := b.store.ReadAudit(ctx, query)
 	if err != nil {
 		return nil, err
 	}
+
 	events := make([]any, len(page.Events))
 	for i, event := range page.Events {
 		events[i] = auditRow(event)
 	}
+
 	answer := &logical.Response{Data: map[string]any{"events": events, "complete_since": clock.Stamp(page.CompleteSince)}}
 	addTexts(answer.Data, map[string]string{"next": page.Next})
 	if len(page.Damaged) > 0 {
@@ -81,16 +88,27 @@ func userFactsAnswer(users []account.UserFacts) []any {
 	answer := make([]any, len(users))
 	for i, u := range users {
 		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
-		addTimes(row, map[string]time.Time{"password_set_time": u.SetTime, "password_held_since": u.HeldSince, "withdrawn_set_time": u.Withdrawn})
+		addTimes(row, map[string]time.Time{
+			"password_set_time":   u.SetTime,
+			"password_held_since": u.HeldSince,
+			"withdrawn_set_time":  u.Withdrawn,
+		})
+
 		addTexts(row, map[string]string{"password_set_source": u.SetSource})
-		flags := map[string]bool{"directory_limit": u.MaxAgeFromDirectory, "password_unverified": u.Unverified, "password_retired": u.Retired}
+		flags := map[string]bool{
+			"directory_limit":     u.MaxAgeFromDirectory,
+			"password_unverified": u.Unverified,
+			"password_retired":    u.Retired,
+		}
 		for name, set := range flags {
 			if set {
 				row[name] = true
 			}
 		}
+
 		answer[i] = row
 	}
+
 	return answer
 }
 
@@ -99,27 +117,47 @@ func addEntity(row map[string]any, entity account.Entity) {
 }
 
 func auditRow(e account.AuditEvent) map[string]any {
-	row := map[string]any{"time": clock.Stamp(e.Time), "kind": string(e.Kind), "entry_type": e.EntryType, "name": e.Name, "actor": e.Actor}
+	row := map[string]any{
+		"time":       clock.Stamp(e.Time),
+		"kind":       string(e.Kind),
+		"entry_type": e.EntryType,
+		"name":       e.Name,
+		"actor":      e.Actor,
+	}
+
 	addTexts(row, map[string]string{
-		"result": string(e.Result), "reason": string(e.Reason), "account": e.Account, "server_url": e.ServerURL, "alias": e.Alias,
+		"result":     string(e.Result),
+		"reason":     string(e.Reason),
+		"account":    e.Account,
+		"server_url": e.ServerURL,
+		"alias":      e.Alias,
 	})
+
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
 	addEntity(row, e.Entity)
 	addTimes(row, map[string]time.Time{"gap_from": e.Gap.From, "gap_to": e.Gap.To})
 	addTexts(row, map[string]string{"reason": string(e.Gap.Reason)})
+
 	if len(e.Values) > 0 {
 		values := map[string]any{}
 		addTexts(values, e.Values)
 		row["values"] = values
 	}
+
 	if e.CredentialVersion > 0 {
 		row["credential_version"] = e.CredentialVersion
 	}
+
 	if e.Before.Policy != "" {
 		before := map[string]any{
-			"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds, "directory_limit": e.Before.MaxAgeFromDirectory,
-			"rotation_period": e.Before.Period, "rotation_schedule": e.Before.Cron, "rotation_window": e.Before.Window,
+			"policy":            e.Before.Policy,
+			"password_max_age":  e.Before.MaxAgeSeconds,
+			"directory_limit":   e.Before.MaxAgeFromDirectory,
+			"rotation_period":   e.Before.Period,
+			"rotation_schedule": e.Before.Cron,
+			"rotation_window":   e.Before.Window,
 		}
+
 		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
 		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})
 		if len(e.Before.Users) > 0 {
@@ -127,5 +165,6 @@ func auditRow(e account.AuditEvent) map[string]any {
 		}
 		row["before"] = before
 	}
+
 	return row
 }

@@ -47,7 +47,9 @@ first, and does not log in while one more failed login would lock the account.
 
 func (b *backend) check(ctx context.Context, req request) (*logical.Response, error) {
 	options := rotation.CheckOptions{
-		By: account.ByEngine, LeastPrivilege: get(req.fields, "least_privilege", false), Kind: account.EventCheck,
+		By:             account.ByEngine,
+		LeastPrivilege: get(req.fields, "least_privilege", false),
+		Kind:           account.EventCheck,
 	}
 	if get(req.fields, "force", false) {
 		options.By = account.ByPerson
@@ -61,15 +63,18 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
 		return b.resumeNow(ctx, req, options)
 	}
+
 	began := time.Now()
 	decision, err := b.engine.CheckBoth(ctx, req.name, options)
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.statusOf(req)
 	if err != nil {
 		return nil, err
 	}
+
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != account.Allowed {
 		side := options.Side
@@ -83,6 +88,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		answer.AddWarning("Oracle refused the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
+
 	return answer, nil
 }
 

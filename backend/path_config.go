@@ -42,24 +42,30 @@ func configFields() map[string]*framework.FieldSchema {
 				`Exact names are safer than the default "*.oraclecloud.com".`,
 		},
 		"max_concurrent_checks": {
-			Type: framework.TypeInt, Description: "How many checks may run at once (1 to 256, default 16).",
+			Type:        framework.TypeInt,
+			Description: "How many checks may run at once (1 to 256, default 16).",
 		},
 		"max_concurrent_checks_per_host": {
-			Type: framework.TypeInt, Description: "How many checks of one pod may run at once (1 to 256, default 4).",
+			Type:        framework.TypeInt,
+			Description: "How many checks of one pod may run at once (1 to 256, default 4).",
 		},
 		"disable_automated_sweep": {
-			Type: framework.TypeBool, Description: "Stop the engine's own schedule, and the look-ups of lookup_period. " +
+			Type: framework.TypeBool,
+			Description: "Stop the engine's own schedule, and the look-ups of lookup_period. " +
 				"Checks and scheduled rotations then run only when sweep or check is written (default false).",
 		},
 		"audit_retention": {
-			Type: framework.TypeDurationSecond, Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
+			Type:        framework.TypeDurationSecond,
+			Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
 		},
 		"lookup_period": {
-			Type: framework.TypeDurationSecond, Description: "The time between the starts of two rounds of look-ups in an identity domain, " +
+			Type: framework.TypeDurationSecond,
+			Description: "The time between the starts of two rounds of look-ups in an identity domain, " +
 				"which find a lock without a login (at least 1m, or 0 for never; default 1m).",
 		},
 		"password_end_date": {
-			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
+			Type: framework.TypeString,
+			Description: "The deadline for the move to tokens. The default, 2027-03-31, " +
 				"is reported and not confirmed by Oracle. Empty for none. The status page and alerts count the days until then.",
 		},
 	}
@@ -93,9 +99,13 @@ or signer uses a host that is no longer allowed.
 func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, error) {
 	config := b.cache.Settings()
 	return &logical.Response{Data: map[string]any{
-		"allowed_hosts": config.AllowedHosts, "max_concurrent_checks": config.MaxChecks,
-		"max_concurrent_checks_per_host": config.MaxChecksPerHost, "disable_automated_sweep": config.DisableSweep,
-		"password_end_date": endDate(config), "audit_retention": seconds(config.Retention()), "lookup_period": seconds(config.LookupEvery()),
+		"allowed_hosts":                  config.AllowedHosts,
+		"max_concurrent_checks":          config.MaxChecks,
+		"max_concurrent_checks_per_host": config.MaxChecksPerHost,
+		"disable_automated_sweep":        config.DisableSweep,
+		"password_end_date":              endDate(config),
+		"audit_retention":                seconds(config.Retention()),
+		"lookup_period":                  seconds(config.LookupEvery()),
 	}}, nil
 }
 
@@ -129,6 +139,7 @@ func mergeEndDate(config *store.Settings, f fields) error {
 	if _, err := time.Parse(time.DateOnly, text); err != nil {
 		return usererror.BadRequest("password_end_date must be a day such as %s, or empty for none", store.DefaultPasswordEnd)
 	}
+
 	config.PasswordEndDate = text
 	return nil
 }
@@ -151,17 +162,20 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	set(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
 	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
 	set(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
+
 	if retention := get(f, "audit_retention", config.Retention()); retention < minAuditRetention || retention > maxAuditRetention {
 		return config, usererror.BadRequest("audit_retention must be from %s to %s", clock.Span(minAuditRetention), clock.Span(maxAuditRetention))
 	} else if retention != config.Retention() {
 		config.AuditRetention = retention
 	}
+
 	if err := cmp.Or(mergeEndDate(&config, f), mergeLookupPeriod(&config, f)); err != nil {
 		return config, err
 	}
 	if len(config.AllowedHosts) == 0 || len(config.AllowedHosts) > maxHostPatterns {
 		return config, usererror.BadRequest("allowed_hosts must list 1 to %d hosts", maxHostPatterns)
 	}
+
 	patterns := make([]string, len(config.AllowedHosts))
 	for i, text := range config.AllowedHosts {
 		pattern, err := oracle.ParseHostPattern(text)
@@ -170,6 +184,7 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 		}
 		patterns[i] = pattern
 	}
+
 	config.AllowedHosts = slices.Compact(patterns)
 	if config.MaxChecks < 1 || config.MaxChecks > maxChecks || config.MaxChecksPerHost < 1 || config.MaxChecksPerHost > maxChecks {
 		return config, usererror.BadRequest("max_concurrent_checks and max_concurrent_checks_per_host must be from 1 to %d", maxChecks)
@@ -213,7 +228,8 @@ func noAnswerOrWarnings() map[int][]framework.Response {
 // nameField returns the schema of the name in a path.
 func nameField(noun string) *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type: framework.TypeString, Required: true,
+		Type:        framework.TypeString,
+		Required:    true,
 		Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are ")),
 	}
 }

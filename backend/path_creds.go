@@ -25,18 +25,22 @@ func pathCreds(b *backend) *framework.Path {
 		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
 		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
 		"password": {
-			Type: framework.TypeString, Required: true, Description: "The password.",
+			Type:         framework.TypeString,
+			Required:     true,
+			Description:  "The password.",
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
 		"timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"retry_attempts": {
-			Type: framework.TypeInt, Required: true,
+			Type:        framework.TypeInt,
+			Required:    true,
 			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
 		},
 		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
 		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
 		"last_vault_rotation": {
-			Type: framework.TypeString, Required: true,
+			Type:        framework.TypeString,
+			Required:    true,
 			Description: "Time at which this user name and password became current (RFC 3339).",
 		},
 		"standby_username": {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
@@ -56,6 +60,7 @@ func pathCreds(b *backend) *framework.Path {
 				"A reader that starts must count them as its own.",
 		},
 	}
+
 	maps.Copy(content, rotationSchema())
 	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
 The engine returns the credential in every state, without a lease. The other fields tell the
@@ -64,37 +69,51 @@ application how to call the REST API.
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
 `)
+
 	path.Fields["watch"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Query: true,
+		Type:        framework.TypeBool,
+		Query:       true,
 		Description: "Also return password_state. A rotation does not change a usable password within the next two seconds.",
 	}
+
 	path.Fields["refused_version"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Query: true,
+		Type:  framework.TypeInt,
+		Query: true,
 		Description: "With watch: the credential_version that Oracle has just refused. " +
 			"The engine checks it within its login budget, and answers verified if it logs in.",
 	}
+
 	path.Fields["refused_logins"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Query: true,
+		Type:  framework.TypeInt,
+		Query: true,
 		Description: "With refused_version or doubted_version: the number of the reader's logins that have failed or may have. " +
 			"The engine omits its second try if that could lock the account.",
 	}
+
 	path.Fields["refused_age"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Query: true,
+		Type:  framework.TypeInt,
+		Query: true,
 		Description: "With refused_version or doubted_version: the seconds since the reader's latest login failed. " +
 			"Any check that has succeeded since then verifies the password.",
 	}
+
 	path.Fields["doubted_version"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Query: true,
+		Type:  framework.TypeInt,
+		Query: true,
 		Description: "Like refused_version, for logins without a clear answer. " +
 			"The engine neither counts them nor checks the password, unless test_result is refused or inconclusive.",
 	}
+
 	path.Fields["test_result"] = &framework.FieldSchema{
-		Type: framework.TypeString, Query: true, AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
+		Type:          framework.TypeString,
+		Query:         true,
+		AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
 			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
 			"Send inconclusive to get a check if Oracle's answers may hide a refusal. " +
 			"After accepted the engine forgets the reported logins, and the value unanswered has no effect.",
 	}
+
 	return path
 }
 
@@ -113,16 +132,20 @@ func pathConnector(b *backend) *framework.Path {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}
+
 	content := map[string]*framework.FieldSchema{
 		"oracle-financials-server-url": text("Address of the pod."),
 		"oracle-financials-username":   text("User name."),
 		"oracle-financials-password": {
-			Type: framework.TypeString, Required: true, Description: "The password.",
+			Type:         framework.TypeString,
+			Required:     true,
+			Description:  "The password.",
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
 		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
 	}
+
 	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
 Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
 the integration has a proxy_url, the answer has the address of the proxy, and a password that
@@ -164,6 +187,7 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
 		}
 	}
+
 	if err == nil && entry.NoPassword {
 		err = usererror.New(usererror.NoPassword, "this integration has no password: run `vault read MOUNT/token/%s` instead", req.name)
 	}
@@ -189,6 +213,7 @@ func reportOf(req request) rotation.Report {
 	default:
 		report.Unanswered = refused == 0
 	}
+
 	return report
 }
 
@@ -197,14 +222,20 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
+
 	login := entry.Login()
 	data := map[string]any{
-		"server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
-		"username": login.Username, "password": login.Password.Reveal(),
-		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts,
-		"modules": moduleCodes(entry.Modules), "credential_version": entry.CredentialVersion,
+		"server_url":          entry.ServerURL,
+		"rest_api_url":        oracle.RESTAPIURL(entry.ServerURL),
+		"username":            login.Username,
+		"password":            login.Password.Reveal(),
+		"timeout":             seconds(entry.Timeout),
+		"retry_attempts":      entry.RetryAttempts,
+		"modules":             moduleCodes(entry.Modules),
+		"credential_version":  entry.CredentialVersion,
 		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
 	}
+
 	if watch.State != "" {
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
@@ -213,6 +244,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 			data["standby_username"] = entry.Standby.Username
 		}
 	}
+
 	b.addSchedule(ctx, req.name, entry, data)
 	return &logical.Response{Data: data}, nil
 }
@@ -224,11 +256,13 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 	if cached, found := b.cache.Cached(name); found {
 		snapshot.Record = cached.Record
 	}
+
 	now := time.Now()
 	ttl := snapshot.CredentialTTL(now)
 	if err != nil {
 		ttl = min(ttl, account.MinCredentialTTL)
 	}
+
 	data["ttl"] = seconds(ttl)
 	data["rotation_period"] = rotationPeriod(snapshot.Policy, entry.BecameCurrent)
 	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
@@ -241,6 +275,7 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	if err != nil {
 		return nil, err
 	}
+
 	server := entry.ProxyURL
 	login := entry.ProxyLogin()
 	if server == "" {
@@ -250,9 +285,12 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 		server = entry.ServerURL
 		login = entry.Login()
 	}
+
 	return &logical.Response{Data: map[string]any{
-		"oracle-financials-server-url": server, "oracle-financials-username": login.Username,
-		"oracle-financials-password": login.Password.Reveal(), "oracle-financials-timeout": seconds(entry.Timeout),
+		"oracle-financials-server-url":     server,
+		"oracle-financials-username":       login.Username,
+		"oracle-financials-password":       login.Password.Reveal(),
+		"oracle-financials-timeout":        seconds(entry.Timeout),
 		"oracle-financials-retry-attempts": entry.RetryAttempts,
 	}}, nil
 }

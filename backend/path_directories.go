@@ -77,16 +77,23 @@ func directoryFields() map[string]*framework.FieldSchema {
 		"client_secret": "identity_domain: the secret of client_id. Write-only.",
 	} {
 		all[field] = &framework.FieldSchema{
-			Type: framework.TypeString, Description: description, DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+			Type:         framework.TypeString,
+			Description:  description,
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		}
 	}
+
 	all["replace_user"] = replaceUserField()
 	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "For a delete: delete the directory even if a rotation of its own password is not finished (default false).",
+		Type:        framework.TypeBool,
+		Description: "For a delete: delete the directory even if a rotation of its own password is not finished (default false).",
 	}
+
 	all["verify_connection"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Default: true, Description: "Verify the login by looking a user up before anything is stored (default true). Not stored.",
+		Type:        framework.TypeBool,
+		Default:     true,
+		Description: "Verify the login by looking a user up before anything is stored (default true). Not stored.",
 	}
 	return all
 }
@@ -98,6 +105,7 @@ func pathDirectories(b *backend) *framework.Path {
 				"state": {Type: framework.TypeString, Description: "State of the directory after the write."},
 			}))
 	}
+
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a directory. The engine verifies a new login first. Omitted fields keep their values."
 	return &framework.Path{
@@ -157,11 +165,18 @@ func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory,
 	e := k.Entry
 	status := b.cache.DirectoryStatus(mount, name, k, now)
 	userField, _ := store.SecretOf(e.Kind)
+
 	data := map[string]any{
-		"type": string(e.Kind), "url": e.URL, userField: e.User, "allowed_usernames": e.AllowedUsernames,
-		"timeout": seconds(e.Timeout), "secret_set": true, "state": string(status.State),
-		"rotation_phase": string(e.Rotation.Phase()),
+		"type":              string(e.Kind),
+		"url":               e.URL,
+		userField:           e.User,
+		"allowed_usernames": e.AllowedUsernames,
+		"timeout":           seconds(e.Timeout),
+		"secret_set":        true,
+		"state":             string(status.State),
+		"rotation_phase":    string(e.Rotation.Phase()),
 	}
+
 	addAdvice(data, status.Advice)
 	if e.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = e.AllowedServerHosts
@@ -176,6 +191,7 @@ func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory,
 	if e.CACert != "" {
 		data["ca_cert"] = e.CACert
 	}
+
 	if e.Rotation.LastError != account.NoFailure {
 		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " +
 			account.RefusedToRotate(account.Integration{
@@ -183,11 +199,17 @@ func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory,
 				Rotation:  account.RotationStatus{Detail: e.Rotation.LastErrorDetail},
 			}, e.Rotation.LastError)
 	}
+
 	own := b.cache.DirectorySnapshot(name, k)
 	addTimes(data, map[string]time.Time{
-		"last_rotation_time": e.Rotation.LastRotation, "last_success_time": status.LastSuccess, "held_since": status.HeldSince,
-		"password_set_time": e.PasswordSet(), "password_expiry_time": own.Expiry(), "next_rotation_time": own.NextRotation(now),
+		"last_rotation_time":   e.Rotation.LastRotation,
+		"last_success_time":    status.LastSuccess,
+		"held_since":           status.HeldSince,
+		"password_set_time":    e.PasswordSet(),
+		"password_expiry_time": own.Expiry(),
+		"next_rotation_time":   own.NextRotation(now),
 	})
+
 	return data
 }
 

@@ -47,7 +47,8 @@ func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, 
 			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
 				synopsis, answers("The directory after the change.", directoryContent())),
 		},
-		HelpSynopsis: synopsis, HelpDescription: help,
+		HelpSynopsis:    synopsis,
+		HelpDescription: help,
 	}
 }
 
@@ -73,6 +74,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", req.name)
 	}
+
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
@@ -88,10 +90,12 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
+
 	answer, readErr := b.directoryRead(ctx, req)
 	if readErr != nil {
 		return nil, readErr
 	}
+
 	markRotated(answer, outcome)
 	switch {
 	case err != nil:
@@ -103,6 +107,7 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 		}
 		answer.AddWarning("not rotated: " + words + account.Owner{Kind: account.OwnerDirectory, Name: req.name}.FailureAdvice(outcome.Error, ""))
 	}
+
 	return answer, nil
 }
 
@@ -113,30 +118,36 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 			return nil, err
 		}
 	}
+
 	if known, _ := b.cache.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
 		return b.releaseClient(ctx, req)
 	}
+
 	known, err := b.fusionDirectory(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
+
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
+
 	options := account.ReconcileOptions{Statement: account.UseCurrent} // action=release logs in with the current password
 	if get(req.fields, "action", "") != actionRelease {
 		if options, err = statementOf(req.fields); err != nil {
 			return nil, err
 		}
 	}
+
 	options.Side = account.SideCurrent
 	options.Actor = req.actor
 	remark, err := b.applyStatement(ctx, owner, options, known.Entry.URL)
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.directoryRead(ctx, req)
 	if err != nil {
 		return nil, err

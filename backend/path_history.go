@@ -15,7 +15,8 @@ import (
 func pathHistory(b *backend) *framework.Path {
 	return readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
 		"events": {
-			Type: framework.TypeSlice, Required: true,
+			Type:     framework.TypeSlice,
+			Required: true,
 			Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, " +
 				"release, reconcile, pause or roles), from_state, to_state, reason, credential_version and actor. " +
 				"Where they apply: entity_id, entity_name, result, account, roles_added and roles_removed.",
@@ -34,17 +35,25 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+
 	history, err := b.store.History(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
+
 	id := known.Entry.ID
 	events := []any{}
 	for _, e := range history.With(id, known.Recent.Of(id)...).Events {
 		row := map[string]any{
-			"seq": e.Seq, "time": clock.Stamp(e.Time), "kind": string(e.Kind), "to_state": string(e.To), "reason": string(e.Reason),
-			"credential_version": e.CredentialVersion, "actor": e.Actor,
+			"seq":                e.Seq,
+			"time":               clock.Stamp(e.Time),
+			"kind":               string(e.Kind),
+			"to_state":           string(e.To),
+			"reason":             string(e.Reason),
+			"credential_version": e.CredentialVersion,
+			"actor":              e.Actor,
 		}
+
 		addTexts(row, map[string]string{"from_state": string(e.From), "result": string(e.Result), "account": e.Account})
 		addEntity(row, e.Entity)
 		if e.Roles != nil {
@@ -52,5 +61,6 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 		}
 		events = append(events, row)
 	}
+
 	return &logical.Response{Data: map[string]any{"events": events}}, nil
 }

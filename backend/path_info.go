@@ -13,8 +13,11 @@ func pathInfo(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.ReadOperation: newOperation(b.info, anyNode, "read", "info",
 				"Read the version of the plugin.", answers("The version.", map[string]*framework.FieldSchema{
-					"name": textField("The plugin's name."), "version": textField("Its version."), "commit": textField("Commit from which it was built."),
-					"build_time": textField("Time of that commit."), "sdk_version": textField("Version of the Vault SDK that it uses."),
+					"name":        textField("The plugin's name."),
+					"version":     textField("Its version."),
+					"commit":      textField("Commit from which it was built."),
+					"build_time":  textField("Time of that commit."),
+					"sdk_version": textField("Version of the Vault SDK that it uses."),
 				})),
 		},
 		HelpSynopsis:    "Version of the running plugin.",
@@ -24,7 +27,10 @@ func pathInfo(b *backend) *framework.Path {
 
 func (b *backend) info(context.Context, request) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
-		"name": b.version.Name, "version": b.version.Version, "commit": b.version.Commit,
-		"build_time": b.version.BuildTime, "sdk_version": b.version.SDKVersion,
+		"name":        b.version.Name,
+		"version":     b.version.Version,
+		"commit":      b.version.Commit,
+		"build_time":  b.version.BuildTime,
+		"sdk_version": b.version.SDKVersion,
 	}}, nil
 }

@@ -86,60 +86,82 @@ func integrationFields() map[string]*framework.FieldSchema {
 	all := integrationContent()
 	all["name"] = nameField("integration")
 	all["password"] = &framework.FieldSchema{
-		Type: framework.TypeString, Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
+		Type: framework.TypeString,
+		Description: "The password. Keeps its value if omitted. With a signer it is optional: " +
 			"a patch to null then deletes it for good, but only after a token of the user has opened a module. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 	}
+
 	all["standby_password"] = &framework.FieldSchema{
-		Type: framework.TypeString, Description: "Password of the standby account. Keeps its value if omitted. Write-only.",
+		Type:         framework.TypeString,
+		Description:  "Password of the standby account. Keeps its value if omitted. Write-only.",
 		DisplayAttrs: &framework.DisplayAttributes{Name: "Standby password", Sensitive: true},
 	}
+
 	all["accept_broad_privilege"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Confirm that the privilege for self_managed " +
+		Type: framework.TypeBool,
+		Description: "Confirm that the privilege for self_managed " +
 			"lets everybody who reads creds reset any Fusion user (default false). Not stored.",
 	}
+
 	all["verify_connection"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Default: true, Description: "Log in to verify the password before anything is stored (default true). Not stored.",
+		Type:        framework.TypeBool,
+		Default:     true,
+		Description: "Log in to verify the password before anything is stored (default true). Not stored.",
 	}
+
 	all["cas"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. " +
+		Type: framework.TypeInt,
+		Description: "Write only if this equals the current credential_version. " +
 			"0 only creates. With cas, the engine also accepts a password that a rotation has replaced. " +
 			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or refused one. Not stored.",
 	}
+
 	all["rotate_proxy_password"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). " +
+		Type: framework.TypeBool,
+		Description: "Replace the password that connector/ shows for the proxy (default false). " +
 			"Proxies refuse the old one within 30 seconds. Not stored.",
 	}
+
 	all["forget_former_users"] = &framework.FieldSchema{
 		Type: framework.TypeCommaStringSlice,
 		Description: "Former users, or the user of an integration without a password, that replace, recover and retire shall leave alone. " +
 			"Send it once their old passwords have ended in another way. Send a name with a comma or a leading @ in a JSON list. Not stored.",
 	}
+
 	all["dry_run"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Check all that needs no request to Oracle, including the lockout guard, " +
+		Type: framework.TypeBool,
+		Description: "Check all that needs no request to Oracle, including the lockout guard, " +
 			"and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
 	}
+
 	all["if_refused"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Take password or standby_password only if Oracle refuses the stored one, " +
+		Type: framework.TypeBool,
+		Description: "Take password or standby_password only if Oracle refuses the stored one, " +
 			"and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
 	}
+
 	all["retry_refused"] = retryRefusedField()
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "For a delete: delete the integration even if a rotation is not finished (default false).",
+		Type:        framework.TypeBool,
+		Description: "For a delete: delete the integration even if a rotation is not finished (default false).",
 	}
 	for alias, name := range aliases {
 		all[alias] = &framework.FieldSchema{
-			Type: all[name].Type, Description: fmt.Sprintf("The same as %s, under the connector's name.", name),
+			Type:         all[name].Type,
+			Description:  fmt.Sprintf("The same as %s, under the connector's name.", name),
 			DisplayAttrs: all[name].DisplayAttrs,
 		}
 	}
+
 	return all
 }
 
 func retryRefusedField() *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). " +
+		Type: framework.TypeBool,
+		Description: "Try a password although Oracle refused it before (default false). " +
 			"The login counts against operator_login_budget. Not stored.",
 	}
 }
@@ -153,10 +175,12 @@ func pathIntegrations(b *backend) *framework.Path {
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
 		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose answer has no version, state or severity."},
 	}
+
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.integrationWrite, primaryNode, verb, "integration",
 			summary, answers("The integration after the write.", written))
 	}
+
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change an integration. The engine verifies a new user or password by a login first. Omitted fields keep their values."
 	return &framework.Path{
@@ -210,14 +234,23 @@ func (b *backend) integrationRead(_ context.Context, req request) (*logical.Resp
 // readableIntegration returns the response data for an integration, without its passwords.
 func readableIntegration(e store.IntegrationEntry) map[string]any {
 	data := map[string]any{
-		"server_url": e.ServerURL, "username": e.Username, "timeout": seconds(e.Timeout), "retry_attempts": e.RetryAttempts,
-		"modules": moduleCodes(e.Modules), "policy": e.Policy,
-		"password_set_time": clock.Stamp(e.PasswordSetTime), "password_set_source": e.PasswordSetSource,
-		"password_set": !e.NoPassword, "credential_version": e.CredentialVersion, "disabled": e.Disabled, "auto_rotate": !e.NoAutoRotate,
+		"server_url":          e.ServerURL,
+		"username":            e.Username,
+		"timeout":             seconds(e.Timeout),
+		"retry_attempts":      e.RetryAttempts,
+		"modules":             moduleCodes(e.Modules),
+		"policy":              e.Policy,
+		"password_set_time":   clock.Stamp(e.PasswordSetTime),
+		"password_set_source": e.PasswordSetSource,
+		"password_set":        !e.NoPassword,
+		"credential_version":  e.CredentialVersion,
+		"disabled":            e.Disabled,
+		"auto_rotate":         !e.NoAutoRotate,
 	}
 	if len(e.Probes) > 0 {
 		data["probes"] = e.Probes
 	}
+
 	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
 	addLabels(data, e)
 	if e.SelfManaged {
@@ -230,6 +263,7 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 		data["paused_until"] = clock.Stamp(e.PausedUntil)
 		data["pause_reason"] = e.PauseReason
 	}
+
 	return data
 }
 

@@ -27,12 +27,14 @@ func pathInvalidate(r retirement) *framework.Path {
 			logical.UpdateOperation: newOperation(r.invalidate, primaryNode, "invalidate", "passwords",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"complete": {
-						Type: framework.TypeBool, Required: true,
+						Type:        framework.TypeBool,
+						Required:    true,
 						Description: "False if an old password may still log in. A warning names each such user.",
 					},
 					"users": resetsField(),
 					"throttled": {
-						Type: framework.TypeBool, Required: true,
+						Type:        framework.TypeBool,
+						Required:    true,
 						Description: "True if Oracle answered 429, so the request should be repeated later.",
 					},
 				})),
@@ -61,10 +63,12 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+
 	options := rotation.InvalidateOptions{Before: get(req.fields, "before", time.Time{})}
 	if options.Before.IsZero() {
 		options.Before = time.Now()
 	}
+
 	resets := r.engine.PlanInvalidation(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
 		err := r.engine.ReviewInvalidations(ctx, req.name, options)
@@ -75,8 +79,13 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 			return nil, err
 		}
 	}
+
 	open := account.OpenResets(resets)
-	data := map[string]any{"complete": len(open) == 0, "users": resetsAnswer(req, resets), "throttled": account.OnlyThrottled(resets)}
+	data := map[string]any{
+		"complete":  len(open) == 0,
+		"users":     resetsAnswer(req, resets),
+		"throttled": account.OnlyThrottled(resets),
+	}
 	return &logical.Response{Warnings: open, Data: data}, nil
 }
 
@@ -84,8 +93,10 @@ func resetsAnswer(req request, resets []account.Reset) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {
 		users = append(users, map[string]any{
-			"username": reset.Username, "result": string(reset.Result), "complete": reset.Complete,
-			"message": shell.Mount(req.MountPoint).Fill(reset.Message),
+			"username": reset.Username,
+			"result":   string(reset.Result),
+			"complete": reset.Complete,
+			"message":  shell.Mount(req.MountPoint).Fill(reset.Message),
 		})
 	}
 	return users

@@ -37,17 +37,21 @@ func pathMoves(b *backend) *framework.Path {
 	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
 	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
 	content["new_ca_fingerprint"] = &framework.FieldSchema{
-		Type: framework.TypeString, Description: "SHA-256 fingerprints of new_ca_cert, separated by commas, or none, or unchanged.",
+		Type:        framework.TypeString,
+		Description: "SHA-256 fingerprints of new_ca_cert, separated by commas, or none, or unchanged.",
 	}
 	content["target_changed"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "This name permitted another address or CA in the last 7 days, so move/ requires id.",
+		Type:        framework.TypeBool,
+		Description: "This name permitted another address or CA in the last 7 days, so move/ requires id.",
 	}
 	content["ca_changed"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "This name permitted the same address without these certificates in the last 7 days.",
+		Type:        framework.TypeBool,
+		Description: "This name permitted the same address without these certificates in the last 7 days.",
 	}
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
 		return newOperation(do, primaryNode, verb, "move", summary, responses)
 	}
+
 	return &framework.Path{
 		Pattern: nounMoves + "/" + namePattern + "$",
 		Fields:  fields,
@@ -81,24 +85,35 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
+
 	warnings := slices.Concat(fromWarnings, toWarnings, certWarnings)
-	move := store.Move{Name: req.name, ID: rand.Text(), From: from.URL, To: to.URL, Expires: time.Now().UTC().Add(store.MoveLifetime)}
+	move := store.Move{
+		Name:    req.name,
+		ID:      rand.Text(),
+		From:    from.URL,
+		To:      to.URL,
+		Expires: time.Now().UTC().Add(store.MoveLifetime),
+	}
 	if req.fields.has("new_ca_cert") {
 		move.CACert = &caCert
 	}
+
 	switch {
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
 	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
 		return nil, store.HostNotAllowed("new_server_url")
 	}
+
 	if err := b.store.SetMove(ctx, req.name, &move); err != nil {
 		return nil, err
 	}
+
 	refs := toMove(b.cache, move)
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
+
 	warnings = append(warnings, authorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
 		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
@@ -106,6 +121,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 			break // one warning is enough: the other entries usually fail for the same reason
 		}
 	}
+
 	data, err := readableMove(ctx, b.store, move)
 	if data["target_changed"] == true {
 		warnings = append(warnings, "this name permitted another target in the last 7 days: tell the operator the new one, which the move must name")
@@ -125,12 +141,18 @@ func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response,
 func readableMove(ctx context.Context, s *store.Store, move store.Move) (map[string]any, error) {
 	changes, err := s.TargetChanges(ctx, move)
 	data := map[string]any{
-		"id": move.ID, "server_url": move.From, "new_server_url": move.To, "expiry_time": clock.Stamp(move.Expires),
-		"new_ca_fingerprint": move.CA(), "target_changed": changes.Any, "ca_changed": changes.OnlyCA,
+		"id":                 move.ID,
+		"server_url":         move.From,
+		"new_server_url":     move.To,
+		"expiry_time":        clock.Stamp(move.Expires),
+		"new_ca_fingerprint": move.CA(),
+		"target_changed":     changes.Any,
+		"ca_changed":         changes.OnlyCA,
 	}
 	if move.CACert != nil {
 		data["new_ca_cert"] = *move.CACert
 	}
+
 	return data, err
 }
 
@@ -160,7 +182,8 @@ func pathMove(b *backend) *framework.Path {
 			logical.UpdateOperation: newOperation(b.movePod, primaryNode, "move", "pod",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"results": {
-						Type: framework.TypeSlice, Required: true,
+						Type:     framework.TypeSlice,
+						Required: true,
 						Description: "For each entry: entry_type, name, result (moved, would_move or failed), " +
 							"error, and untested_usernames for users that move without a login.",
 					},
@@ -201,6 +224,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 	if err != nil {
 		return move, err
 	}
+
 	changes, err := s.TargetChanges(ctx, move)
 	switch {
 	case err != nil:
@@ -214,6 +238,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
 			"run `vault read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send its id", req.name)
 	}
+
 	return move, nil
 }
 
@@ -222,6 +247,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 	if err != nil {
 		return nil, err
 	}
+
 	data := map[string]any{}
 	results := []any{}
 	after := get(req.fields, "after", "")
@@ -235,6 +261,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 			data["next"] = after
 			break
 		}
+
 		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
 		untested := b.writer.UntestedUsers(move, ref)
 		if get(req.fields, "dry_run", false) {
@@ -244,15 +271,18 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 			row["result"] = "moved"
 			err = b.writer.Move(ctx, move, ref, req.actor)
 		}
+
 		if err != nil {
 			row["result"] = "failed"
 			row["error"] = strings.Replace(shell.Mount(req.MountPoint).Fill(err.Error()), adviceToSkipLogin, "Then repeat the move.", 1)
 		} else if len(untested) > 0 {
 			row["untested_usernames"] = untested
 		}
+
 		results = append(results, row)
 		after = position
 	}
+
 	data["results"] = results
 	if data["next"] != nil {
 		return &logical.Response{Data: data}, nil

@@ -152,6 +152,7 @@ func (f policyField) read(p account.Policy) any {
 			return *value
 		}
 	}
+
 	return nil
 }
 
@@ -170,6 +171,7 @@ func pathPolicies(b *backend) *framework.Path {
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.policyWrite, activeNode, verb, "policy", summary, noAnswerOrWarnings())
 	}
+
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a policy. Omitted fields keep their values."
 	return &framework.Path{
@@ -231,6 +233,7 @@ func (b *backend) policyRead(_ context.Context, req request) (*logical.Response,
 	if !found {
 		return nil, usererror.UnknownPolicy(req.name)
 	}
+
 	data := map[string]any{}
 	for _, f := range policyRows() {
 		if value := f.read(p); value != nil {
@@ -259,14 +262,17 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 		if !found && req.Operation == logical.PatchOperation {
 			return old, usererror.UnknownPolicy(req.name)
 		}
+
 		p := mergePolicy(old, req.fields)
 		if err := p.Validate(); err != nil {
 			return p, usererror.BadRequest("%v", err)
 		}
+
 		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
 		if req.fields.has("rotation_schedule") {
 			warnings = append(warnings, account.RotationCronWarnings(p.RotationSchedule)...)
 		}
+
 		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
 			name := "NAME"
 			if len(due) == 1 {
@@ -274,13 +280,16 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			}
 			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
 		}
+
 		if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
 			warnings = append(warnings, inPlaceWarning(single...))
 		}
+
 		warnings = append(warnings, lifetimeWarnings(b.cache, req.name, p)...)
 		warnings = append(warnings, scheduleWarnings(b.cache, req.name, p)...)
 		return p, err
 	})
+
 	return warnings, err
 }
 
@@ -312,6 +321,7 @@ func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []
 			names = append(names, name)
 		}
 	}
+
 	switch len(names) {
 	case 0:
 		return nil

@@ -34,15 +34,18 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 	for _, action := range reconcileActions() {
 		allowed = append(allowed, action)
 	}
+
 	return map[string]*framework.FieldSchema{
 		"name": nameField(noun),
 		"action": {
-			Type: framework.TypeString, AllowedValues: allowed,
+			Type:          framework.TypeString,
+			AllowedValues: allowed,
 			Description: "release (end the hold and log in once), use_current, " +
 				"use_pending or use_previous (name the valid password), or adopt (store a password that was set by hand). Required.",
 		},
 		"password": {
-			Type: framework.TypeString, Description: "For adopt: the password that is valid in Oracle, which may be the stored one. Write-only.",
+			Type:         framework.TypeString,
+			Description:  "For adopt: the password that is valid in Oracle, which may be the stored one. Write-only.",
 			DisplayAttrs: &framework.DisplayAttributes{Name: "Password", Sensitive: true},
 		},
 		"count_reset": {
@@ -57,12 +60,16 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 func pathReconcile(b *backend) *framework.Path {
 	fields := reconcileFields("integration")
 	fields["account"] = &framework.FieldSchema{
-		Type: framework.TypeString, AllowedValues: []any{string(account.SideCurrent), string(account.SideStandby)},
-		Description: "For a pair: the account to reconcile, current (default) or standby.",
+		Type:          framework.TypeString,
+		AllowedValues: []any{string(account.SideCurrent), string(account.SideStandby)},
+		Description:   "For a pair: the account to reconcile, current (default) or standby.",
 	}
+
 	fields["dry_run"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "For release: only test whether the login budgets allow the login (default false).",
+		Type:        framework.TypeBool,
+		Description: "For release: only test whether the login budgets allow the login (default false).",
 	}
+
 	return &framework.Path{
 		Pattern: nounReconcile + "/" + namePattern + "$",
 		Fields:  fields,
@@ -101,10 +108,12 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if !slices.Contains(reconcileActions(), action) {
 		return nil, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 	}
+
 	side, err := reconcileSide(req.fields)
 	if err != nil {
 		return nil, err
 	}
+
 	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
@@ -112,12 +121,14 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if side == account.SideStandby && snapshot.Standby == nil {
 		return nil, usererror.BadRequest("this integration has no standby account: omit account")
 	}
+
 	if get(req.fields, "dry_run", false) {
 		if err := planRelease(req.fields, snapshot, side); err != nil {
 			return nil, err
 		}
 		return b.statusOf(req)
 	}
+
 	if err := b.countReset(ctx, req, snapshot, side); err != nil {
 		return nil, err
 	}
@@ -128,10 +139,12 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
 	}
+
 	options, err := statementOf(req.fields)
 	if err != nil {
 		return nil, err
 	}
+
 	options.Side = side
 	options.Actor = req.actor
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
@@ -139,10 +152,12 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.statusOf(req)
 	if err != nil {
 		return nil, err
 	}
+
 	after, _ := b.cache.Snapshot(req.name)
 	same := side == account.SideCurrent && after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
 	if same && options.Statement == account.Adopt {
@@ -162,6 +177,7 @@ func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if side == account.SideStandby {
 		snapshot = *snapshot.Standby
 	}
+
 	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, side))
@@ -204,6 +220,7 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 		}
 		return account.ReconcileOptions{Statement: statement, Password: secret.New(sent)}, nil
 	}
+
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
@@ -230,6 +247,7 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 	case result.Decision.Denial != account.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
 	}
+
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		return nil
@@ -243,6 +261,7 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 			account.CouldNotAsk(result.Findings, serverURL))
 	case oracle.LoginUnproved:
 	}
+
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
 		usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL)))
 }
@@ -253,18 +272,22 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	if _, sent := req.fields["password"]; sent {
 		return nil, usererror.BadRequest("password is allowed only with action=adopt")
 	}
+
 	rotates := account.SideCurrent
 	if snapshot.Standby != nil {
 		rotates = account.SideStandby
 	}
+
 	if !snapshot.Integration.Rotation.Open() || side != rotates {
 		return b.checkNow(ctx, req, rotation.CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Side: side})
 	}
+
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
+
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.reportRotation(answer, req.name, -1, outcome, err)

@@ -27,7 +27,8 @@ func pathRelease(b *backend) *framework.Path {
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"released": {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are no longer held."},
 					"held": {
-						Type: framework.TypeStringSlice, Required: true,
+						Type:        framework.TypeStringSlice,
+						Required:    true,
 						Description: "Integrations that are still held, or were not tested within 40 seconds.",
 					},
 				})),
@@ -48,12 +49,15 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 	if err != nil {
 		return nil, usererror.BadRequest("server_url %v", err)
 	}
+
 	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
-		Actor: req.actor, CountReset: get(req.fields, "count_reset", false),
+		Actor:      req.actor,
+		CountReset: get(req.fields, "count_reset", false),
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	if len(held) > 0 {
 		warnings = append(warnings, "no login was accepted for "+usererror.SomeOf(held)+", and about five failed logins lock an account: "+
 			"before you repeat this command, run `vault read MOUNT/status/"+held[0]+"`")

@@ -26,7 +26,8 @@ func pathReport(b *backend) *framework.Path {
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of integrations per page, 1 to 1000 (default 500)."},
 			"after": {Type: framework.TypeString, Query: true, Description: "Last name of the previous page."},
 			"since": {
-				Type: framework.TypeString, Query: true,
+				Type:        framework.TypeString,
+				Query:       true,
 				Description: "Revision of an earlier report. The answer then has only the changes since that report.",
 			},
 		},
@@ -36,39 +37,47 @@ func pathReport(b *backend) *framework.Path {
 				answers("The report.", map[string]*framework.FieldSchema{
 					"generated_time": {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
 					"revision": {
-						Type: framework.TypeString, Required: true,
+						Type:        framework.TypeString,
+						Required:    true,
 						Description: "Revision of the report. Send it as since to read only later changes.",
 					},
 					"full": {
-						Type: framework.TypeBool, Required: true,
+						Type:     framework.TypeBool,
+						Required: true,
 						Description: "False if the report has only the changes since the given revision. " +
 							"True also if the engine can no longer compare that revision.",
 					},
 					"counts": {Type: framework.TypeMap, Required: true, Description: "Number of integrations by state, for the whole mount."},
 					"integrations": {
-						Type: framework.TypeSlice, Required: true,
+						Type:     framework.TypeSlice,
+						Required: true,
 						Description: "Status of each integration, ordered by name, " +
 							"with name, username, server_url, modules_selected and policy.",
 					},
 					"access": {
-						Type: framework.TypeMap, Required: true,
+						Type:        framework.TypeMap,
+						Required:    true,
 						Description: "Number of integrations by access (password, token or both), for the whole mount.",
 					},
 					"signers": {
-						Type: framework.TypeSlice, Required: true,
+						Type:        framework.TypeSlice,
+						Required:    true,
 						Description: "All signers, each with its name and the fields of signers/:name.",
 					},
 					"password_end_time": {Type: framework.TypeTime, Description: "The deadline for the move to tokens, as set in config. Absent if never."},
 					"directories": {
-						Type: framework.TypeSlice, Required: true,
+						Type:        framework.TypeSlice,
+						Required:    true,
 						Description: "All directories, each with its name and the fields of directories/:name.",
 					},
 					"deleted": {
-						Type: framework.TypeStringSlice, Required: true,
+						Type:        framework.TypeStringSlice,
+						Required:    true,
 						Description: "Names of integrations deleted since the given revision.",
 					},
 					"sweep": {
-						Type: framework.TypeMap, Required: true,
+						Type:        framework.TypeMap,
+						Required:    true,
 						Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due.",
 					},
 					"version": {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
@@ -95,12 +104,14 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 	if limit < 1 || limit > maxReportLimit {
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
 	}
+
 	now := time.Now()
 	b.engine.MarkStateChanges(now)
 	all, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err
 	}
+
 	counts, access := b.cache.Counts(now)
 	page := []any{}
 	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // skip the names of earlier pages
@@ -112,11 +123,21 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 			page = append(page, b.reportRow(req.MountPoint, name, k, now))
 		}
 	}
+
 	data := map[string]any{
-		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access,
-		"integrations": page, "signers": reportSigners(req.MountPoint, b.cache, now),
-		"directories": b.reportDirectories(req.MountPoint, now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
+		"generated_time": clock.Stamp(now),
+		"revision":       all.Token,
+		"full":           all.Full,
+		"counts":         counts,
+		"access":         access,
+		"integrations":   page,
+		"signers":        reportSigners(req.MountPoint, b.cache, now),
+		"directories":    b.reportDirectories(req.MountPoint, now),
+		"deleted":        all.Deleted,
+		"sweep":          b.sweepHealth(now),
+		"version":        b.version.Version,
 	}
+
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }

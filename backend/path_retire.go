@@ -46,7 +46,8 @@ func pathRetire(r retirement) *framework.Path {
 			logical.UpdateOperation: newOperation(r.retire, primaryNode, "retire", "password",
 				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"result": {
-						Type: framework.TypeString, Required: true,
+						Type:        framework.TypeString,
+						Required:    true,
 						Description: "retired, would_retire, already_retired, or recently_read if the password was kept.",
 					},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
@@ -73,12 +74,14 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
+
 	now := time.Now().UTC()
 	entry := cached.Entry
 	held := !cached.Entry.NoPassword
 	force := get(req.fields, "force", false)
 	invalidate := get(req.fields, "invalidate", false)
 	dryRun := get(req.fields, "dry_run", false)
+
 	if held {
 		change, err := withoutPasswords(req.name)(entry, true)
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
@@ -86,16 +89,19 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		}
 		entry = change.Entry
 	}
+
 	options := rotation.InvalidateOptions{Force: force}
 	if force {
 		options.Before = now
 	}
+
 	var resets []account.Reset
 	if invalidate && !dryRun {
 		if err := r.engine.ReviewInvalidations(ctx, req.name, options); err != nil {
 			return nil, err
 		}
 	}
+
 	if invalidate {
 		resets = r.engine.PlanInvalidation(req.name, entry, options)
 	}
@@ -105,25 +111,30 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
 		return nil, err
 	}
+
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := readerWarnings(req.name, readers)
 	if held && account.WatchedBriefly(cached.ReadsSince, now) {
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
+
 	if len(readers) > 0 && !force {
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
+
 	if held {
 		if err := r.removePasswords(ctx, req); err != nil {
 			return nil, err
 		}
 	}
+
 	switch {
 	case dryRun:
 		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
 		return r.answer(req, "retired", nil, append(warnings, stillLogsIn(req.name, entry))), nil
 	}
+
 	resets, err := r.invalidateRetired(ctx, req.name, options)
 	if err != nil {
 		return nil, err
@@ -164,7 +175,7 @@ func (r retirement) invalidateRetired(ctx context.Context, name string, options 
 // hasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
 func hasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
 	return slices.ContainsFunc(resets, func(r account.Reset) bool { return r.Result == account.ResetPlanned || !r.Complete }) ||
-		account.AllInvalidated(resets) && !entry.Invalidated
+		(account.AllInvalidated(resets) && !entry.Invalidated)
 }
 
 // checkTokensWork returns an error unless applications can do without the integration's password.
@@ -174,6 +185,7 @@ func (r retirement) checkTokensWork(name string, now time.Time) error {
 		return usererror.New(usererror.PasswordNeeded,
 			"the password is kept until tokens work: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`", name)
 	}
+
 	snapshot.Integration.Disabled = false // ignore the flag, so that a disabled integration's leaked password can be removed
 	snapshot.Mount = shell.AnyMount
 	token := account.TokenVerdict(snapshot, now)
@@ -191,6 +203,7 @@ func (r retirement) answer(req request, result string, resets []account.Reset, w
 	if len(resets) > 0 {
 		data["users"] = resetsAnswer(req, resets)
 	}
+
 	for _, reset := range resets {
 		if reset.Result == account.ResetSkipped || reset.Result == account.ResetUnverified {
 			warnings = append(warnings, reset.Message)

@@ -60,15 +60,18 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
 		return nil, errCASMismatch(req.name, snapshot.Integration.CredentialVersion)
 	}
+
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
 			snapshot.Token.Name)
 	}
+
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
 			"for the next step, run `vault read MOUNT/status/%s`", req.name)
 	}
+
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
 		outcome, err := b.engine.PlanRotation(ctx, owner)
@@ -78,14 +81,18 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		answer, err := b.statusOf(req)
 		return withWarnings(answer, harmWarnings(snapshot)), err
 	}
+
 	before := snapshot.Integration.CredentialVersion
 	ended := before // the version whose password this rotation replaces
 	if snapshot.Standby != nil {
 		ended--
 	}
+
 	servedUntil := b.store.ServedUntil(req.name, ended)
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
-		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
+		By:    account.ByPerson,
+		Actor: req.actor,
+		Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: "+
 					"to see what changed, run `vault read MOUNT/integrations/%s`", req.name)
@@ -101,6 +108,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			return nil, err
 		}
 	}
+
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.reportRotation(answer, req.name, before, outcome, err)
@@ -113,6 +121,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 				"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
 		}
 	}
+
 	return answer, statusErr
 }
 
@@ -137,6 +146,7 @@ func notRotated(owner account.Owner, i account.Integration, outcome rotation.Out
 	if store.StorageFailed(outcome.Err) {
 		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
+
 	words := account.RefusedToRotate(i, outcome.Error)
 	if outcome.Detail != "" {
 		words += " (" + strings.TrimRight(outcome.Detail, ".") + ")"
@@ -144,9 +154,13 @@ func notRotated(owner account.Owner, i account.Integration, outcome rotation.Out
 	if outcome.Denial != account.Allowed {
 		words += "; no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
+
 	words += owner.FailureAdvice(outcome.Error, i.Directory)
 	return &usererror.Error{
-		Code: usererror.RotationFailed, Text: "nothing was rotated: " + words, Throttled: outcome.Throttled, Failure: string(outcome.Error),
+		Code:      usererror.RotationFailed,
+		Text:      "nothing was rotated: " + words,
+		Throttled: outcome.Throttled,
+		Failure:   string(outcome.Error),
 	}
 }
 
@@ -174,6 +188,7 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 				why += " (" + outcome.Detail + ")"
 			}
 		}
+
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + owner.FailureAdvice(outcome.Error, snapshot.Integration.Directory))
 		if outcome.Denial != account.Allowed {

@@ -17,6 +17,7 @@ func pathSignerCertificate(b *backend) *framework.Path {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}
+
 	return &framework.Path{
 		Pattern: nounSigners + "/" + namePattern + "/certificate$",
 		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
@@ -46,10 +47,16 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 	if err != nil {
 		return nil, err
 	}
+
 	key := signer.Keys[len(signer.Keys)-1] // the next key if there is one, otherwise the current key
 	return &logical.Response{Data: map[string]any{
-		"certificate": key.PEM(), "alias": key.Alias, "phase": string(key.Phase), "sha1": key.SHA1(), "sha256": key.SHA256,
-		"not_after": clock.Stamp(key.NotAfter), "steps": importSteps(shell.Mount(req.MountPoint), req.name, signer, key),
+		"certificate": key.PEM(),
+		"alias":       key.Alias,
+		"phase":       string(key.Phase),
+		"sha1":        key.SHA1(),
+		"sha256":      key.SHA256,
+		"not_after":   clock.Stamp(key.NotAfter),
+		"steps":       importSteps(shell.Mount(req.MountPoint), req.name, signer, key),
 	}}, nil
 }
 
@@ -69,6 +76,7 @@ func importSteps(mount shell.Mount, name string, s store.SignerEntry, key store.
 			check + " (otherwise the engine notices it within an hour).",
 		}
 	}
+
 	return []string{
 		partner,
 		fmt.Sprintf("Under Integrated applications, add a confidential application, and edit its OAuth configuration. "+

@@ -16,7 +16,8 @@ func signerPath(verb string, do operation, synopsis, help string) *framework.Pat
 			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
 				synopsis, answers("The signer after the change.", signerContent())),
 		},
-		HelpSynopsis: synopsis, HelpDescription: help,
+		HelpSynopsis:    synopsis,
+		HelpDescription: help,
 	}
 }
 
@@ -39,8 +40,10 @@ next key already, it stays. After a leak, discard_next=true replaces it too.
     vault read oracle-financials/signers/fin/certificate
     vault write oracle-financials/signers/fin/rotate discard_next=true
 `)
+
 	path.Fields["discard_next"] = &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Replace a next key that exists already, because it may have leaked with the current one (default false).",
+		Type:        framework.TypeBool,
+		Description: "Replace a next key that exists already, because it may have leaked with the current one (default false).",
 	}
 	return path
 }
@@ -49,14 +52,17 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
+
 	trial, err := b.tokens.TrySigner(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.signerRead(ctx, req)
 	if err != nil {
 		return nil, err
 	}
+
 	answer.Warnings = append(answer.Warnings, trial.Warnings...)
 	return answer, nil
 }
@@ -65,10 +71,12 @@ func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Respo
 	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
+
 	discarded, err := b.tokens.RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.signerRead(ctx, req)
 	if err == nil && discarded != "" {
 		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed; "+

@@ -70,6 +70,7 @@ func pathSigners(b *backend) *framework.Path {
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, answers("The signer.", signerContent()))
 	}
+
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create a signer with its first key, or change one. Omitted fields keep their values."
 	return &framework.Path{
@@ -117,6 +118,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	for _, field := range signerReadOnly {
 		delete(sent, field)
 	}
+
 	var warnings []string
 	err := b.tokens.WriteSigner(ctx, req.name, func(old store.SignerEntry, found bool) (next store.SignerEntry, err error) {
 		if !found && req.Operation == logical.PatchOperation {
@@ -128,6 +130,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := b.signerRead(ctx, req)
 	if err != nil {
 		return nil, err
@@ -157,16 +160,35 @@ func readableSigner(mount, name string, e store.SignerEntry, now time.Time) map[
 	certificates := []any{}
 	for _, k := range s.Keys {
 		certificates = append(certificates, map[string]any{
-			"alias": k.Alias, "sha256": k.SHA256, "not_after": clock.Stamp(k.NotAfter), "phase": string(k.Phase),
+			"alias":     k.Alias,
+			"sha256":    k.SHA256,
+			"not_after": clock.Stamp(k.NotAfter),
+			"phase":     string(k.Phase),
 		})
 	}
+
 	data := map[string]any{
-		"url": s.URL, "audience": s.Audience, "allowed_usernames": s.AllowedUsernames, "allowed_server_hosts": s.AllowedServerHosts,
-		"token_ttl": seconds(s.TokenTTL), "certificate_ttl": seconds(s.CertificateTTL), "renew_before": seconds(s.RenewBefore), "timeout": seconds(e.Timeout),
-		"state": string(s.State()), "certificates": certificates, "disabled": s.Disabled,
+		"url":                  s.URL,
+		"audience":             s.Audience,
+		"allowed_usernames":    s.AllowedUsernames,
+		"allowed_server_hosts": s.AllowedServerHosts,
+		"token_ttl":            seconds(s.TokenTTL),
+		"certificate_ttl":      seconds(s.CertificateTTL),
+		"renew_before":         seconds(s.RenewBefore),
+		"timeout":              seconds(e.Timeout),
+		"state":                string(s.State()),
+		"certificates":         certificates,
+		"disabled":             s.Disabled,
 	}
+
 	addAdvice(data, account.SignerAdvice(shell.Mount(mount), name, s, now))
-	addTexts(data, map[string]string{"client_id": s.ClientID, "scope": s.Scope, "directory": s.Directory, "ca_cert": e.CACert})
+	addTexts(data, map[string]string{
+		"client_id": s.ClientID,
+		"scope":     s.Scope,
+		"directory": s.Directory,
+		"ca_cert":   e.CACert,
+	})
+
 	if len(s.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = s.AllowedIntegrations
 	}

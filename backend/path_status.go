@@ -26,6 +26,7 @@ that the state comes from Oracle, and not that the login works.
     vault read -field=action oracle-financials/status/gl-prod
     vault list -detailed oracle-financials/status
 `)
+
 	read, _ := path.Operations[logical.ReadOperation].(*framework.PathOperation)
 	read.ForwardPerformanceStandby = true // only the active node has the sweep's state
 	return path
@@ -35,6 +36,7 @@ func pathStatusList(b *backend) *framework.Path {
 	path := listPath(nounStatus, "List the integrations with their states.", b.statusList)
 	list, _ := path.Operations[logical.ListOperation].(*framework.PathOperation)
 	list.ForwardPerformanceStandby = true
+
 	list.Responses = answers("The names, with the most important fields of each.", map[string]*framework.FieldSchema{
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 		"key_info": {
@@ -69,11 +71,15 @@ func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, e
 		if !found {
 			continue
 		}
+
 		_, verdict := account.StateAt(snapshot, now)
 		row := map[string]any{
-			"state": string(verdict.State), "severity": string(verdict.Severity), "reason": string(verdict.Reason),
-			"held":     snapshot.Hold(now).Held,
-			"username": snapshot.Integration.Username, "server_url": snapshot.Integration.ServerURL,
+			"state":      string(verdict.State),
+			"severity":   string(verdict.Severity),
+			"reason":     string(verdict.Reason),
+			"held":       snapshot.Hold(now).Held,
+			"username":   snapshot.Integration.Username,
+			"server_url": snapshot.Integration.ServerURL,
 		}
 		if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 			row["password_expiry_time"] = clock.Stamp(verdict.Expiry)
@@ -81,7 +87,9 @@ func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, e
 		if next := nextCheck(snapshot, now); !next.IsZero() {
 			row["next_check_time"] = clock.Stamp(next)
 		}
+
 		info[name] = row
 	}
+
 	return logical.ListResponseWithInfo(names, info), nil
 }

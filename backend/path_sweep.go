@@ -20,6 +20,7 @@ func pathSweep(b *backend) *framework.Path {
 	number := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeInt, Required: true, Description: description}
 	}
+
 	return &framework.Path{
 		Pattern: "sweep$",
 		Fields: map[string]*framework.FieldSchema{
@@ -33,8 +34,11 @@ func pathSweep(b *backend) *framework.Path {
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: newOperation(b.sweep, primaryNode, "sweep", "",
 				"Run every due check and rotation.", answers("Progress of the sweep.", map[string]*framework.FieldSchema{
-					"due": number("Number of due checks and rotations."), "checked": number("Checks made."), "rotated": number("Rotations made."),
-					"skipped": number("Integrations that were skipped because they are paused or held."), "failed": number(
+					"due":     number("Number of due checks and rotations."),
+					"checked": number("Checks made."),
+					"rotated": number("Rotations made."),
+					"skipped": number("Integrations that were skipped because they are paused or held."),
+					"failed": number(
 						"Rotations that failed, and checks that could not run or could not be stored."),
 					"remaining": number("Checks and rotations that are not finished, including those that limit left out."),
 					"results":   {Type: framework.TypeSlice, Required: true, Description: "For each integration: name, action, state, reason, due_since."},
@@ -62,16 +66,19 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	if wait > maxSweepWait {
 		return nil, usererror.BadRequest("wait must be from 0s to %s", clock.Span(maxSweepWait))
 	}
+
 	plan := b.engine.Plan(time.Now())
 	if get(req.fields, "dry_run", false) {
 		return sweepAnswer(planned(plan, limit)), nil
 	}
+
 	running := b.sweeper.Begin(plan, limit)
 	select {
 	case <-running.Done():
 	case <-time.After(wait):
 	case <-ctx.Done():
 	}
+
 	progress := running.Progress()
 	if limit > 0 {
 		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(time.Now()), 0).Remaining)
@@ -94,6 +101,7 @@ func planned(plan []sweep.Result, limit int) sweep.Progress {
 			p.Results = append(p.Results, result)
 		}
 	}
+
 	return p
 }
 
@@ -106,7 +114,14 @@ func sweepAnswer(p sweep.Progress) *logical.Response {
 		}
 		rows = append(rows, row)
 	}
+
 	return &logical.Response{Data: map[string]any{
-		"due": p.Due, "checked": p.Checked, "rotated": p.Rotated, "skipped": p.Skipped, "failed": p.Failed, "remaining": p.Remaining, "results": rows,
+		"due":       p.Due,
+		"checked":   p.Checked,
+		"rotated":   p.Rotated,
+		"skipped":   p.Skipped,
+		"failed":    p.Failed,
+		"remaining": p.Remaining,
+		"results":   rows,
 	}}
 }

@@ -23,13 +23,16 @@ const (
 func pathToken(b *backend) *framework.Path {
 	path := readPath(nounToken, "token", "Read an access token of the integration user.", map[string]*framework.FieldSchema{
 		"token": {
-			Type: framework.TypeString, Required: true, Description: "The access token.",
+			Type:         framework.TypeString,
+			Required:     true,
+			Description:  "The access token.",
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
 		"token_type":   {Type: framework.TypeString, Required: true, Description: "Bearer."},
 		"expires_time": {Type: framework.TypeTime, Required: true, Description: "Time at which the token expires."},
 		"ttl": {
-			Type: framework.TypeInt64, Required: true,
+			Type:        framework.TypeInt64,
+			Required:    true,
 			Description: "Seconds until the application should read again: two thirds of the token's remaining lifetime.",
 		},
 		"rotation_period": {Type: framework.TypeInt64, Required: true, Description: "Lifetime of a token, in seconds."},
@@ -38,7 +41,8 @@ func pathToken(b *backend) *framework.Path {
 		"rest_api_url":    {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
 		"timeout":         {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"retry_attempts": {
-			Type: framework.TypeInt, Required: true,
+			Type:        framework.TypeInt,
+			Required:    true,
 			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
 		},
 		"modules": {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
@@ -51,8 +55,11 @@ lifetime left.
     vault read -field=token oracle-financials/token/gl-prod
     vault read oracle-financials/token/gl-prod min_ttl=5m
 `)
+
 	path.Fields["min_ttl"] = &framework.FieldSchema{
-		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 1m). " +
+		Type:  framework.TypeDurationSecond,
+		Query: true,
+		Description: "Minimum remaining lifetime of the token, up to 1h (default 1m). " +
 			"If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
 	}
 	return path
@@ -71,6 +78,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if atLeast > maxMinTTL {
 		return nil, usererror.BadRequest("min_ttl must be at most 1h, the longest lifetime of a token")
 	}
+
 	entry, err := b.served(ctx, req.name)
 	if err != nil {
 		return nil, err
@@ -81,15 +89,18 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			"this integration has no access tokens: add a signer with `vault patch MOUNT/integrations/%s signer=SIGNER`, "+
 				"or get the password with `vault read MOUNT/creds/%[1]s`", req.name)
 	}
+
 	b.store.RecordTokenRead(req.name)
 	if err := checkTokensEnabled(b.cache, req.name); err != nil {
 		return nil, err
 	}
+
 	token, err := b.engine.ReadToken(ctx, req.name, entry, atLeast)
 	// The integration or signer may have been disabled while ReadToken waited for the identity domain.
 	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}
+
 	left := token.Left(time.Now())
 	life, warnings := tokenLifetime(entry.Signer, b.tokens.TokenLife(entry), token.Life)
 	if left < atLeast {
@@ -103,12 +114,23 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		}
 		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(left), advice))
 	}
-	return &logical.Response{Warnings: warnings, Data: map[string]any{
-		"token": token.Token.Reveal(), "token_type": "Bearer", "expires_time": clock.Stamp(token.Expires),
-		"ttl": max(1, seconds(left*2/3)), "rotation_period": seconds(life),
-		"username": entry.Username, "server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
-		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts, "modules": moduleCodes(entry.Modules),
-	}}, nil
+
+	return &logical.Response{
+		Warnings: warnings,
+		Data: map[string]any{
+			"token":           token.Token.Reveal(),
+			"token_type":      "Bearer",
+			"expires_time":    clock.Stamp(token.Expires),
+			"ttl":             max(1, seconds(left*2/3)),
+			"rotation_period": seconds(life),
+			"username":        entry.Username,
+			"server_url":      entry.ServerURL,
+			"rest_api_url":    oracle.RESTAPIURL(entry.ServerURL),
+			"timeout":         seconds(entry.Timeout),
+			"retry_attempts":  entry.RetryAttempts,
+			"modules":         moduleCodes(entry.Modules),
+		},
+	}, nil
 }
 
 // checkTokensEnabled returns an error if an integration or its signer is disabled.

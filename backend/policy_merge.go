@@ -29,17 +29,20 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 			p.CheckPeriod = byDefault.CheckPeriod
 		}
 	}
+
 	if get(f, "rotation_schedule", "") != "" {
 		p.RotationPeriod = 0
 	}
 	if get(f, "rotation_period", time.Duration(0)) != 0 {
 		p.RotationSchedule = ""
 	}
+
 	schedule = p.RotationSchedule
 	set(f, "rotation_schedule", &schedule, "")
 	if schedule == "" {
 		p.RotationWindow = 0 // a window needs a schedule
 	}
+
 	for _, field := range policyRows() {
 		if field.name != "check_period" && field.name != "check_schedule" {
 			field.merge(&p, f) // Policy.Validate reports conflicting fields later

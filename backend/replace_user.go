@@ -13,7 +13,8 @@ import (
 
 func replaceUserField() *framework.FieldSchema {
 	return &framework.FieldSchema{
-		Type: framework.TypeBool, Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
+		Type:        framework.TypeBool,
+		Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
 	}
 }
 

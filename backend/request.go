@@ -41,10 +41,12 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 		answer, err := b.Backend.HandleRequest(ctx, req)
 		return helpAt(mount, answer), err
 	}
+
 	answer, err := b.serve(ctx, req, path)
 	if err == nil {
 		return warningsAt(mount, answer), nil
 	}
+
 	if b.onError != nil {
 		b.onError(ctx, err)
 	}
@@ -59,20 +61,24 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		}
 		return nil, logical.ErrUnsupportedPath
 	}
+
 	if strings.Contains(req.Path, "..") {
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
 	if err := b.checkNames(path, req); err != nil {
 		return nil, err
 	}
+
 	data := req.Data
 	if req.Operation == logical.PatchOperation {
 		data = withNulls(data)
 	}
+
 	sent, err := readFields(path.Fields, data)
 	if err != nil {
 		return nil, err
 	}
+
 	if req.Operation != logical.PatchOperation {
 		for name, value := range sent {
 			if value == nil {
@@ -83,22 +89,27 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 			return nil, err
 		}
 	}
+
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
 	if writes(req.Operation) || req.Operation == logical.DeleteOperation {
 		name, entity := identify(b.System(), req)
 		parsed.actor = cmp.Or(name, parsed.actor)
 		ctx = store.WithActor(ctx, parsed.actor, entity)
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestLimit)
 	defer cancel()
+
 	if needsCache(req) {
 		if err := b.cache.Load(ctx); err != nil {
 			return nil, err
 		}
 	}
+
 	if err := b.stillExists(ctx, req); err != nil {
 		return nil, err
 	}
+
 	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
 	switch {
 	case !writes(req.Operation):
@@ -110,6 +121,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		b.Logger().Info("a write with a password was refused", "path", req.Path, "actor", parsed.actor)
 		err = usererror.WithFileHint(err)
 	}
+
 	return answer, err
 }
 

@@ -57,14 +57,17 @@ func isEnterprise(version, metadata string) bool {
 func (b *backend) syncManager(ctx context.Context, req request) *logical.Response {
 	ctx, cancel := context.WithTimeout(ctx, managerLimit)
 	defer cancel()
+
 	if !b.onEnterprise(ctx) {
 		return nil
 	}
+
 	registers, err := b.syncJob(ctx, req.MountPoint, req.name)
 	warning := managerAnswerTo(err).warning(registers, err)
 	if warning == "" {
 		return nil
 	}
+
 	b.Logger().Warn("Vault's rotation manager did not store a policy's schedule as requested", "policy", req.name, "warning", warning)
 	return withWarnings(nil, []string{warning})
 }
@@ -82,6 +85,7 @@ func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registe
 		gone := &manager.RotationJobDeregisterRequest{MountPoint: mountPoint, ReqPath: jobPath(name)}
 		return b.System().DeregisterRotationJob(ctx, gone)
 	})
+
 	return registers, err
 }
 
@@ -91,12 +95,17 @@ func jobPath(policy string) string { return nounPolicies + "/" + policy }
 // jobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no secret.
 // It omits rotate_before_expiry, because the manager has no such setting.
 func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
-	if p.DisableAutomatedRotation || p.RotationPeriod == 0 && p.RotationSchedule == "" {
+	if p.DisableAutomatedRotation || (p.RotationPeriod == 0 && p.RotationSchedule == "") {
 		return nil
 	}
+
 	return &manager.RotationJobConfigureRequest{
-		Name: name, MountPoint: mountPoint, ReqPath: jobPath(name),
-		RotationPeriod: p.RotationPeriod, RotationSchedule: account.PlainCron(p.RotationSchedule), RotationWindow: p.RotationWindow,
+		Name:             name,
+		MountPoint:       mountPoint,
+		ReqPath:          jobPath(name),
+		RotationPeriod:   p.RotationPeriod,
+		RotationSchedule: account.PlainCron(p.RotationSchedule),
+		RotationWindow:   p.RotationWindow,
 	}
 }
 
@@ -107,9 +116,11 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()
+
 	if err := b.cache.Load(ctx); err != nil {
 		return fmt.Errorf("see what is to be rotated: %w", err)
 	}
+
 	policy := strings.TrimPrefix(req.Path, jobPath(""))
 	due := slices.DeleteFunc(b.engine.Plan(time.Now()), func(r sweep.Result) bool {
 		entry, found := b.cache.EntryOf(r.Name)

@@ -62,5 +62,6 @@ func (a managerAnswer) warning(registers bool, err error) string {
 		return fmt.Sprintf("Vault's rotation manager refused the schedule (%s): %s; to try again, write the schedule again",
 			status.Convert(err).Message(), ownSchedule)
 	}
+
 	return fmt.Sprintf("Vault's rotation manager did not delete its job for this policy (%s): %s", status.Convert(err).Message(), harmless)
 }

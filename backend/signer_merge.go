@@ -35,9 +35,14 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	if !found {
 		next.Timeout = defaultTimeout
 		next.Signer = account.Signer{
-			ID: rand.Text(), Audience: defaultAudience, TokenTTL: defaultTokenTTL, CertificateTTL: defaultCertificateTTL, RenewBefore: defaultRenewBefore,
+			ID:             rand.Text(),
+			Audience:       defaultAudience,
+			TokenTTL:       defaultTokenTTL,
+			CertificateTTL: defaultCertificateTTL,
+			RenewBefore:    defaultRenewBefore,
 		}
 	}
+
 	e, warnings, err := mergeEndpoint(next.Endpoint(), f, "the identity domain's address, such as https://idcs-0123.identity.oraclecloud.com")
 	next.Signer.URL = e.URL
 	next.CACert = e.CACert
@@ -47,14 +52,17 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	if err := cmp.Or(err, signerApplication(&next, f), listErr, checkSignerLists(next.Signer), signerTimes(&next, f)); err != nil {
 		return store.SignerEntry{}, nil, err
 	}
+
 	if found && next.Signer.URL != old.Signer.URL {
 		warnings = append(warnings, newKeyWarning(old))
 	}
+
 	changed := !found || !sameAccess(old, next)
 	if changed {
 		next.Signer.Revision++ // a new revision invalidates the cached tokens
 		next.Signer.Health = account.SignerHealth{}
 	}
+
 	if changed || !slices.Equal(old.Signer.AllowedUsernames, next.Signer.AllowedUsernames) {
 		for i := range next.Keys { // test each key again, because the domain may accept it with the new settings
 			next.Keys[i].Tried = time.Time{}
@@ -106,13 +114,17 @@ func signerApplication(s *store.SignerEntry, f fields) error {
 	if s.Signer.Audience == "" {
 		s.Signer.Audience = defaultAudience
 	}
+
 	for field, text := range map[string]string{
-		"client_id": s.Signer.ClientID, "scope": strings.ReplaceAll(s.Signer.Scope, " ", ""), "audience": s.Signer.Audience,
+		"client_id": s.Signer.ClientID,
+		"scope":     strings.ReplaceAll(s.Signer.Scope, " ", ""),
+		"audience":  s.Signer.Audience,
 	} {
 		if len(text) > maxOAuthText || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r == '"' || r == '\\' || r > unicode.MaxASCII }) {
 			return usererror.BadRequest("%s must be copied from Oracle's console: at most %d ASCII characters, without quotation marks", field, maxOAuthText)
 		}
 	}
+
 	return nil
 }
 
@@ -132,6 +144,7 @@ func signerTimes(s *store.SignerEntry, f fields) error {
 	set(f, "token_ttl", &s.Signer.TokenTTL, defaultTokenTTL)
 	set(f, "certificate_ttl", &s.Signer.CertificateTTL, defaultCertificateTTL)
 	set(f, "renew_before", &s.Signer.RenewBefore, defaultRenewBefore)
+
 	for _, field := range []struct {
 		name               string
 		value, least, most time.Duration
@@ -144,5 +157,6 @@ func signerTimes(s *store.SignerEntry, f fields) error {
 			return usererror.BadRequest("%s must be from %s to %s", field.name, clock.Span(field.least), clock.Span(field.most))
 		}
 	}
+
 	return nil
 }

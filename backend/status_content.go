@@ -103,9 +103,11 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
 		data["roles_change"] = change
 	}
+
 	if b.cache.PasswordInvalidated(entry) {
 		data["password_invalidated"] = true
 	}
+
 	addTimes(data, map[string]time.Time{"state_since": shown.Since})
 	data["access"] = string(snapshot.Access())
 	data["server_url"] = entry.ServerURL
@@ -124,6 +126,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
+
 	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
 	addLabels(data, entry)
 	addRotation(data, snapshot, now)
@@ -139,12 +142,17 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 	verdict := account.TokenVerdict(s, now)
 	record := s.TokenRecord()
 	data := map[string]any{
-		"signer": s.Token.Name, "state": string(verdict.State), "severity": string(verdict.Severity),
-		"reason": string(verdict.Reason),
+		"signer":   s.Token.Name,
+		"state":    string(verdict.State),
+		"severity": string(verdict.Severity),
+		"reason":   string(verdict.Reason),
 	}
+
 	addAdvice(data, verdict.Advice)
 	addTimes(data, map[string]time.Time{
-		"last_check_time": record.LastCheck, "last_success_time": record.LastSuccess, "certificate_expiry_time": s.Token.Signer.CertificateEnds(),
+		"last_check_time":         record.LastCheck,
+		"last_success_time":       record.LastSuccess,
+		"certificate_expiry_time": s.Token.Signer.CertificateEnds(),
 	})
 	return data
 }
@@ -157,20 +165,27 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	if byDirectory {
 		source = store.SetByDirectory
 	}
+
 	data := map[string]any{
-		"state": string(verdict.State), "severity": string(verdict.Severity),
-		"reason": string(verdict.Reason), "confidence": string(verdict.Confidence),
+		"state":                string(verdict.State),
+		"severity":             string(verdict.Severity),
+		"reason":               string(verdict.Reason),
+		"confidence":           string(verdict.Confidence),
 		"username":             snapshot.Integration.Username,
 		"password_set_source":  source,
-		"consecutive_failures": record.Failures, "modules": modulesAnswer(record.Modules),
-		"checklist": checklistAnswer(account.ChecklistOf(snapshot)),
-		"held":      hold.Held, "refused_logins": hold.Refused,
-		"rules": rulesAnswer(snapshot.Rules()),
+		"consecutive_failures": record.Failures,
+		"modules":              modulesAnswer(record.Modules),
+		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
+		"held":                 hold.Held,
+		"refused_logins":       hold.Refused,
+		"rules":                rulesAnswer(snapshot.Rules()),
 	}
+
 	addAdvice(data, verdict.Advice)
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
 	}
+
 	addDirectory(data, snapshot)
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
@@ -183,11 +198,17 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	if record.ExcessProbed {
 		data["excess_modules"] = moduleCodes(record.Excess)
 	}
+
 	addTimes(data, map[string]time.Time{
-		"password_set_time": set, "password_expiry_time": expiry,
-		"last_check_time": record.LastCheck, "last_success_time": record.LastSuccess, "next_check_time": nextCheck(snapshot, now),
-		"held_since": hold.Since, "held_until": hold.Until,
+		"password_set_time":    set,
+		"password_expiry_time": expiry,
+		"last_check_time":      record.LastCheck,
+		"last_success_time":    record.LastSuccess,
+		"next_check_time":      nextCheck(snapshot, now),
+		"held_since":           hold.Since,
+		"held_until":           hold.Until,
 	})
+
 	return data
 }
 
@@ -251,6 +272,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Error != account.NoFailure {
 		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
 	}
+
 	warnings, _ := data["warnings"].([]string)
 	if r.Method == account.MethodSelf {
 		warnings = append(warnings, selfManagedWarning)
@@ -261,11 +283,13 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
+
 	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning(), s.LifetimeWarning(now)} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}
 	}
+
 	if len(warnings) > 0 {
 		data["warnings"] = warnings
 	}
@@ -275,29 +299,46 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 func modulesAnswer(findings []oracle.Finding) map[string]any {
 	modules := map[string]any{}
 	for _, f := range findings {
-		modules[string(f.Module)] = map[string]any{"result": string(f.Result), "http_status": f.HTTPStatus, "probe": f.Probe}
+		modules[string(f.Module)] = map[string]any{
+			"result":      string(f.Result),
+			"http_status": f.HTTPStatus,
+			"probe":       f.Probe,
+		}
 	}
 	return modules
 }
 
 func checklistAnswer(list account.Checklist) map[string]any {
 	return map[string]any{
-		"account_active": string(list.AccountActive), "role_assigned": string(list.RoleAssigned),
-		"rest_privilege": string(list.RESTPrivilege), "api_tested": string(list.APITested),
-		"modules_accessible": string(list.ModulesAccessible), "base_url_confirmed": string(list.BaseURLConfirmed),
+		"account_active":     string(list.AccountActive),
+		"role_assigned":      string(list.RoleAssigned),
+		"rest_privilege":     string(list.RESTPrivilege),
+		"api_tested":         string(list.APITested),
+		"modules_accessible": string(list.ModulesAccessible),
+		"base_url_confirmed": string(list.BaseURLConfirmed),
 	}
 }
 
 func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any {
 	report := cache.Usage(name, now)
-	answer := map[string]any{"reads_24h": report.Reads24h, "readers_24h": report.Readers24h, "since": clock.Stamp(report.Since)}
+	answer := map[string]any{
+		"reads_24h":   report.Reads24h,
+		"readers_24h": report.Readers24h,
+		"since":       clock.Stamp(report.Since),
+	}
 	if !report.LastRead.IsZero() {
 		answer["last_read_time"] = clock.Stamp(report.LastRead)
 	}
+
 	readers := []any{}
 	for _, r := range cache.PasswordReaders(name) {
-		readers = append(readers, map[string]any{"display_name": r.Name, "entity_id": r.Entity, "time": clock.Stamp(r.Time)})
+		readers = append(readers, map[string]any{
+			"display_name": r.Name,
+			"entity_id":    r.Entity,
+			"time":         clock.Stamp(r.Time),
+		})
 	}
+
 	if len(readers) > 0 {
 		answer["password_readers"] = readers
 		answer["password_last_read_time"] = readers[0].(map[string]any)["time"]
@@ -313,19 +354,26 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	if others := s.Current().ForeignFailures; others != nil {
 		data["foreign_failed_logins"] = *others
 	}
+
 	user, observed, found := s.UserStatus()
 	if !found {
 		return
 	}
+
 	report := map[string]any{"observed_time": clock.Stamp(observed)}
 	for name, fact := range map[string]oracle.Fact{
-		"found": user.Found, "active": user.Active, "locked": user.Locked, "expired": user.Expired,
-		"must_change": user.MustChange, "cannot_expire": user.CannotExpire,
+		"found":         user.Found,
+		"active":        user.Active,
+		"locked":        user.Locked,
+		"expired":       user.Expired,
+		"must_change":   user.MustChange,
+		"cannot_expire": user.CannotExpire,
 	} {
 		if fact != oracle.NotKnown {
 			report[name] = fact == oracle.Yes
 		}
 	}
+
 	addTimes(report, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
 	if user.LockReason != oracle.LockReasonNotKnown {
 		report["lock_reason"] = string(user.LockReason)
@@ -336,12 +384,15 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	if user.RolesKnown {
 		report["roles"] = user.Roles
 	}
+
 	data["directory_view"] = report
 }
 
 func rulesAnswer(rules account.Rules) map[string]any {
 	answer := map[string]any{
-		"password_max_age": seconds(rules.MaxAge), "expiry_warning": seconds(rules.Warning), "source": "policy",
+		"password_max_age": seconds(rules.MaxAge),
+		"expiry_warning":   seconds(rules.Warning),
+		"source":           "policy",
 	}
 	if rules.FromDirectory {
 		answer["source"] = store.SetByDirectory
@@ -352,5 +403,6 @@ func rulesAnswer(rules account.Rules) map[string]any {
 	if rules.LockAfter != nil {
 		answer["lock_threshold"] = *rules.LockAfter
 	}
+
 	return answer
 }

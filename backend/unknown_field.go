@@ -61,6 +61,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		return usererror.BadRequest("the body is JSON, but was read as a form, because there is text before its first brace: " +
 			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
 	}
+
 	var explained, known []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
 		if accepts(path, name) {
@@ -69,9 +70,11 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 			explained = append(explained, text)
 		}
 	}
+
 	if len(known) == len(sent) {
 		return nil
 	}
+
 	hidden := len(known)+len(explained) < len(sent)
 	explained = explained[:min(len(explained), maxExplained)]
 	if hidden {
@@ -81,6 +84,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		}
 		explained = append(explained, text)
 	}
+
 	text := "unknown field; " + strings.Join(explained, " Also, ")
 	// The agent concludes that the engine lacks dry_run or retry_refused if this error does not have that name.
 	if hidden || slices.Contains(known, "dry_run") || slices.Contains(known, "retry_refused") {
@@ -94,8 +98,9 @@ func (b *backend) checkNames(path *framework.Path, req *logical.Request) error {
 	if writes(req.Operation) {
 		return b.checkFieldNames(path, withoutRedundantFields(path, req))
 	}
+
 	for name, value := range req.Data {
-		harmless := name == "force" || name == "dry_run" && fmt.Sprint(value) == "false"
+		harmless := name == "force" || (name == "dry_run" && fmt.Sprint(value) == "false")
 		if req.Operation == logical.DeleteOperation && !harmless {
 			return usererror.New(usererror.UnknownField, "unknown field; nothing was deleted, because a deletion has no dry run and "+
 				"takes no field but force: omit the others")
@@ -123,23 +128,27 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 	if !fieldShape.MatchString(name) {
 		return ""
 	}
+
 	plain := strings.ReplaceAll(strings.ToLower(name), "-", "_")
 	for _, field := range fieldNames(path) {
 		if slices.Contains(synonyms[field], plain) || plain == field {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)
 		}
 	}
+
 	if why, found := noSuchField[plain]; found {
 		return fmt.Sprintf("%s: %s.", name, why)
 	}
 	if plain == "dry_run" || plain == "retry_refused" {
 		return "this path has no " + strings.ReplaceAll(plain, "_", " ") + "."
 	}
+
 	for _, home := range []string{"policies/NAME", "config", "integrations/NAME", "directories/NAME", "signers/NAME"} {
 		if accepts(b.Route(home), plain) && !slices.Contains(directoryReadOnly, plain) && !slices.Contains(signerReadOnly, plain) {
 			return fmt.Sprintf("%s belongs to %s: see `vault path-help MOUNT/%[2]s`.", name, home)
 		}
 	}
+
 	for _, field := range fieldNames(path) {
 		if similar(plain, field) {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)

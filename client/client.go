@@ -154,6 +154,7 @@ func (cc *cachedCredential) update(got Credential, began, now time.Time) {
 	if got.state == stateRefused || got.state == stateReplaced {
 		cc.suspects = nil // the password is at fault, not the paths
 	}
+
 	cc.charges.add(got.engineFailures-cc.engineFailures, byEngine, now)
 	cc.charges.limit(byEngine, got.engineFailures)
 	cc.Credential = got
@@ -168,6 +169,7 @@ func New(options Options) (*Client, error) {
 	if options.Vault == nil || options.Path == "" {
 		return nil, errors.New("make a client: Vault and Path are needed")
 	}
+
 	if options.Base == nil {
 		base, ok := http.DefaultTransport.(*http.Transport)
 		if !ok {
@@ -179,10 +181,17 @@ func New(options Options) (*Client, error) {
 		}
 		options.Base = own
 	}
+
 	if options.RotationWait == 0 {
 		options.RotationWait = defaultRotationWait
 	}
-	return &Client{options: options, queue: make(chan struct{}, 1), changed: make(chan struct{}), paths: pathHolds{}}, nil
+
+	return &Client{
+		options: options,
+		queue:   make(chan struct{}, 1),
+		changed: make(chan struct{}),
+		paths:   pathHolds{},
+	}, nil
 }
 
 // withoutHTTP2 returns a copy of base that speaks only HTTP/1.1. With HTTP/2 all requests share one connection, and keep timing out on

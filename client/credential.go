@@ -68,8 +68,8 @@ func (c Credential) same(other Credential) bool {
 	if c.byToken() || other.byToken() {
 		return c.Token.Equal(other.Token) && c.Username == other.Username && c.ServerURL == other.ServerURL
 	}
-	return c.Version == other.Version && c.LastVaultRotation.Equal(other.LastVaultRotation) ||
-		c.Username == other.Username && c.Password.Equal(other.Password)
+	return (c.Version == other.Version && c.LastVaultRotation.Equal(other.LastVaultRotation)) ||
+		(c.Username == other.Username && c.Password.Equal(other.Password))
 }
 
 // olderThan reports whether c is an earlier password than other. A lagging Vault node may return such a password. Both the version
@@ -103,24 +103,32 @@ func parse(answer *api.Secret) (Credential, error) {
 	if answer == nil || answer.Data == nil {
 		return Credential{}, errNotFound
 	}
+
 	f := fields{data: answer.Data}
 	c := Credential{
-		ServerURL: f.text("server_url"), RESTAPIURL: f.text("rest_api_url"), Username: f.text("username"),
-		Timeout: f.seconds("timeout"), RetryAttempts: int(f.number("retry_attempts")), Modules: f.list("modules"),
+		ServerURL:     f.text("server_url"),
+		RESTAPIURL:    f.text("rest_api_url"),
+		Username:      f.text("username"),
+		Timeout:       f.seconds("timeout"),
+		RetryAttempts: int(f.number("retry_attempts")),
+		Modules:       f.list("modules"),
 	}
+
 	if _, byToken := answer.Data["token"]; byToken {
 		f.tokenInto(&c)
 	} else {
 		f.passwordInto(&c)
 	}
+
 	if f.err != nil {
 		return Credential{}, f.err
 	}
+
 	server, err := url.Parse(c.ServerURL)
 	switch {
 	case err != nil || server.Scheme != "https" || server.Host == "":
 		return Credential{}, errors.New("its server_url is not an https address: write the integration's server_url again")
-	case c.Username == "" || c.Password.Reveal() == "" && !c.byToken():
+	case c.Username == "" || (c.Password.Reveal() == "" && !c.byToken()):
 		return Credential{}, errors.New("it has no user name, or neither token nor password: the path must be that of token/ or creds/")
 	}
 	return c, nil
@@ -185,6 +193,7 @@ func (f *fields) number(name string) int64 {
 			return int64(value)
 		}
 	}
+
 	f.wrong(name, "a whole number")
 	return 0
 }
@@ -217,6 +226,7 @@ func (f *fields) list(name string) []string {
 			return texts
 		}
 	}
+
 	f.wrong(name, "a list of texts")
 	return nil
 }

@@ -42,10 +42,12 @@ func (c *Client) send(request *http.Request, l *login) (response *http.Response,
 		}
 		response, err = untilDone(caller, exchange)
 	}
+
 	if err != nil {
 		release()
 		return nil, err
 	}
+
 	response.Body = closing(response.Body, response.Body, release)
 	return response, nil
 }
@@ -81,8 +83,10 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 				}
 			}
 		}()
+
 		response, err = exchange()
 	}()
+
 	select {
 	case result := <-results:
 		return result()
@@ -99,6 +103,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 	sender := evidence.SenderOf(caller)
 	w := &wire{}
 	w.traced.Store(sender != nil)
+
 	stop := context.AfterFunc(caller, func() {
 		if written := w.written.Load(); written != nil && !w.judged.Load() {
 			c.abandon(l, *written, cancel)
@@ -106,6 +111,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 			cancel()
 		}
 	})
+
 	release := func() {
 		stop()
 		cancel()
@@ -115,6 +121,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 		sent.URL.Scheme = "https"
 		sent.URL.Host = l.credential.host()
 	}
+
 	l.credential.authorize(sent)
 	preventReplay(sent)
 	defer func() {
@@ -123,9 +130,16 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 			release()
 		}
 	}()
+
 	response, err := c.options.Base.RoundTrip(sent)
 	skipProof := !l.test && len(l.earlier) == 0
-	x := evidence.Exchange{Request: sent, Sent: w.maybeSent(err), SkipProof: skipProof, BodyLogin: sender != nil && sender.BodyLogin}
+	x := evidence.Exchange{
+		Request:   sent,
+		Sent:      w.maybeSent(err),
+		SkipProof: skipProof,
+		BodyLogin: sender != nil && sender.BodyLogin,
+	}
+
 	result := outcome{err: err}
 	if err == nil {
 		w.sent.Store(true)
@@ -133,16 +147,19 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 	} else {
 		result.verdict = evidence.Judge(x)
 	}
+
 	w.judged.Store(true)
 	c.end(l, result)
 	if err == nil && caller.Err() == nil {
 		response.Body = closing(response.Body, response.Body, release)
 		return response, nil
 	}
+
 	if err == nil {
 		_ = response.Body.Close()
 	}
 	defer release()
+
 	return nil, cmp.Or(context.Cause(caller), err)
 }
 
@@ -152,20 +169,27 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 	if sender != nil {
 		decompress = sender.Decompress
 	}
+
 	body := &peeker{response: response, decompress: decompress}
 	x.Status = response.StatusCode
 	x.ContentType = response.Header.Get("Content-Type")
 	x.Body = body
 	verdict := evidence.Judge(x)
+
 	if body.read.Len() > 0 {
 		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, func() {})
 	}
 	if hook := c.options.LoginMayHaveFailed; hook != nil && !l.test && !l.credential.byToken() && hook(response) && verdict != evidence.Refused {
 		verdict = evidence.Unknown
 	}
+
 	// A maintenance or sign-on page is no success.
 	success := x.Status/100 == 2 && !strings.HasPrefix(strings.ToLower(x.ContentType), "text/html")
-	return outcome{verdict: verdict, status: x.Status, success: success && (verdict == evidence.Nothing || verdict == evidence.Accepted)}
+	return outcome{
+		verdict: verdict,
+		status:  x.Status,
+		success: success && (verdict == evidence.Nothing || verdict == evidence.Accepted),
+	}
 }
 
 // end records the outcome of a login.

@@ -22,6 +22,7 @@ func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credentia
 	if c.options.Fallback == "" || !lacksCredential(err) {
 		return got, IsWithdrawn(err), err
 	}
+
 	got, fallbackErr := c.fetchPath(ctx, c.options.Fallback, arguments)
 	if errors.Is(err, errNotFound) && errors.Is(fallbackErr, errNotFound) {
 		return Credential{}, true, fmt.Errorf("there is none, nor at %s: check the path and the integration's name", c.options.Fallback)

@@ -117,9 +117,16 @@ func (cc *cachedCredential) begin(path string, now time.Time) *login {
 	if !cc.charges.has(inFlight) {
 		cc.unansweredSince = now
 	}
+
 	c := &charge{test: path == "", kind: inFlight}
 	cc.charges = append(cc.charges, c)
-	return &login{charge: c, cached: cc, credential: cc.Credential, path: path, earlier: cc.charges.only(failed | byEngine)}
+	return &login{
+		charge:     c,
+		cached:     cc,
+		credential: cc.Credential,
+		path:       path,
+		earlier:    cc.charges.only(failed | byEngine),
+	}
 }
 
 // spent reports whether failed and running logins have used up the password's budget.
@@ -133,6 +140,7 @@ func (cc *cachedCredential) blocked(most int) bool {
 	if cc.phase == phaseSilent {
 		return true
 	}
+
 	taken := cc.charges.count(failed) + min(cc.charges.count(byEngine), cc.budget-1)
 	if cc.phase == phaseOpen && !cc.charges.has(answered) {
 		taken = min(taken, most-1) // lost answers alone must not stop a Client whose tests prove nothing

@@ -71,6 +71,7 @@ func (p pathHolds) until(path string, now time.Time) time.Time {
 	if len(p) < pathsPerService {
 		return time.Time{}
 	}
+
 	var ends []time.Time
 	service := serviceOf(path)
 	for _, hold := range p {
@@ -78,6 +79,7 @@ func (p pathHolds) until(path string, now time.Time) time.Time {
 			ends = append(ends, hold.end)
 		}
 	}
+
 	if len(ends) < pathsPerService {
 		return time.Time{}
 	}

@@ -61,6 +61,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	if late && o.status == 0 {
 		return
 	}
+
 	endsTest := l.test && !late
 	switch {
 	case o.verdict == evidence.Refused:
@@ -70,17 +71,21 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	default:
 		cc.charges.remove(l.charge)
 	}
+
 	if o.verdict == evidence.Accepted && (endsTest || !cc.refused()) { // a late success does not outweigh a refusal
 		c.accept(cc, l.earlier, now)
 	}
+
 	if o.success && !l.test {
 		cc.succeeded = true
 		c.lastGood = l.path
 		delete(c.paths, l.path)
 	}
+
 	if endsTest {
 		c.endTest(cc, o, now)
 	}
+
 	// Do not wait for the next request, because the engine should learn of a wrong password before its own check.
 	c.sendReport(now)
 	c.startTest("", now)
@@ -99,6 +104,7 @@ func (cc *cachedCredential) doubt(l *login, o outcome, now time.Time) {
 		kind = abandoned
 		next = phaseDoubted
 	}
+
 	cc.charges.fail(l.charge, kind, now)
 	if !l.test || kind == lost { // a slow test must not undo a login that was accepted meanwhile
 		cc.raise(next)
@@ -131,6 +137,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 			next = phaseDoubted // many SOAP services take no token at all, so test this token before replacing it
 		}
 	}
+
 	if next >= phaseSuspect && !cc.refused() {
 		cc.refusedAt = now
 		cc.noReplacement = false
@@ -143,14 +150,16 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 			c.next = time.Time{} // read Vault at once, because it may already have a replacement
 		}
 	}
+
 	cc.raise(next)
 }
 
 // accept records that Oracle accepted the credential after the earlier logins had failed. The caller must hold c.mu.
 func (c *Client) accept(cc *cachedCredential, earlier charges, now time.Time) {
-	if cc.phase == phaseRefused || cc.refused() && now.Sub(cc.refusedAt) > longestHold {
+	if cc.phase == phaseRefused || (cc.refused() && now.Sub(cc.refusedAt) > longestHold) {
 		cc.suspects = nil // the credential itself was refused, or there was an outage, so do not hold the paths
 	}
+
 	c.resume(cc, now)
 	cc.charges.remove(earlier...)
 	cc.succeeded = true
@@ -172,6 +181,7 @@ func (c *Client) endTest(cc *cachedCredential, o outcome, now time.Time) {
 	if unsent || o.verdict == evidence.Accepted || cc.phase == phaseOpen || cc.phase == phaseRefused {
 		return
 	}
+
 	if cc.phase == phaseSuspect {
 		if cc != c.cached || cc.charges.count(failed) >= cc.budget {
 			return
@@ -179,6 +189,7 @@ func (c *Client) endTest(cc *cachedCredential, o outcome, now time.Time) {
 		c.resume(cc, now)
 		cc.succeeded = false // the next request goes alone, and shows whether the credential works
 	}
+
 	cc.phase = phaseOpen
 	if o.status == 0 && !cc.byToken() {
 		cc.phase = phaseSilent
@@ -219,10 +230,12 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 		}
 		next.charges.add(old.charges.count(inFlight|unanswered), abandoned, now)
 	}
+
 	next.charges.add(next.readerFailures-next.charges.count(failed), refused, now)
 	if next.charges.has(failed) {
 		next.phase = phaseDoubted
 	}
+
 	if c.refused.contains(next.Credential) || now.Before(c.refused.blockedUntil(next.Credential)) {
 		next.phase = phaseRefused
 		next.refusedAt = c.readBegan

@@ -15,16 +15,19 @@ type waitFunc func(context.Context) error
 func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*cachedCredential, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.closed {
 		return nil, nil, ErrClosed
 	}
 	if until := c.paths.until(path, now); !until.IsZero() {
 		return nil, nil, &PathHeldError{Path: path, Until: until}
 	}
+
 	c.refresh(ctx, now)
 	if c.cached.refused() {
 		c.startTest(cmp.Or(path, c.lastGood), now)
 	}
+
 	switch {
 	case c.usable(now):
 		if c.awaitsRead(now) {
@@ -39,6 +42,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*c
 	case !c.withdrawn.IsZero(), !c.cached.refused() && !c.cached.withheld():
 		return nil, nil, fmt.Errorf("read the credential at %s: %w", c.options.Path, c.readErr)
 	}
+
 	return nil, nil, c.refusal(now)
 }
 
@@ -59,6 +63,7 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 	if c.reading || c.closed {
 		return
 	}
+
 	c.reading = true
 	c.readBegan = now
 	switch {
@@ -69,6 +74,7 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 	default:
 		c.readWait = now
 	}
+
 	arguments := c.arguments(now)
 	r := c.cached.addReport(arguments, now)
 	go c.read(context.WithoutCancel(ctx), arguments, r) // other requests need the answer even if this one is canceled
@@ -130,6 +136,7 @@ func (c *Client) lifetime() time.Duration {
 	case lifetime == 0:
 		lifetime = defaultTTL
 	}
+
 	if c.options.Watch {
 		lifetime = min(lifetime, watched)
 	}
@@ -162,6 +169,7 @@ func (c *Client) wait(timeout time.Duration) waitFunc {
 			defer timer.Stop()
 			over = timer.C
 		}
+
 		select {
 		case <-changed:
 			return nil
@@ -176,10 +184,12 @@ func (c *Client) wait(timeout time.Duration) waitFunc {
 func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+
 	began := time.Now()
 	got, withdrawn, err := c.fetch(ctx, arguments)
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	now := time.Now()
 	switch {
 	case err == nil:
@@ -187,11 +197,13 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	case withdrawn && c.withdrawn.IsZero():
 		c.withdrawn = now
 	}
+
 	c.readErr = err
 	c.failsFrom = cmp.Or(c.failsFrom, now)
 	if err == nil {
 		c.failsFrom = time.Time{}
 	}
+
 	taken := err == nil && c.update(got, began, now)
 	if cc := c.cached; err == nil && cc == r.cached {
 		if r.informs() {
@@ -202,6 +214,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 			c.accept(cc, r.earlier, now)
 		}
 	}
+
 	switch {
 	case taken && c.usable(now):
 		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
@@ -212,6 +225,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	default:
 		c.next = now.Add(slowPoll)
 	}
+
 	c.reading = false
 	c.sendReport(now)
 	c.broadcast()
@@ -227,7 +241,7 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 		c.cached.update(got, began, now) // refresh settings such as ttl and timeout
 		// If Vault returns the same token although Oracle refused it before this read, requests stop waiting for a replacement. With a
 		// password they keep waiting, because a rotation may be about to finish.
-		c.cached.noReplacement = c.cached.noReplacement || got.byToken() && !began.Before(c.cached.refusedAt)
+		c.cached.noReplacement = c.cached.noReplacement || (got.byToken() && !began.Before(c.cached.refusedAt))
 	case c.cached != nil && !c.cached.refused() && got.renews(c.cached.Credential):
 		if c.refused.contains(got) {
 			c.readErr = ErrRefused
@@ -238,6 +252,7 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 	default:
 		c.replace(got, began, now)
 	}
+
 	return true
 }
 
@@ -259,7 +274,7 @@ func (cc *cachedCredential) failedAfter(next Credential) bool {
 		return false
 	}
 	stored := next.LastVaultRotation
-	return cc.charges.latest(answered).After(stored) || cc.charges.has(inFlight) && cc.unansweredSince.After(stored)
+	return cc.charges.latest(answered).After(stored) || (cc.charges.has(inFlight) && cc.unansweredSince.After(stored))
 }
 
 // awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.

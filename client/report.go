@@ -63,6 +63,7 @@ func (cc *cachedCredential) claim() claim {
 	case cc.charges.has(failed):
 		return cc.inquiryClaim()
 	}
+
 	return claim{}
 }
 
@@ -185,6 +186,7 @@ func (cc *cachedCredential) addReport(arguments url.Values, now time.Time) repor
 	if c.field == "" {
 		return report{}
 	}
+
 	arguments.Set(c.field, strconv.Itoa(cc.Version))
 	if c.failures > 0 {
 		arguments.Set("refused_logins", strconv.Itoa(c.failures+cc.charges.count(inFlight)))
@@ -195,5 +197,6 @@ func (cc *cachedCredential) addReport(arguments url.Values, now time.Time) repor
 	if c.result != "" {
 		arguments.Set("test_result", c.result)
 	}
+
 	return report{claim: c, cached: cc, earlier: cc.charges.only(failed)}
 }

@@ -47,6 +47,7 @@ func (p testPause) after(o outcome, began, now time.Time) testPause {
 	case o.status == 0: // no login was spent, so the gap need not grow
 		return testPause{err: errSilent(o.err), end: now.Add(firstGap), gap: p.gap, failArrivedBy: began}
 	}
+
 	err := fmt.Errorf("it may have counted the last logins as failed, and its status %d for a test of the password proves nothing: "+
 		"if this lasts, follow the integration's status in Vault, or force a check if checks are paused", o.status)
 	return testPause{err: err, end: now.Add(slowPoll), failArrivedBy: began}
@@ -84,6 +85,7 @@ func (cc *cachedCredential) mayTest(lastGood string, now time.Time) bool {
 	if cc.byToken() || cc.phase != phaseSuspect || cc.charges.count(failed|inFlight) < loginBudget {
 		return true
 	}
+
 	// The test would be the last login before a lock. Leave that to the engine if it would not hear of the test, or if a service that
 	// worked refuses every request, so that the test would probably fail too.
 	worked := slices.ContainsFunc(cc.suspects, func(path string) bool { return serviceOf(path) == serviceOf(lastGood) })
@@ -124,19 +126,23 @@ func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping 
 	if ping {
 		err = c.ping(address)
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	defer c.broadcast()
+
 	if err != nil {
 		c.endTest(cc, outcome{err: err}, time.Now())
 		return
 	}
+
 	// Vault may have another credential, or the result of a check that answers the question for every process.
 	c.awaitVault()
 	if cc == c.cached && (!cc.byToken() || c.readBegan.Before(cc.refusedAt)) { // one request for a new token is enough
 		c.startRead(context.Background(), time.Now())
 		c.awaitVault()
 	}
+
 	if cc != c.cached || !c.testDue(path, time.Now()) {
 		cc.testBegan = time.Time{}
 		return
@@ -160,7 +166,12 @@ func (cc *cachedCredential) testURL() *url.URL {
 	if slices.ContainsFunc(cc.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
 		resource = "invoices"
 	}
-	return &url.URL{Scheme: "https", Host: cc.host(), Path: "/fscmRestApi/resources/latest/" + resource, RawQuery: "limit=1&onlyData=true"}
+	return &url.URL{
+		Scheme:   "https",
+		Host:     cc.host(),
+		Path:     "/fscmRestApi/resources/latest/" + resource,
+		RawQuery: "limit=1&onlyData=true",
+	}
 }
 
 // ping sends a GET without the credential, so that no login is spent on a pod that is down. Any response is a success.
@@ -170,11 +181,14 @@ func (c *Client) ping(address *url.URL) (err error) {
 			err = errPanicked
 		}
 	}()
+
 	if base, ok := c.options.Base.(interface{ CloseIdleConnections() }); ok {
 		base.CloseIdleConnections() // a firewall may have dropped them all, and the login must not be lost on one
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
+
 	response, err := c.options.Base.RoundTrip(newGet(ctx, address)) //nolint:bodyclose // drain closes it
 	if err == nil {
 		drain(response.Body)

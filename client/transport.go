@@ -30,14 +30,17 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 		closeBody(request)
 		return nil, err
 	}
+
 	response, err := c.send(request, first)
 	if err != nil || response.StatusCode != http.StatusUnauthorized || !repeatable(request) {
 		return response, err
 	}
+
 	second, err := c.nextLogin(request, first.cached)
 	if err != nil {
 		return response, nil //nolint:nilerr // the 401 is the answer
 	}
+
 	drain(response.Body)
 	again := request.Clone(request.Context())
 	if request.GetBody != nil {
@@ -76,6 +79,7 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, cached *cach
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
 	}
+
 	for {
 		l, wait, err := c.tryAcquireSlot(ctx, address, cached, arrived)
 		if err != nil || wait == nil {
@@ -91,6 +95,7 @@ func (c *Client) acquireSlot(ctx context.Context, address *url.URL, cached *cach
 func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *cachedCredential, arrived time.Time) (*login, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	now := time.Now()
 	path := pathOf(address)
 	switch {
@@ -108,6 +113,7 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 	case cached.charges.count(inFlight) >= cached.rampedUp(c.maxInFlight(cached, now), now):
 		return nil, c.wait(refusalTime - now.Sub(cached.unansweredSince)%refusalTime), nil
 	}
+
 	if now.Sub(cached.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
 		c.refresh(ctx, now)
 		if c.awaitsRead(now) {

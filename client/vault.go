@@ -43,6 +43,7 @@ func Read(ctx context.Context, logical *api.Logical, path string, arguments map[
 		return nil, err
 	}
 	defer response.Body.Close()
+
 	body, readErr := io.ReadAll(response.Body)
 	var secret api.Secret
 	decoder := json.NewDecoder(bytes.NewReader(body))
@@ -60,6 +61,7 @@ func Read(ctx context.Context, logical *api.Logical, path string, arguments map[
 	case cause != nil:
 		return nil, fmt.Errorf("%w: %w", cause, err)
 	}
+
 	return nil, err
 }
 
@@ -76,6 +78,7 @@ func OutageCause(err error) error {
 		// A 400 is excluded because it may quote the user's input.
 		return ErrNoPlugin
 	}
+
 	return nil
 }
 
@@ -83,7 +86,7 @@ func OutageCause(err error) error {
 func IsWithdrawn(err error) bool {
 	answer, ok := errors.AsType[*api.ResponseError](err)
 	denials := []int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound}
-	return errors.Is(err, errNotFound) || ok && slices.Contains(denials, answer.StatusCode) && OutageCause(err) == nil
+	return errors.Is(err, errNotFound) || (ok && slices.Contains(denials, answer.StatusCode) && OutageCause(err) == nil)
 }
 
 // readPath reads a path with the best method that Options.Vault has.

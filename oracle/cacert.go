@@ -44,6 +44,7 @@ func rootsWith(text string) (*x509.CertPool, error) {
 	if text == "" {
 		return nil, nil
 	}
+
 	certificates := certificatesIn(text)
 	switch {
 	case len(certificates) > 0:
@@ -54,10 +55,12 @@ func rootsWith(text string) (*x509.CertPool, error) {
 		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----): " +
 			"to send a file, write ca_cert=@FILE")
 	}
+
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
+
 	for _, certificate := range certificates {
 		roots.AddCert(certificate)
 	}
@@ -74,14 +77,17 @@ func certificatesIn(text string) []*x509.Certificate {
 			}
 			return char
 		}, block[1])
+
 		content, err := base64.StdEncoding.DecodeString(encoded)
 		if err != nil {
 			continue
 		}
+
 		if certificate, err := x509.ParseCertificate(content); err == nil {
 			read = append(read, certificate)
 		}
 	}
+
 	return read
 }
 

@@ -33,14 +33,19 @@ func (c *Client) ImportCertificate(ctx context.Context, directory Directory, cer
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		for _, place := range []struct{ path, schema string }{{partnerCertificates, partnerCertificateSchema}, {clientCertificates, clientCertificateSchema}} {
 			answer := c.change(ctx, directory.Endpoint, auth, http.MethodPost, place.path, map[string]any{
-				"schemas": []string{place.schema}, "certificateAlias": certificate.Alias, "x509Base64Certificate": certificate.DER,
+				"schemas":               []string{place.schema},
+				"certificateAlias":      certificate.Alias,
+				"x509Base64Certificate": certificate.DER,
 			})
 			if answer.Outcome != OK {
 				return answer
 			}
 		}
+
 		return c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
-			"op": "add", "path": "certificates", "value": []any{map[string]string{"certAlias": certificate.Alias}},
+			"op":    "add",
+			"path":  "certificates",
+			"value": []any{map[string]string{"certAlias": certificate.Alias}},
 		})
 	})
 }
@@ -50,12 +55,15 @@ func (c *Client) ImportCertificate(ctx context.Context, directory Directory, cer
 func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		answer := c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
-			"op": "remove", "path": `certificates[certAlias eq "` + certificate.Alias + `"]`,
+			"op":   "remove",
+			"path": `certificates[certAlias eq "` + certificate.Alias + `"]`,
 		})
+
 		// It is not a failure if the application is gone or does not refer to the certificate (RFC 7644, 3.12: noTarget).
 		if answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest {
 			answer = Answer{Outcome: OK, Delivery: Answered}
 		}
+
 		for _, place := range []string{clientCertificates, partnerCertificates} {
 			id, removal := c.findOne(ctx, directory.Endpoint, auth, place, "certificateAlias", certificate.Alias)
 			if removal.Outcome == OK {
@@ -65,6 +73,7 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 				answer = removal
 			}
 		}
+
 		return answer
 	})
 }
@@ -75,10 +84,12 @@ func (c *Client) withCachedToken(ctx context.Context, directory Directory, work 
 	if directory.Kind != IdentityDomain {
 		return unsent("only an identity domain has certificates"), true
 	}
+
 	token, found := c.tokens.findRecent(directory)
 	if !found || ctx.Err() != nil {
 		return Answer{}, false
 	}
+
 	answer := work(credential{login: directory.Login, token: token})
 	if answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
@@ -90,13 +101,20 @@ func (c *Client) withCachedToken(ctx context.Context, directory Directory, work 
 func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth credential, clientID string, operation map[string]any) Answer {
 	id, answer := c.findOne(ctx, endpoint, auth, applications, "name", clientID)
 	if answer.Outcome == NoRows {
-		return Answer{Outcome: NotFound, Delivery: Answered, Detail: "the domain has no application with this client id"}
+		return Answer{
+			Outcome:  NotFound,
+			Delivery: Answered,
+			Detail:   "the domain has no application with this client id",
+		}
 	}
+
 	if answer.Outcome != OK {
 		return answer
 	}
+
 	return c.change(ctx, endpoint, auth, http.MethodPatch, applications+"/"+id, map[string]any{
-		"schemas": []string{patchSchema}, "Operations": []any{operation},
+		"schemas":    []string{patchSchema},
+		"Operations": []any{operation},
 	})
 }
 
@@ -106,8 +124,12 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 	if reason := filterProblem(value); reason != "" {
 		return "", unsent(reason)
 	}
+
 	answer := c.do(ctx, endpoint, request{
-		method: http.MethodGet, place: place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2", accept: acceptSCIM, auth: auth,
+		method: http.MethodGet,
+		place:  place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2",
+		accept: acceptSCIM,
+		auth:   auth,
 		parse: func(status int, body []byte) (Outcome, string) {
 			envelope := objectFrom(body)
 			resources, _ := envelope.list("Resources")
@@ -120,18 +142,27 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 			case len(resources) == 1:
 				id = identifier(objectFrom(resources[0]), "id", auth)
 			}
+
 			if id == "" {
 				return UnexpectedContent, ""
 			}
 			return OK, ""
 		},
 	})
+
 	return id, answer
 }
 
 // change creates, patches or deletes a resource. A 409 to a POST and a 404 to a DELETE count as success.
 func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential, method, place string, body any) Answer {
-	req := request{method: method, place: place, accept: acceptSCIM, auth: auth, parse: func(int, []byte) (Outcome, string) { return UnexpectedContent, "" }}
+	req := request{
+		method: method,
+		place:  place,
+		accept: acceptSCIM,
+		auth:   auth,
+		parse:  func(int, []byte) (Outcome, string) { return UnexpectedContent, "" },
+	}
+
 	if body != nil {
 		text, err := json.Marshal(body)
 		if err != nil {
@@ -139,9 +170,10 @@ func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential,
 		}
 		req.json = secret.New(string(text))
 	}
+
 	req.override = func(response reply, outcome Outcome) Outcome {
-		if response.status < http.StatusMultipleChoices || method == http.MethodPost && response.status == http.StatusConflict ||
-			method == http.MethodDelete && response.status == http.StatusNotFound {
+		if response.status < http.StatusMultipleChoices || (method == http.MethodPost && response.status == http.StatusConflict) ||
+			(method == http.MethodDelete && response.status == http.StatusNotFound) {
 			return OK
 		}
 		return outcome

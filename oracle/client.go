@@ -62,7 +62,10 @@ func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
 // probe returns a request for resource, a path and query under /fscmRestApi/resources/.
 func probe(auth credential, resource string) request {
 	return request{
-		method: http.MethodGet, place: resourcesPath + resource, accept: acceptADF,
-		auth: auth, parse: parseCollection,
+		method: http.MethodGet,
+		place:  resourcesPath + resource,
+		accept: acceptADF,
+		auth:   auth,
+		parse:  parseCollection,
 	}
 }

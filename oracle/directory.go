@@ -138,10 +138,12 @@ func (c *Client) LookUpByToken(ctx context.Context, directory Directory, usernam
 	if directory.Kind != IdentityDomain || filterProblem(username) != "" {
 		return LookUp{Login: LoginUnproved}, false
 	}
+
 	token, found := c.tokens.find(directory)
 	if !found {
 		return LookUp{Login: LoginUnproved}, false
 	}
+
 	look := c.queryDomain(ctx, directory, credential{login: directory.Login, token: token}, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)

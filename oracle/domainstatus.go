@@ -21,8 +21,11 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	state := user.object(userState)
 	password := user.object(passwordState)
 	lock := state.object("locked")
+
 	status := UserStatus{
-		Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active"),
+		Found:         Yes,
+		ID:            identifier(user, "id", auth),
+		Active:        user.fact("active"),
 		Locked:        lock.fact("on"),
 		Expired:       expired(lock, password),
 		MustChange:    password.fact("mustChange"),
@@ -35,6 +38,7 @@ func statusFromDomain(user object, auth credential) UserStatus {
 		status.LockedSince = lock.instant("lockDate")
 		status.LockReason = lockReason(lock)
 	}
+
 	return status
 }
 
@@ -53,6 +57,7 @@ func lockReason(lock object) LockReason {
 	if !known {
 		return LockReasonNotKnown
 	}
+
 	switch code {
 	case 0:
 		return LockedByPassword
@@ -67,6 +72,7 @@ func lockReason(lock object) LockReason {
 	case 5:
 		return LockedByDatabaseLogin
 	}
+
 	return LockReasonNotKnown
 }
 
@@ -85,6 +91,7 @@ func rulesFrom(policy object) Rules {
 	if rules.LockDuration != nil && *rules.LockDuration == 0 { // the documented minimum is 5 minutes, so 0 has no known meaning
 		rules.LockDuration = nil
 	}
+
 	rules.Empty = rules == Rules{}
 	return rules
 }

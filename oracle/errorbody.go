@@ -41,6 +41,7 @@ func jsonDetail(failure object) string {
 			}
 		}
 	}
+
 	for _, name := range []string{"detail", "error_description", "title", "error"} {
 		if text := failure.text(name); text != "" {
 			return text

@@ -15,8 +15,11 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 	var list userList
 	auth := credential{login: directory.Login}
 	answer := c.do(ctx, directory.Endpoint, request{
-		method: http.MethodGet, place: fusionUsersPath + userQuery([]string{username}), accept: acceptSCIM,
-		auth: auth, parse: parseUsers([]string{username}, false, &list),
+		method: http.MethodGet,
+		place:  fusionUsersPath + userQuery([]string{username}),
+		accept: acceptSCIM,
+		auth:   auth,
+		parse:  parseUsers([]string{username}, false, &list),
 	})
 	return list.fromFusion(answer, auth)
 }
@@ -65,15 +68,18 @@ func roleNames(roles []json.RawMessage, auth credential) []string {
 		if len(names) == MaxRoles {
 			break
 		}
+
 		role := objectFrom(element)
 		name := role.text("displayName")
 		if name == "" {
 			name = role.text("value")
 		}
+
 		name = sanitize(name, auth)
 		if name != "" {
 			names = append(names, name)
 		}
 	}
+
 	return names
 }

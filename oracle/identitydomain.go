@@ -35,14 +35,17 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	if look, answered := c.LookUpByToken(ctx, directory, username); answered {
 		return look
 	}
+
 	key, login, answer := c.tokenFor(ctx, directory)
 	if key.token.IsZero() {
 		return LookUp{Login: login, Answer: answer}
 	}
+
 	look := c.queryDomain(ctx, directory, key, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, key.token)
 	}
+
 	look.Login = login
 	look.Answer = deniedWithNewToken(look.Answer)
 	return look
@@ -63,6 +66,7 @@ func (c *Client) queryDomain(ctx context.Context, directory Directory, auth cred
 		look.Status = UserStatus{Found: No}
 	default: // the user's status is unknown
 	}
+
 	return look
 }
 
@@ -95,8 +99,12 @@ func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth creden
 	if id == "" {
 		return rules
 	}
+
 	c.do(ctx, endpoint, request{
-		method: http.MethodGet, place: domainPoliciesPath + id, accept: acceptSCIM, auth: auth,
+		method: http.MethodGet,
+		place:  domainPoliciesPath + id,
+		accept: acceptSCIM,
+		auth:   auth,
 		parse: func(status int, body []byte) (Outcome, string) {
 			policy := objectFrom(body)
 			if status != http.StatusOK || policy.text("id") != id {
@@ -106,5 +114,6 @@ func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth creden
 			return OK, ""
 		},
 	})
+
 	return rules
 }

@@ -40,6 +40,7 @@ func (m Module) Title() string {
 	case ProjectAccounting:
 		return "Project Accounting"
 	}
+
 	return string(m)
 }
 
@@ -52,6 +53,7 @@ func ParseModule(text string) (Module, error) {
 	case "receivable", "receivables":
 		return Receivables, nil
 	}
+
 	for _, m := range Modules() {
 		if folded == strings.ToLower(string(m)) || folded == strings.ToLower(m.Title()) {
 			return m, nil
@@ -72,6 +74,7 @@ func ParseModules(texts []string) ([]Module, error) {
 			list = append(list, m)
 		}
 	}
+
 	if len(list) == 0 {
 		return nil, fmt.Errorf("select at least one module of GL, AP, AR, FA, CM, PA")
 	}

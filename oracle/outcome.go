@@ -97,6 +97,7 @@ func classify(
 	case whole && isJSON(header):
 		return parse(status, body)
 	}
+
 	return UnexpectedContent, ""
 }
 

@@ -71,6 +71,7 @@ func documentedProbes(m Module) []string {
 	case ProjectAccounting:
 		resources = []string{"projects?onlyData=true&limit=1"}
 	}
+
 	for i, resource := range resources {
 		resources[i] = documentedVersion + resource
 	}
@@ -111,10 +112,12 @@ func ParseProbe(text string) (string, error) {
 	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, plainProbe) {
 		return "", errProbe
 	}
+
 	// Some servers normalize full-width or overlong characters to a dot or slash, so only the query may contain non-ASCII.
 	if folder, _, _ := strings.Cut(text, "?"); !everyDecoding(folder, isASCII) {
 		return "", errProbe
 	}
+
 	parsed, err := url.Parse(resourcesPath + text)
 	if err != nil || parsed.Host != "" || parsed.Fragment != "" || !strings.HasPrefix(path.Clean(parsed.Path), resourcesPath) {
 		return "", errProbe
@@ -134,6 +137,7 @@ func everyDecoding(text string, good func(string) bool) bool {
 		}
 		text = decoded
 	}
+
 	return false
 }
 

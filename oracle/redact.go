@@ -57,10 +57,12 @@ func oneLine(text string) string {
 			b.WriteByte(' ')
 			length++
 		}
+
 		space = false
 		b.WriteRune(r)
 		length++
 	}
+
 	return b.String()
 }
 
@@ -77,6 +79,7 @@ func containsSecret(line string, auth credential) bool {
 			return true
 		}
 	}
+
 	return false
 }
 
@@ -95,6 +98,7 @@ func (c credential) forms() []string {
 			add(password, c.login.Username+":"+password, encoded, url.QueryEscape(c.login.Username)+":"+encoded)
 		}
 	}
+
 	for _, token := range slices.Concat(c.signed, []secret.Value{c.token}) {
 		if text := token.Reveal(); text != "" {
 			forms = append(forms, text)
@@ -128,6 +132,7 @@ func withUnescaped(texts []string) []string {
 			}),
 		)
 	}
+
 	return slices.Compact(all) // most texts have no escapes
 }
 

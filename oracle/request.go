@@ -80,6 +80,7 @@ func (c credential) header() string {
 		}
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+word))
 	}
+
 	return ""
 }
 
@@ -91,14 +92,17 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 	if !HostAllowed(endpoint.AllowedHosts, endpoint.ServerURL) {
 		return Answer{Outcome: HostNotAllowed, Delivery: NotSent, Detail: "allowed_hosts does not allow this host"}
 	}
+
 	transport, err := c.transports.forRoots(endpoint.CACert)
 	if err != nil {
 		return Answer{Outcome: TLSFailure, Delivery: NotSent, Detail: err.Error()}
 	}
+
 	outgoing, err := req.outgoing(ctx, endpoint.ServerURL)
 	if err != nil {
 		return unsent("the address of the request is not a URL")
 	}
+
 	trip := &roundTrip{next: transport}
 	retry := &retries{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
@@ -115,6 +119,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		Backoff:      retry.backoff,
 		ErrorHandler: retryablehttp.PassthroughErrorHandler,
 	}
+
 	response, err := sender.Do(outgoing)
 	if response == nil {
 		return transportFailure(err, trip, req.auth)
@@ -129,6 +134,7 @@ func (r request) outgoing(ctx context.Context, serverURL string) (*retryablehttp
 	if err != nil {
 		return nil, err
 	}
+
 	outgoing.Header.Set("Accept", r.accept)
 	outgoing.Header.Set("User-Agent", userAgent)
 	if mediaType != "" {
@@ -157,18 +163,21 @@ func unsent(detail string) Answer {
 
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
+
 	status := response.StatusCode
 	header := response.Header
 	if challenge := ForeignChallenge(header); status == http.StatusUnauthorized && challenge != "" {
 		// Oracle has refused nothing. But a gateway may have replaced Oracle's answer, so the login counts like an unanswered one.
 		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}
 	}
+
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
 	whole := err == nil && len(body) <= maxAnswer
 	outcome, message := classify(status, header, body, whole, r.parse)
 	if r.override != nil {
 		outcome = r.override(reply{status, header, body, whole}, outcome)
 	}
+
 	answer := Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: status}
 	switch {
 	case outcome == OK || outcome == NoRows:
@@ -190,5 +199,6 @@ func (r request) read(response *http.Response) Answer {
 	default:
 		answer.Detail = sanitize(detail(header, body), r.auth)
 	}
+
 	return answer
 }

@@ -77,6 +77,7 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	case trip.sent() && !errors.Is(err, errTooLate):
 		answer.Delivery = Unanswered
 	}
+
 	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		answer.Detail = "the request was cancelled"
@@ -92,10 +93,12 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	case answer.Delivery == NotSent && isTLSFailure(err):
 		answer.Outcome = TLSFailure
 	}
+
 	var wrapped *url.Error
 	if errors.As(err, &wrapped) {
 		err = wrapped.Err // omit the URL, which the operator knows
 	}
+
 	answer.Detail = sanitize(err.Error(), auth)
 	return answer
 }

@@ -36,6 +36,7 @@ func ParseServerURL(text string) (string, error) {
 	if scheme, _, found := strings.Cut(text, "://"); found && !strings.EqualFold(scheme, "https") {
 		return "", ErrServerURLScheme
 	}
+
 	u, err := url.Parse(text)
 	if err != nil || !strings.EqualFold(u.Scheme, "https") || u.Opaque != "" || u.Host == "" {
 		return "", ErrServerURL
@@ -46,17 +47,20 @@ func ParseServerURL(text string) (string, error) {
 	if !isVisibleASCII(u.Hostname()) { // check before lowercasing, which would turn the non-ASCII İ into an ASCII i
 		return "", ErrServerURL
 	}
+
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	ip := net.ParseIP(host)
 	if ip == nil && (len(host) > maxHostLength || !hostLabels.MatchString(host)) {
 		return "", ErrServerURL
 	}
+
 	if ip != nil {
 		host = ip.String() // converts an IPv4-mapped IPv6 address to IPv4
 	}
 	if strings.Contains(host, ":") {
 		host = "[" + host + "]"
 	}
+
 	port := u.Port()
 	if port == "" {
 		if strings.HasSuffix(u.Host, ":") {
@@ -64,6 +68,7 @@ func ParseServerURL(text string) (string, error) {
 		}
 		return "https://" + host, nil
 	}
+
 	number, err := strconv.ParseUint(port, 10, 16)
 	switch {
 	case err != nil || number == 0:

@@ -63,10 +63,12 @@ func (c *Client) SetPasswordByToken(
 	if directory.Kind != IdentityDomain || settingProblem(directory, userID, username, password) != "" {
 		return none, false
 	}
+
 	token, found := c.tokens.find(directory)
 	if !found {
 		return none, false
 	}
+
 	setting := c.setByToken(ctx, directory, token, userID, password)
 	if setting.Answer.Outcome == Refused {
 		return none, false
@@ -121,17 +123,25 @@ func (n newPassword) text() secret.Value {
 // operations (Reset User Password, Common Features REST guide).
 func fusionSetting(login Login, userID string, password secret.Value) request {
 	return request{
-		method: http.MethodPatch, place: fusionUsersPath + "/" + userID, accept: acceptSCIM,
-		json: newPassword{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.text(),
-		auth: credential{login: login, newPassword: password},
+		method: http.MethodPatch,
+		place:  fusionUsersPath + "/" + userID,
+		accept: acceptSCIM,
+		json:   newPassword{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.text(),
+		auth:   credential{login: login, newPassword: password},
 	}
 }
 
 // domainSetting returns the identity domain request that sets a password (OCI SDK, identity_domains UserPasswordChanger).
 func domainSetting(login Login, token secret.Value, userID string, password secret.Value) request {
 	return request{
-		method: http.MethodPut, place: domainChangerPath + userID, accept: acceptSCIM,
-		json: newPassword{Schemas: []string{domainChangerSchema}, Password: password.Reveal(), BypassNotification: true}.text(),
+		method: http.MethodPut,
+		place:  domainChangerPath + userID,
+		accept: acceptSCIM,
+		json: newPassword{
+			Schemas:            []string{domainChangerSchema},
+			Password:           password.Reveal(),
+			BypassNotification: true,
+		}.text(),
 		auth: credential{login: login, token: token, newPassword: password},
 	}
 }
@@ -150,6 +160,7 @@ func (c *Client) setInDomain(
 	if setting, done := c.SetPasswordByToken(ctx, directory, userID, username, password); done {
 		return setting
 	}
+
 	key, login, answer := c.tokenFor(ctx, directory)
 	if key.token.IsZero() {
 		setting := notSet(login, answer)
@@ -158,6 +169,7 @@ func (c *Client) setInDomain(
 		}
 		return setting
 	}
+
 	setting := c.setByToken(ctx, directory, key.token, userID, password)
 	setting.Login = login
 	setting.Answer = deniedWithNewToken(setting.Answer)
@@ -236,5 +248,6 @@ func (r reply) setting(outcome Outcome) SetResult {
 	case r.status >= http.StatusBadRequest && r.status < http.StatusInternalServerError:
 		return SetNotDone
 	}
+
 	return SetUnknown
 }

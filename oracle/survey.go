@@ -68,9 +68,13 @@ func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token sec
 }
 
 func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []Plan) Findings {
-	s := survey{findings: Findings{Login: LoginUnproved}, ask: func(resource string) Answer {
-		return c.do(ctx, endpoint, probe(auth, resource))
-	}}
+	s := survey{
+		findings: Findings{Login: LoginUnproved},
+		ask: func(resource string) Answer {
+			return c.do(ctx, endpoint, probe(auth, resource))
+		},
+	}
+
 	for i, plan := range plans {
 		s.module(plan)
 		if s.ended {
@@ -78,6 +82,7 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 			break
 		}
 	}
+
 	if s.findings.Login == LoginUnproved && s.blocked != nil {
 		return *s.blocked
 	}
@@ -111,6 +116,7 @@ func (s *survey) module(plan Plan) {
 			break
 		}
 	}
+
 	s.findings.Modules = append(s.findings.Modules, finding)
 }
 
@@ -129,7 +135,13 @@ func (f Finding) with(resource string, answer Answer) Finding {
 }
 
 func findingOf(module Module, probe string, answer Answer) Finding {
-	return Finding{Module: module, Result: resultOf(answer), HTTPStatus: answer.HTTPStatus, Probe: probe, Detail: answer.Detail}
+	return Finding{
+		Module:     module,
+		Result:     resultOf(answer),
+		HTTPStatus: answer.HTTPStatus,
+		Probe:      probe,
+		Detail:     answer.Detail,
+	}
 }
 
 // shouldTryNext reports whether to try the module's next resource. A 404 means that the pod lacks the resource. A 400 means that the
@@ -164,7 +176,9 @@ func (s *survey) recordLogin(answer Answer) {
 func (s *survey) skip(plans []Plan) {
 	for _, plan := range plans {
 		s.findings.Modules = append(s.findings.Modules, Finding{
-			Module: plan.Module, Result: ModuleInError, Detail: "not queried, because an earlier request got no answer",
+			Module: plan.Module,
+			Result: ModuleInError,
+			Detail: "not queried, because an earlier request got no answer",
 		})
 	}
 }
@@ -181,5 +195,6 @@ func resultOf(answer Answer) ModuleResult {
 		return Missing
 	case Refused, Firewall, Throttled, Unavailable, UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed:
 	}
+
 	return ModuleInError
 }

@@ -34,16 +34,23 @@ type issuedToken struct {
 func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential, LoginResult, Answer) {
 	done, err := c.tokens.lockFetch(ctx, directory)
 	if err != nil {
-		return credential{}, LoginUnproved, Answer{Outcome: Timeout, Delivery: NotSent, Detail: "another request for a token took too long"}
+		return credential{}, LoginUnproved, Answer{
+			Outcome:  Timeout,
+			Delivery: NotSent,
+			Detail:   "another request for a token took too long",
+		}
 	}
 	defer done()
+
 	if token, found := c.tokens.find(directory); found {
 		return credential{login: directory.Login, token: token}, LoginUnproved, Answer{}
 	}
+
 	grant, answer := c.requestToken(ctx, directory)
 	if answer.Outcome != OK {
 		return credential{}, tokenLoginResult(answer), answer
 	}
+
 	c.tokens.keep(directory, grant)
 	return credential{login: directory.Login, token: grant.token}, LoginAccepted, answer
 }
@@ -61,9 +68,12 @@ func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedT
 // tokenRequest returns a request that stores the issued token in grant.
 func tokenRequest(login Login, grant *issuedToken) request {
 	return request{
-		method: http.MethodPost, place: tokenPath, accept: acceptSCIM,
-		form: url.Values{"grant_type": {"client_credentials"}, "scope": {tokenScope}}.Encode(),
-		auth: credential{login: login, client: true}, yieldsSecret: true,
+		method:       http.MethodPost,
+		place:        tokenPath,
+		accept:       acceptSCIM,
+		form:         url.Values{"grant_type": {"client_credentials"}, "scope": {tokenScope}}.Encode(),
+		auth:         credential{login: login, client: true},
+		yieldsSecret: true,
 		parse: func(status int, body []byte) (outcome Outcome, words string) {
 			*grant, outcome = parseToken(status, body)
 			return outcome, ""
@@ -89,6 +99,7 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	if status == http.StatusBadRequest && value.text("error") == "invalid_client" {
 		return issuedToken{}, Refused
 	}
+
 	token := value.text("access_token")
 	kind := value.text("token_type")
 	if status != http.StatusOK || token == "" || len(token) > maxToken || !isVisibleASCII(token) {
@@ -114,6 +125,7 @@ func grantedLife(answer object, token string, now time.Time) time.Duration {
 		}
 		seconds = max(1, expires-max(claims.decimal("iat"), float64(now.Unix()+1)))
 	}
+
 	return time.Duration(min(seconds, maxTokenLife.Seconds()) * float64(time.Second))
 }
 

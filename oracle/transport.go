@@ -44,16 +44,20 @@ type transports struct {
 func (t *transports) forRoots(caCert string) (*http.Transport, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if transport, found := t.byRoot[caCert]; found {
 		return transport, nil
 	}
+
 	roots, err := rootsWith(caCert)
 	if err != nil {
 		return nil, err
 	}
+
 	if t.byRoot == nil || len(t.byRoot) >= maxTransports {
 		t.byRoot = map[string]*http.Transport{}
 	}
+
 	transport := newTransport(roots)
 	transport.DialTLSContext = t.dial
 	t.byRoot[caCert] = transport
@@ -88,7 +92,8 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 			return &deadlineConn{Conn: conn, deadline: deadline}, nil
 		},
 		TLSClientConfig: &tls.Config{
-			MinVersion: tls.VersionTLS12, RootCAs: roots,
+			MinVersion: tls.VersionTLS12,
+			RootCAs:    roots,
 			// Cache TLS sessions to make new connections cheaper. A resumed session skips verification until the certificate expires.
 			ClientSessionCache: tls.NewLRUClientSessionCache(maxSessions),
 		},
@@ -143,9 +148,11 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 		}
 		return nil, cmp.Or(err, errTooLate)
 	}
+
 	if bounded {
 		ctx = context.WithValue(ctx, deadlineKey{}, deadline)
 	}
+
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { r.passed.Store(true) },
 	})
@@ -153,6 +160,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	r.status = response.StatusCode
 	if _, err := response.Location(); err != nil {
 		response.Header.Del("Location") // http.Client would discard a response with a malformed Location

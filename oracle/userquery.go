@@ -107,6 +107,7 @@ func assignUser(users []object, usernames []string, user object) (problem string
 		users[i] = user
 		problem = ""
 	}
+
 	return problem
 }
 

@@ -83,21 +83,31 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
+
 	client, err := r.assertion(r.ClientID, began)
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
+
 	var grant issuedToken
 	var last reply
 	once := r.Endpoint
 	once.RetryAttempts = 0 // a retry would resend the same assertions, and a domain accepts each only once
+
 	answer := c.do(ctx, once, request{
-		method: http.MethodPost, place: tokenPath, accept: acceptSCIM,
+		method: http.MethodPost,
+		place:  tokenPath,
+		accept: acceptSCIM,
 		form: url.Values{
-			"grant_type": {assertionGrant}, "assertion": {user.Reveal()}, "scope": {r.Scope},
-			"client_id": {r.ClientID}, "client_assertion_type": {assertionProof}, "client_assertion": {client.Reveal()},
+			"grant_type":            {assertionGrant},
+			"assertion":             {user.Reveal()},
+			"scope":                 {r.Scope},
+			"client_id":             {r.ClientID},
+			"client_assertion_type": {assertionProof},
+			"client_assertion":      {client.Reveal()},
 		}.Encode(),
-		auth: credential{signed: []secret.Value{user, client}}, yieldsSecret: true,
+		auth:         credential{signed: []secret.Value{user, client}},
+		yieldsSecret: true,
 		parse: func(status int, body []byte) (outcome Outcome, words string) {
 			grant, outcome = parseToken(status, body)
 			return outcome, ""
@@ -111,11 +121,13 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 		life := min(cmp.Or(grant.life, r.Life), maxTokenLife)
 		return UserToken{Token: grant.token, Expires: began.Add(life), Life: life}, NotRefused, answer
 	}
+
 	now := time.Now()
 	domainTime, err := http.ParseTime(last.header.Get("Date"))
 	if err != nil {
 		domainTime = now
 	}
+
 	refusal := refusalOf(answer, objectFrom(last.body).text("error"))
 	if refusal != NotRefused {
 		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(now.Sub(domainTime)))
@@ -160,6 +172,7 @@ func refusalOf(answer Answer, code string) Refusal {
 	case code == string(ScopeRefused):
 		return ScopeRefused
 	}
+
 	return OtherRefusal
 }
 
@@ -179,10 +192,12 @@ func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, er
 	if err != nil {
 		return secret.Value{}, errors.New("the signing key cannot be read")
 	}
+
 	private, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
 		return secret.Value{}, errors.New("the signing key cannot be read")
 	}
+
 	signer, err := jose.NewSigner(
 		jose.SigningKey{Algorithm: jose.RS256, Key: jose.JSONWebKey{Key: private, KeyID: r.Key.Alias}},
 		(&jose.SignerOptions{}).WithType("JWT"),
@@ -190,12 +205,18 @@ func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, er
 	if err != nil {
 		return secret.Value{}, fmt.Errorf("the signing key is of another kind than RSA: %w", err)
 	}
+
 	text, err := jwt.Signed(signer).Claims(claims{
-		Issuer: r.ClientID, Subject: subject, Audience: r.Audience, ID: rand.Text(),
-		Issued: now.Add(-assertionBackdate).Unix(), Expires: now.Add(r.Life).Unix(),
+		Issuer:   r.ClientID,
+		Subject:  subject,
+		Audience: r.Audience,
+		ID:       rand.Text(),
+		Issued:   now.Add(-assertionBackdate).Unix(),
+		Expires:  now.Add(r.Life).Unix(),
 	}).Serialize()
 	if err != nil {
 		return secret.Value{}, errors.New("the assertion could not be signed")
 	}
+
 	return secret.New(text), nil
 }

@@ -15,19 +15,23 @@ func CopyTo(dir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	program, err := os.ReadFile(self) //nolint:gosec // G304: the running program
 	if err != nil {
 		return "", err
 	}
+
 	file, err := os.CreateTemp(dir, ".copy-*")
 	if err != nil {
 		return "", err
 	}
 	defer os.Remove(file.Name()) //nolint:errcheck // the file is gone after the rename
+
 	_, err = file.Write(program)
 	if err := errors.Join(err, file.Chmod(0o755), file.Sync(), file.Close()); err != nil {
 		return "", err
 	}
+
 	path := filepath.Join(dir, Name+"-"+Version().Version)
 	return path, os.Rename(file.Name(), path)
 }

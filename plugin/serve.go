@@ -24,6 +24,7 @@ func Serve(args []string) error {
 	if err := lockMemory(); err != nil {
 		return err
 	}
+
 	err := sdkplugin.ServeMultiplex(&sdkplugin.ServeOpts{
 		BackendFactoryFunc: backend.New(backend.Options{Version: Version()}),
 		// Only Vault before 1.12 uses TLSProviderFunc. Later versions set up TLS themselves.

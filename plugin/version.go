@@ -34,6 +34,7 @@ func Version() backend.Version {
 	if v.Version == "" {
 		v.Version = unreleased + dirty
 	}
+
 	// Vault's catalog holds one binary per version, so add a checksum to tell builds with uncommitted changes apart.
 	if version == "" && strings.HasSuffix(v.Version, dirty) {
 		v.Version += checksumSuffix()
@@ -47,11 +48,13 @@ func checksumSuffix() string {
 	if err != nil {
 		return ""
 	}
+
 	file, err := os.Open(path) //nolint:gosec // G304: the running program
 	if err != nil {
 		return ""
 	}
 	defer file.Close() //nolint:errcheck // opened for reading
+
 	hash := sha256.New()
 	if _, err := io.Copy(hash, file); err != nil {
 		return ""
@@ -65,6 +68,7 @@ func fill(v *backend.Version, info *debug.BuildInfo) {
 		// prefer an earlier build labeled v0.1.0-dev.
 		v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 	}
+
 	for _, setting := range info.Settings {
 		switch {
 		case setting.Key == "vcs.revision" && v.Commit == "":
@@ -73,6 +77,7 @@ func fill(v *backend.Version, info *debug.BuildInfo) {
 			v.BuildTime = setting.Value
 		}
 	}
+
 	for _, module := range info.Deps {
 		if module.Path == sdkModule {
 			v.SDKVersion = module.Version

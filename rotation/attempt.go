@@ -111,5 +111,6 @@ func (k AttemptKind) rules() attemptRules {
 	case ownPasswordChange:
 		return attemptRules{passwordChange: true}
 	}
+
 	return attemptRules{}
 }

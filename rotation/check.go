@@ -33,7 +33,13 @@ type Checker struct {
 
 // NewChecker returns a Checker.
 func NewChecker(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient) *Checker {
-	return &Checker{store: s, verifier: verifier, surveyor: surveyor, directories: directories, running: map[string]int{}}
+	return &Checker{
+		store:       s,
+		verifier:    verifier,
+		surveyor:    surveyor,
+		directories: directories,
+		running:     map[string]int{},
+	}
 }
 
 // Running reports whether this process is checking the integration.
@@ -47,6 +53,7 @@ func (c *Checker) Running(name string) bool {
 func (c *Checker) begin(name string) (end func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.running[name]++
 	return func() {
 		c.mu.Lock()
@@ -80,6 +87,7 @@ type CheckOptions struct {
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
 	defer e.store.TryPinPods(ctx, entry.Directory)
+
 	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && options.Side == ""
@@ -89,6 +97,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		}
 		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}
+
 	if byToken {
 		if !byPassword || e.skipsPassword(name, options.By) { // otherwise the check of the password asks the directory
 			if err := e.tokenChecker.observe(ctx, name); err != nil {
@@ -99,9 +108,11 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 			return account.Decision{}, err
 		}
 	}
+
 	if pair {
 		return e.checkPair(ctx, name, options)
 	}
+
 	decision, err := e.checkOne(ctx, name, options)
 	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
 		// options.Side is set when an operator releases a hold. Check the refused token too, because the pod may accept tokens again.
@@ -123,6 +134,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	case !options.Scheduled && !snapshot.PasswordLoginsEnded():
 		return true
 	}
+
 	now := time.Now()
 	due := snapshot.PasswordDueAt(now)
 	return !due.IsZero() && !due.After(now)
@@ -151,6 +163,7 @@ func (e *Engine) checkPair(ctx context.Context, name string, options CheckOption
 func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
+
 	decision, err := e.checker.Check(limited, name, options)
 	if err != nil || decision.Denial == account.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
 		return decision, err
@@ -158,6 +171,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	if options.Permit != nil && options.Permit.Take(limited) != nil { // Check may have returned without taking the permit
 		return decision, nil
 	}
+
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	_, err = e.rotator.TryCandidates(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) })
 	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
@@ -182,28 +196,37 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 // Oracle is stored as the check's result, not returned as an error.
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
+
 	verification, seen, err := c.verify(ctx, name, options)
 	// If the integration's user has changed, retry with the new user, which c.verify has just cached. Do not retry for an operator,
 	// who asked to check the old user.
 	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson {
 		verification, seen, err = c.verify(ctx, name, options)
 	}
+
 	if errors.Is(err, errRotating) {
 		return account.Decision{Denial: account.DenyRotating}, nil
 	}
 	if err != nil {
 		return account.Decision{}, fmt.Errorf("check integration %q: %w", name, err)
 	}
+
 	now := time.Now()
 	spent := verification.Decision.Denial == account.Allowed
 	if !spent && !verification.Asked {
 		return verification.Decision, nil // no request was sent
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	err = c.store.SaveRecord(saveCtx, seen, verification.Ledger, account.Change{
-		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
-		AcceptedAt: verification.AcceptedAt(), Decide: func(s account.Snapshot) account.Record {
+		At:         now,
+		Kind:       options.Kind,
+		Actor:      options.Actor,
+		Always:     spent && options.Kind == account.EventRelease,
+		AcceptedAt: verification.AcceptedAt(),
+		Decide: func(s account.Snapshot) account.Record {
 			if !spent {
 				return account.RecordAfterLookup(s, verification, now)
 			}
@@ -213,6 +236,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	if err != nil {
 		return verification.Decision, fmt.Errorf("store the check of integration %q: %w", name, err)
 	}
+
 	return verification.Decision, nil
 }
 
@@ -223,6 +247,7 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 	if err != nil {
 		return account.Verification{}, account.Snapshot{}, err
 	}
+
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
 		var credential store.StoredLogin
 		var err error
@@ -236,6 +261,7 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 		}
 		return c.attempt(seen, credential, options), err
 	})
+
 	return verification, seen, err
 }
 
@@ -244,6 +270,7 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 	if options.LeastPrivilege {
 		plans = append(plans, s.Integration.ExcessPlans()...)
 	}
+
 	kind := storedLogin
 	switch {
 	case options.By == account.ByEngine:
@@ -251,12 +278,20 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 	case options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0:
 		kind = holdRelease
 	}
+
 	return Attempt{
-		Kind: kind, Subject: s.Integration.Subject(), IntegrationID: s.Integration.ID, CredentialVersion: s.Integration.CredentialVersion,
-		Endpoint: credential.Endpoint, Fingerprint: credential.Fingerprint, Policy: s.Policy,
+		Kind:              kind,
+		Subject:           s.Integration.Subject(),
+		IntegrationID:     s.Integration.ID,
+		CredentialVersion: s.Integration.CredentialVersion,
+		Endpoint:          credential.Endpoint,
+		Fingerprint:       credential.Fingerprint,
+		Policy:            s.Policy,
 		Login: func(ctx context.Context) oracle.Findings {
 			return c.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Permit: options.Permit, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
+		Permit:    options.Permit,
+		Directory: s.Integration.DirectoryID,
+		Look:      c.directories.Looker(s.Integration),
 	}
 }

@@ -15,19 +15,23 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	return w.store.Update(ctx, store.DirectoryRef(name), func(tx *store.Tx) error {
 		if err := store.CheckUnused(w.cache, store.DirectoryRef(name)); err != nil {
 			return err
 		}
+
 		if entry, _ := w.cache.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
 				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
 					"to delete every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
 		}
+
 		known, found := w.cache.Directory(name)
 		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
 			return err
 		}
+
 		if found {
 			d := known.Entry.ToAccount(name)
 			w.forgetAccount(ctx, d.Account(), name)
@@ -42,6 +46,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		entry, found := w.cache.EntryOf(name)
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
@@ -49,12 +54,14 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 				"for the next step, run `vault read MOUNT/status/%s`; "+
 				"to delete every password that may be valid, run `vault delete MOUNT/integrations/%[2]s force=true`", phase, name)
 		}
+
 		if err := w.pinPods(ctx, entry); err != nil {
 			return err
 		}
 		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {
 			return err
 		}
+
 		for _, user := range append(entry.Accounts(), entry.FormerAccounts()...) {
 			w.forgetAccount(ctx, user, name)
 		}
@@ -67,8 +74,10 @@ func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string
 	if w.cache.UsesAccount(user) {
 		return // a directory and an integration can share one account
 	}
+
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
+
 	err := w.verifier.Forget(brief, user)
 	if errors.Is(err, store.ErrDamaged) {
 		err = w.store.DeleteLedger(brief, user)

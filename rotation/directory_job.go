@@ -20,10 +20,12 @@ func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.
 	if !found {
 		return account.ActionSkip, time.Time{}
 	}
+
 	s := e.cache.DirectorySnapshot(name, known)
 	if known.Entry.Kind == oracle.FusionDirectory {
 		return account.ActionRotate, s.DirectoryDue(now)
 	}
+
 	renews := slices.ContainsFunc(e.cache.SignerNames(), func(signer string) bool {
 		entry, _ := e.cache.Signer(signer)
 		return entry.Signer.Directory == name
@@ -46,12 +48,15 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		result.Reason = string(account.DenyInFlight)
 		return result
 	}
+
 	action, due := e.directoryDue(name, time.Now())
 	if due.IsZero() || due.After(time.Now()) {
 		return result
 	}
+
 	ctx, cancel := e.jobs.RotationContext(ctx)
 	defer cancel()
+
 	snapshot := func() account.Snapshot {
 		known, _ := e.cache.Directory(name)
 		return e.cache.DirectorySnapshot(name, known)
@@ -69,6 +74,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)
 	}
+
 	result.Action = action
 	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		result.Failed = true

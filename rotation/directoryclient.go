@@ -97,13 +97,17 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		c.store.NoteLookup(ctx, i, look.Status)
 		return timedLookUp{look, at}, nil
 	}
+
 	answered := make(chan answer, 1)
 	noted := make(chan struct{})
 	own, _ := jobs.WithOwnIndex(ctx)
+
 	go func() {
 		defer close(noted)
+
 		detached, cancel := c.detach(own)
 		defer cancel()
+
 		look, decision, err := c.verify(detached, d.Account(), account.ByEngine, i.Username,
 			func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 				if err := ctx.Err(); err != nil { // the caller has given up
@@ -116,12 +120,14 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		if err == nil && decision.Denial != account.Allowed && decision.Denial != account.DenyInFlight {
 			err = errDirectoryHeld
 		}
+
 		c.store.NoteLookup(detached, i, look.Status)
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
 			c.saveHealth(detached, d, look.LookUp)
 		}
 	}()
+
 	select {
 	case a := <-answered: // wait until the goroutine has saved the directory's health or ctx ends, then return the answer
 		select {
@@ -178,13 +184,19 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 	if err != nil {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
+
 	look, decision, err := c.verify(ctx, d.Account(), account.ByEngine, d.ProbeUser, load)
 	switch {
 	case err != nil:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	case decision.Denial != account.Allowed:
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: errDirectoryHeld.Error()}
+		return oracle.Answer{
+			Outcome:  oracle.UnexpectedContent,
+			Delivery: oracle.NotSent,
+			Detail:   errDirectoryHeld.Error(),
+		}
 	}
+
 	c.saveHealth(ctx, d, look.LookUp)
 	return look.Answer
 }
@@ -219,11 +231,13 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 		case by == account.ByPerson:
 			attempt.Kind = confirmedLogin
 		}
+
 		return attempt, err
 	})
 	if err == nil && verification.Decision.Denial == account.Allowed && look.Answer.Outcome == "" {
 		look.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	}
+
 	return look, verification.Decision, err
 }
 
@@ -233,9 +247,16 @@ func directoryAttempt(d account.Directory, target oracle.Directory, policy accou
 	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 		subject = account.Subject{}
 	}
+
 	return Attempt{
-		Kind: storedLogin, Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
-		Fingerprint: d.Fingerprint, Directory: d.WatchedBy, Login: login,
+		Kind:        storedLogin,
+		Subject:     subject,
+		Owner:       d.ID,
+		Endpoint:    target.Endpoint,
+		Policy:      policy,
+		Fingerprint: d.Fingerprint,
+		Directory:   d.WatchedBy,
+		Login:       login,
 	}
 }
 
@@ -244,19 +265,23 @@ func directoryAttempt(d account.Directory, target oracle.Directory, policy accou
 func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
+
 	d, target, _, err := c.store.LoadDirectory(ctx, name)
 	if err != nil {
 		return err
 	}
+
 	unlock, err := c.verifier.LockAccount(ctx, d.Account())
 	if err != nil {
 		return err
 	}
+
 	err = c.verifier.amend(ctx, d.Account(), func(l account.Ledger) account.Ledger {
 		l.Charges = nil
 		return l
 	})
 	unlock()
+
 	if err == nil {
 		c.lookUps.ForgetToken(target)
 		c.LogIn(ctx, name)

@@ -74,11 +74,13 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 	if jitter == nil {
 		jitter = randomJitter
 	}
+
 	if client == nil {
 		own := oracle.NewClient()
 		client = own
 		e.close = own.Close
 	}
+
 	sweeper := sweep.NewSweeper(e)
 	e.store = store.New(vault, storage, func(ref store.Reference) {
 		sweeper.Reschedule(ref.Label())
@@ -86,6 +88,7 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 			signal(e.directoriesChanged)
 		}
 	})
+
 	e.sweeper = sweeper
 	e.cache = e.store.Cache()
 	e.verifier = NewVerifier(client, e.store)
@@ -118,6 +121,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 	if !e.vault.WriteSafeReplicationState() {
 		return nil
 	}
+
 	e.jobs.Loop(ctx, e.store.StartCaching, func(running, work context.Context) {
 		if e.loadForSweep(running) {
 			var reloading sync.WaitGroup
@@ -127,6 +131,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 					signal(e.directoriesChanged)
 				}
 			})
+
 			reloading.Go(func() { e.store.RereadFailedWrites(running) })
 			reloading.Go(func() { e.store.ProbeStorage(running) })
 			reloading.Go(func() { e.pruneAudit(running) })
@@ -135,6 +140,7 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 			reloading.Wait()
 		}
 	})
+
 	return nil
 }
 
@@ -189,6 +195,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	}
 	done := make(chan ended, 1)
 	own, ownEnded := jobs.WithOwnIndex(ctx)
+
 	err := e.jobs.Go(func() {
 		detached, cancel := e.jobs.RotationContext(own)
 		defer cancel()
@@ -201,8 +208,10 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	waiting, cancel := context.WithTimeout(ctx, rotateWait)
 	defer cancel()
+
 	select {
 	case end := <-done:
 		ownEnded()

@@ -28,6 +28,7 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 		rules.Wide = wide
 		return generator.Password(rules)
 	}
+
 	made := true
 	password, err := generator.Choose(func() (secret.Value, error) {
 		text, err := p.vault.System().GeneratePasswordFromPolicy(ctx, policy)
@@ -40,6 +41,7 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 	case err != nil:
 		return secret.Value{}, fmt.Errorf("the Vault password policy %q does not fit Oracle: %w", policy, err)
 	}
+
 	return password, nil
 }
 
@@ -50,9 +52,11 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	if d == nil {
 		d = p.cache.LedgerOf(account.IDOf(username, cred.ServerURL)).PasswordRules()
 	}
+
 	if d == nil {
 		return rules
 	}
+
 	rules.MinLength = d.MinLength
 	rules.MaxLength = d.MaxLength
 	rules.MinLower = d.MinLower
@@ -72,6 +76,7 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 		rules.MinNew = d.MinNew
 		rules.Previous = cred.Served(username)
 	}
+
 	return rules
 }
 
@@ -91,14 +96,17 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 	if err == nil || cred.Method != account.MethodDirectory {
 		return password, err
 	}
+
 	before, failed := r.ledger(ctx, cred)
 	if failed != nil || before.PasswordRules() == nil {
 		return password, err
 	}
+
 	seen, outcome, failed := r.find(ctx, cred)
 	if failed != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, seen.Status) {
 		return password, err
 	}
+
 	cred.PasswordRules = account.PasswordRules(seen.Status)
 	return r.source.Draw(ctx, cred, username, wide)
 }

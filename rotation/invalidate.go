@@ -36,6 +36,7 @@ func (e *Engine) CheckInvalidate(name string) error {
 	case s.Integration.Rotation.Shared:
 		return usererror.New(usererror.InUse, "a directory logs in with this user's password: give it another user first")
 	}
+
 	return nil
 }
 
@@ -63,13 +64,19 @@ func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o Invalid
 		if of.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlready {
 			continue
 		}
+
 		look := Attempt{
-			IntegrationID: of.ID, CredentialVersion: of.CredentialVersion, Policy: policy, Directory: of.DirectoryID, Look: e.directories.Looker(of),
+			IntegrationID:     of.ID,
+			CredentialVersion: of.CredentialVersion,
+			Policy:            policy,
+			Directory:         of.DirectoryID,
+			Look:              e.directories.Looker(of),
 		}
 		if err := e.verifier.Observe(ctx, of.Account(), look); err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -88,6 +95,7 @@ func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOption
 		}
 		return Outcome{}, err
 	})
+
 	select {
 	case resets := <-done:
 		return resets, nil
@@ -102,6 +110,7 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 	if err != nil {
 		return nil, err
 	}
+
 	resets := e.PlanInvalidation(name, entry, o)
 	errs := make([]error, len(resets))
 	var running sync.WaitGroup
@@ -111,10 +120,12 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 			running.Go(func() { resets[i], errs[i] = e.invalidateUser(own, name, planned.Username, o) })
 		}
 	}
+
 	running.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
+
 	if stored, _ := e.cache.EntryOf(name); entry.NoPassword && !stored.Invalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkInvalidated(ctx, name, entry)
 	}
@@ -130,10 +141,12 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o In
 		return account.Reset{}, err
 	}
 	defer unlock()
+
 	entry, err := e.store.Integration(ctx, name) // reload: the entry may have changed while waiting for the lock
 	if err != nil {
 		return account.Reset{}, err
 	}
+
 	targets := e.resetTargets(name, entry, o)
 	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOn == "" })
 	if i < 0 || entry.ServerURL != seen.ServerURL {
@@ -142,16 +155,20 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o In
 	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetPlanned {
 		return reset, nil
 	}
+
 	step := account.Invalidation{Time: clock.Now().UTC(), Result: account.ResultRequested}
 	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
 		return account.Reset{}, err
 	}
+
 	reset, why, err := e.reset(ctx, name, targets[i])
 	if err != nil {
 		return account.Reset{}, err
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	step.Result = reset.AuditResult()
 	return reset, e.store.SaveInvalidation(saveCtx, name, entry, username, step, why)
 }
@@ -165,6 +182,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	if cred.ServerURL != target.Integration.ServerURL { // the directory's permission is checked for the target's address
 		return account.Reset{}, account.NoFailure, store.ErrOvertaken
 	}
+
 	cred.Current = account.Passwords{Username: target.Username}
 	cred.Standby = nil
 	cred.Integration = target.Integration
@@ -172,10 +190,12 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	if err != nil || outcome.Error != account.NoFailure {
 		return failedReset(target, outcome), outcome.Error, err
 	}
+
 	password, outcome := e.rotator.setUnknown(ctx, cred, seen.Status)
 	if outcome.Error != account.NoFailure && outcome.Error != account.AnswerLost {
 		return failedReset(target, outcome), outcome.Error, nil
 	}
+
 	switch blocked := account.ProofBlocked(target.Ledger, seen.Status); {
 	case target.LoginsEnded && outcome.Error == account.AnswerLost:
 		return target.Unverified("the directory's answer was lost (" + outcome.Detail + ")"), outcome.Error, nil
@@ -186,6 +206,7 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	case !jobs.Sleep(ctx, account.PropagationDelay):
 		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
 	}
+
 	verification, err := e.rotator.prove(ctx, cred, password)
 	if err != nil || verification.Accepted() {
 		return target.Proved(verification), account.NoFailure, err
@@ -206,31 +227,49 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, statu
 	if err != nil {
 		return password, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}
+
 	limited, cancel := context.WithTimeout(ctx, account.SetTime)
 	defer cancel()
+
 	setting, err := r.directories.setPassword(limited, r.setter, cred.Integration, status.ID, password)
 	if err != nil {
 		return password, Outcome{Error: account.NotDone, Detail: usererror.Cause(err)}
 	}
+
 	failures := map[oracle.SetResult]account.Failure{
-		oracle.SetPolicy: account.PolicyRefused, oracle.SetDenied: account.DirectoryRefused, oracle.SetNotDone: account.NotDone,
+		oracle.SetPolicy:  account.PolicyRefused,
+		oracle.SetDenied:  account.DirectoryRefused,
+		oracle.SetNotDone: account.NotDone,
 		oracle.SetUnknown: account.AnswerLost,
 	}
-	return password, Outcome{Error: failures[setting.Result], Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
+
+	return password, Outcome{
+		Error:     failures[setting.Result],
+		Detail:    account.AnswerText(setting.Answer),
+		Throttled: setting.Answer.Throttled(),
+	}
 }
 
 // prove logs in once with a password that is not stored, on the operator's login budget. The caller must hold the account's lock.
 func (r *Rotator) prove(ctx context.Context, cred account.Credential, password secret.Value) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
+
 	user := cred.Account(cred.Current)
 	fingerprint, err := r.store.Fingerprint(limited, user, password)
 	if err != nil {
 		return account.Verification{}, err
 	}
+
 	return r.verifier.attempt(limited, user, account.ByPerson, Attempt{
-		IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint, Fingerprint: fingerprint,
-		Kind: invalidationProof, Policy: cred.Policy, Directory: cred.Watcher(), Look: r.directories.Looker(cred.Integration),
+		IntegrationID:     cred.ID,
+		CredentialVersion: cred.Integration.CredentialVersion,
+		Endpoint:          cred.Endpoint,
+		Fingerprint:       fingerprint,
+		Kind:              invalidationProof,
+		Policy:            cred.Policy,
+		Directory:         cred.Watcher(),
+		Look:              r.directories.Looker(cred.Integration),
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: cred.Current.Username, Password: password})
 		},

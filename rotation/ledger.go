@@ -20,6 +20,7 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
+
 	now := clock.Now()
 	if ledger.HasFutureTimestamps(now) {
 		ledger = ledger.Rebased(now)
@@ -59,10 +60,12 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 		return false, err
 	}
 	defer unlock()
+
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return false, fmt.Errorf("read the login ledger: %w", err)
 	}
+
 	now := clock.Now()
 	_, known := ledger.KnowsRejected(fingerprint, policy, now)
 	if ledger.Empty() && ledger.Observation == nil {
@@ -91,6 +94,7 @@ func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
 		return err
 	}
 	defer unlock()
+
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
@@ -101,5 +105,6 @@ func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
 	if err := v.store.DeleteLedger(ctx, user); err != nil {
 		return fmt.Errorf("delete an empty login ledger: %w", err)
 	}
+
 	return nil
 }

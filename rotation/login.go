@@ -47,6 +47,7 @@ func (v *Verifier) Verify(
 	if !bounded {
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
 	}
+
 	unlock, err := v.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return notNow(), nil
@@ -55,9 +56,11 @@ func (v *Verifier) Verify(
 		return account.Verification{}, err
 	}
 	defer unlock()
+
 	if time.Until(deadline) < jobs.SaveTimeout {
 		return notNow(), nil
 	}
+
 	a, err := prepare(ctx)
 	if err != nil {
 		return account.Verification{}, err
@@ -75,10 +78,12 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	if a.DryRun {
 		return v.decide(ctx, user, by, a)
 	}
+
 	stored, err := v.open(ctx, user)
 	if err != nil {
 		return account.Verification{}, err
 	}
+
 	ledger := a.applicable(stored)
 	verification := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 	if verification.Decision.Denial != account.DenyInFlight && a.Look != nil {
@@ -92,6 +97,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 		verification.Foreign = verification.Ledger.ForeignFailures()
 		verification.Decision = a.allow(ctx, verification.Ledger, by)
 	}
+
 	switch {
 	case verification.Decision.Denial == account.Allowed: // no need to store the directory's answer here: v.login stores it below
 	case verification.Asked:
@@ -99,12 +105,14 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	default:
 		return verification, nil
 	}
+
 	before, fresh := verification.Ledger.Evidence()
 	if err := v.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
 		return notNow(), nil
 	} else if err != nil {
 		return account.Verification{}, err
 	}
+
 	if verification.DirectoryAnswered && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.NeedsSecondLookup() {
 		v.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
 			if !fresh {
@@ -156,12 +164,14 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return account.Decision{Denial: account.DenyInFlight, Until: now.Add(time.Second)}
 	}
+
 	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && rules.skipReplaced {
 		return account.Decision{Denial: account.DenyReplaced, Since: at}
 	}
 	if a.Owner != "" {
 		ledger = ledger.HeldFor(a.Owner)
 	}
+
 	decision := account.Allow(ledger, a.Policy, by, now)
 	deadline, _ := ctx.Deadline()
 	if decision.Denial == account.Allowed && deadline.Sub(now) < min(a.Endpoint.Timeout, minLoginTime) {
@@ -174,8 +184,13 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
-		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Kind.rules().passwordChange,
-		Time: clock.Now(), Deadline: deadline.UTC().Round(0),
+		ID:       rand.Text(),
+		For:      a.Subject,
+		Other:    a.Subject == account.Subject{},
+		By:       verification.Decision.By,
+		Change:   a.Kind.rules().passwordChange,
+		Time:     clock.Now(),
+		Deadline: deadline.UTC().Round(0),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
@@ -184,10 +199,12 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(storeErr, err)
 	}
+
 	findings, pinged := v.ask(ctx, a, verification.Decision.Ping)
 	if a.Permit != nil && a.Look == nil && findings.Login == oracle.LoginAccepted {
 		a.Permit.Leave()
 	}
+
 	ledger, err := v.storeOutcome(ctx, user, a, charge, findings, pinged)
 	verification.Findings = findings
 	verification.Ledger = ledger
@@ -231,11 +248,13 @@ func (v *Verifier) storeOutcome(
 ) (account.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
 	}
+
 	now := clock.Now()
 	ledger := account.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c account.Charge) bool { return c.ID == charge.ID })
@@ -245,6 +264,7 @@ func (v *Verifier) storeOutcome(
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Kind.rules().rotated, now).Dated(stored.ObservedBy(a.Directory))
 	}
+
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
@@ -261,10 +281,12 @@ func (v *Verifier) VerifyToken(
 		return oracle.Findings{}, account.Decision{}, err
 	}
 	defer unlock()
+
 	ledger, err := v.open(ctx, user)
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err
 	}
+
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
 	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now()))
 	ledger = a.applicable(ledger)
@@ -276,18 +298,29 @@ func (v *Verifier) VerifyToken(
 			return oracle.Findings{}, account.Decision{}, err
 		}
 	}
+
 	now := clock.Now()
 	if decision := account.AllowToken(ledger, now); decision.Denial != account.Allowed {
 		return oracle.Findings{}, decision, nil
 	}
+
 	deadline, _ := ctx.Deadline()
-	charge := account.Charge{ID: rand.Text(), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: deadline.UTC().Round(0)}
+	charge := account.Charge{
+		ID:       rand.Text(),
+		Other:    true,
+		Token:    true,
+		By:       account.ByEngine,
+		Time:     now,
+		Deadline: deadline.UTC().Round(0),
+	}
 	if err := v.store.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
 		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
+
 	findings := survey(ctx)
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	err = v.amend(saveCtx, user, func(l account.Ledger) account.Ledger { return l.WithTokenOutcome(charge, findings.Login, clock.Now()) })
 	return findings, account.Decision{}, err
 }

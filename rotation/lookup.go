@@ -90,23 +90,30 @@ func (v *Verifier) look(
 ) (ledger account.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
+
 	found, answered := a.Look(limited)
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return seen, false, fmt.Errorf("read the login ledger: %w", err)
 	}
+
 	ledger = a.applicable(stored)
 	if answered {
 		if saw != nil {
 			ledger = saw(ledger, found.Status)
 		}
 		ledger = ledger.Observed(account.Observation{
-			Directory: a.Directory, IntegrationID: a.IntegrationID, CredentialVersion: a.CredentialVersion,
-			Observed: found.At, LedgerRevision: seen.Revision, Status: found.Status,
+			Directory:         a.Directory,
+			IntegrationID:     a.IntegrationID,
+			CredentialVersion: a.CredentialVersion,
+			Observed:          found.At,
+			LedgerRevision:    seen.Revision,
+			Status:            found.Status,
 		}, a.Policy, found.At)
 	} else {
 		ledger = ledger.NotAnswered()
 	}
+
 	return ledger, answered, nil
 }
 

@@ -54,6 +54,7 @@ func (e *Engine) newDomainWatch(url string, stop context.CancelFunc) *domainWatc
 func (e *Engine) watchDomains(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
+
 	watches := map[string]*domainWatch{}
 	for atStart := true; ; atStart = false {
 		domains := e.domains()
@@ -65,6 +66,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 				delete(watches, url)
 			}
 		}
+
 		for url := range domains {
 			if watches[url] == nil {
 				own, stop := context.WithCancel(ctx)
@@ -77,6 +79,7 @@ func (e *Engine) watchDomains(ctx context.Context) {
 				running.Go(func() { w.run(own, first) })
 			}
 		}
+
 		select {
 		case <-e.directoriesChanged:
 		case <-ctx.Done():

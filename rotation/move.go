@@ -28,13 +28,16 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 		return err
 	}
 	defer unlock()
+
 	finish, err := w.store.AuditMove(ctx, move, ref, w.entryOf(ref).Logins())
 	if err != nil {
 		return err
 	}
+
 	err = w.moveWithLedgers(ctx, move, ref, actor)
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	if err := finish(ctx, err); err != nil {
 		w.vault.Logger().Error("the result of a move could not be added to the audit record", "name", ref.Name, "error", err)
 	}
@@ -45,6 +48,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 	if err := w.pingTarget(ctx, move, ref); err != nil {
 		return err
 	}
+
 	users := w.movingUsers(move, ref)
 	// Copy the failed logins to the new URL's ledger, because Oracle counts them per user, whichever URL was used.
 	for _, user := range users {
@@ -52,9 +56,11 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 			return err
 		}
 	}
+
 	err := w.writeMoved(ctx, move, ref, Write{Actor: actor})
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	for _, user := range users {
 		if err := w.leaveAddress(ctx, move, user, err == nil); err != nil {
 			w.vault.Logger().Error("the login ledgers could not be updated after a move", "name", ref.Name, "error", err)
@@ -68,15 +74,21 @@ func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Refe
 	if len(w.UntestedUsers(move, ref)) == 0 {
 		return nil
 	}
+
 	target, _ := move.Target(w.entryOf(ref))
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
+
 	answer := w.oracle.Ping(limited, oracle.Endpoint{
-		ServerURL: target.URL, CACert: target.CACert, Timeout: target.Timeout, AllowedHosts: w.cache.Settings().AllowedHosts,
+		ServerURL:    target.URL,
+		CACert:       target.CACert,
+		Timeout:      target.Timeout,
+		AllowedHosts: w.cache.Settings().AllowedHosts,
 	})
 	if answer.Delivery == oracle.Answered {
 		return nil
 	}
+
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
 		account.CouldNotAsk(oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
@@ -90,11 +102,13 @@ func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []st
 		}
 		return users
 	}
+
 	old, _ := w.cache.EntryOf(ref.Name)
 	req, err := movedIntegration(move, old)
 	if err != nil {
 		return nil
 	}
+
 	stored, _ := w.cache.Snapshot(ref.Name)
 	plan := planWrite(Write{Verify: true}, req, old, stored, time.Now())
 	if !old.NoPassword && plan.Current != LoginRequired {
@@ -124,6 +138,7 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 		}
 		return err
 	}
+
 	result, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationRequest, error) {
 		moved, err := movedIntegration(move, old)
 		// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
@@ -139,6 +154,7 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 		w.tokens.MovePod(ctx, result.Entry.Signer, move)
 		return nil
 	}
+
 	policy, _ := w.cache.Policy(result.Entry.Policy)
 	if result.Plan.Current == LoginRequired {
 		err = w.checkBudget(move, ref, result.Entry.Username, policy)
@@ -190,6 +206,7 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 	if !changed {
 		return DirectoryChange{}, errNotOnPod
 	}
+
 	verify := old.Rotation.Phase() == account.PhaseIdle && !w.cache.DirectorySnapshot(name, store.CachedDirectory{Entry: old}).Refusal().Charged
 	change := DirectoryChange{Entry: old.Clone(), Changed: verify, Verification: verify}
 	change.Entry.URL = target.URL
@@ -205,6 +222,7 @@ func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []stri
 	for _, login := range entry.Logins() {
 		users = append(users, login.Username)
 	}
+
 	if integration, ok := entry.(store.IntegrationEntry); ok {
 		for _, former := range integration.FormerUsers() {
 			if former.ReplacedOn == "" { // an invalidation logs in as a former standby
@@ -233,11 +251,13 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 		}
 		left = account.IDOf(user, move.To)
 	}
+
 	ledger := w.cache.LedgerOf(left)
 	nothingToClear := len(ledger.Charges) == 0 && (moved || ledger.Observation == nil)
 	if w.cache.UsesAccount(left) || nothingToClear {
 		return nil
 	}
+
 	return w.verifier.update(ctx, left, func(l account.Ledger) account.Ledger {
 		l.Charges = nil
 		return l.NotAnswered() // no check renews the directory's report in this ledger

@@ -39,6 +39,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 	if report.Version > 0 && !report.Unanswered {
 		e.recheck(ctx, name, report, failed)
 	}
+
 	// Record that a client is watching before reading the entry, so that the client cannot miss a concurrent rotation. Either the rotation
 	// finds the record and delays the password change, or the entry read below already shows the rotation.
 	e.store.RecordWatch(name)
@@ -46,17 +47,21 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 	if err != nil {
 		return entry, Watch{}, err
 	}
+
 	snapshot, err := e.cache.PartialSnapshot(ctx, name, entry)
 	if err != nil {
 		return entry, Watch{}, err
 	}
+
 	if cached, found := e.cache.Cached(name); found {
 		snapshot.Record = cached.Record
 	}
+
 	state := snapshot.PasswordState(time.Now())
 	if state == account.PasswordUsable && report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failed) {
 		state = account.PasswordVerified
 	}
+
 	reported := account.ReportedLogins(snapshot.Ledger, snapshot.Integration.Subject())
 	return entry, Watch{State: state, FailedLogins: len(snapshot.Ledger.Charges), ReportedLogins: reported}, nil
 }
@@ -67,31 +72,41 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 	if !e.vault.WriteSafeReplicationState() {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, recheckWait)
 	defer cancel()
+
 	// Ignore errors. If the check fails to run, the client's read still succeeds, and the client reports again.
 	_, _ = e.runDetached(ctx, func(detached context.Context) (Outcome, error) {
 		if err := e.cache.Load(detached); err != nil { // reports come right after a start, if they were waiting for Vault
 			return Outcome{}, err
 		}
+
 		open := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
 			// After a restore, a client may report a later version. Oracle counts those logins too.
 			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failed)
 		}
+
 		// Record before waiting for another client's check, because a client reports its test only once.
 		if s, ok := open(); ok {
 			if err := e.recordReport(detached, s, report); err != nil || report.Cleared {
 				return Outcome{}, err
 			}
 		}
+
 		unlock, err := e.locks.Lock(ctx, "recheck/"+name)
 		if err != nil {
 			return Outcome{}, ErrRunning
 		}
 		defer unlock()
+
 		if s, ok := open(); ok && s.MayRecheck(time.Now()) {
-			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: report.Actor})
+			_, err = e.checkOne(detached, name, CheckOptions{
+				By:    account.ByEngine,
+				Kind:  account.EventCheck,
+				Actor: report.Actor,
+			})
 		}
 		return Outcome{}, err
 	})
@@ -103,12 +118,14 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Re
 	if mayBeReplaced || report.Version != s.Integration.CredentialVersion {
 		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
+
 	add := func(l account.Ledger) (account.Ledger, bool) {
 		return l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil
 	}
+
 	return e.verifier.update(ctx, s.Integration.Account(), func(l account.Ledger) account.Ledger {
 		l, _ = add(l)
 		return l

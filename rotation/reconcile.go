@@ -32,29 +32,40 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 			result.Decision = account.Decision{Denial: account.DenyRotating, Until: at}
 			return Outcome{}, nil
 		}
+
 		password := cred.PasswordFor(o)
 		if password.IsZero() {
 			result.Missing = true
 			return Outcome{}, nil
 		}
+
 		passwords := *cred.Side(o.Side)
-		p := verification{kind: reconcileKind(cred, o, password), passwords: passwords, password: password, by: account.ByPerson}
+		p := verification{
+			kind:      reconcileKind(cred, o, password),
+			passwords: passwords,
+			password:  password,
+			by:        account.ByPerson,
+		}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
 		}
+
 		result.Writable = o.Statement == account.Adopt && !password.Equal(passwords.Stored) && cred.Progress.InPhase() == account.PhaseIdle
 		verified, err := r.verify(ctx, cred, p)
 		result.Decision = verified.Decision
 		result.Findings = verified.Findings
+
 		if err != nil || !verified.Accepted() {
 			return Outcome{}, err
 		}
+
 		result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
 		return Outcome{}, err
 	})
 	if outcome.Denial != account.Allowed { // the wait for the account's lock timed out
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
 	}
+
 	return result, err
 }
 
@@ -74,6 +85,7 @@ func reconcileKind(cred account.Credential, o account.ReconcileOptions, password
 	case releases:
 		return rotationRelease
 	}
+
 	return rotationLogin
 }
 
@@ -81,9 +93,16 @@ func reconcileKind(cred account.Credential, o account.ReconcileOptions, password
 func (r *Rotator) saveReconciled(
 	ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification,
 ) (remark account.DateRemark, err error) {
-	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
+	step := store.Step{
+		Kind:         account.EventReconcile,
+		Actor:        o.Actor,
+		Side:         o.Side,
+		Verification: result,
+		Done:         !password.Equal(cred.Side(o.Side).Stored),
+	}
+
 	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
-	newOne := password.Equal(cred.Progress.Password) || cred.Progress.Served && password.Equal(cred.Rotating().Stored)
+	newOne := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.Rotating().Stored))
 	next := cred
 	step.At = clock.Now()
 	if inRotation && newOne {
@@ -100,6 +119,7 @@ func (r *Rotator) saveReconciled(
 			next.LastError = account.NoFailure
 			next.LastErrorDetail = ""
 		}
+
 		if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
 			next.Side(o.Side).SetByUs = false
 		}
@@ -108,6 +128,7 @@ func (r *Rotator) saveReconciled(
 			next.LastErrorDetail = ""
 		}
 	}
+
 	_, err = r.save(ctx, cred, next, step)
 	return remark, err
 }

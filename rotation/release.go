@@ -27,11 +27,13 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	if err := e.cache.Load(ctx); err != nil {
 		return nil, nil, err
 	}
+
 	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
 	if len(names) == 0 {
 		return nil, nil, usererror.New(usererror.MissingReference,
 			"no integration has this server_url: to see the pods, run `vault list -detailed MOUNT/status`")
 	}
+
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		if err := e.releaseDirectories(ctx, serverURL, o); err != nil {
@@ -45,6 +47,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		}
 		return Outcome{}, group.Wait()
 	})
+
 	released = []string{}
 	held = []string{}
 	for _, name := range names {
@@ -54,6 +57,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 			held = append(held, name)
 		}
 	}
+
 	return released, held, err
 }
 
@@ -74,19 +78,28 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 		if err == nil && o.CountReset {
 			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
 		}
-		options := CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: account.SideCurrent}
+
+		options := CheckOptions{
+			By:    account.ByPerson,
+			Kind:  account.EventRelease,
+			Actor: o.Actor,
+			Side:  account.SideCurrent,
+		}
 		if s.Integration.Rotation.Standby {
 			options.Side = account.SideStandby
 		}
+
 		if err == nil && s.Barred() {
 			_, err = e.rotator.Resume(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name}, RotateOptions{By: account.ByPerson, Actor: o.Actor})
 		} else if err == nil {
 			_, err = e.CheckBoth(ctx, name, options)
 		}
+
 		if err != nil && !errors.Is(err, ErrRunning) {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -98,19 +111,27 @@ func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o Rel
 		if known.Entry.URL != serverURL || known.Entry.Kind != oracle.FusionDirectory || !s.NeedsRelease(time.Now()) {
 			continue
 		}
+
 		var err error
 		if o.CountReset {
 			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
 		}
+
 		if owner := (account.Owner{Kind: account.OwnerDirectory, Name: name}); err == nil && s.Barred() {
 			_, err = e.rotator.Resume(ctx, owner, RotateOptions{By: account.ByPerson, Actor: o.Actor})
 		} else if err == nil {
-			_, err = e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent, Actor: o.Actor})
+			_, err = e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{
+				Statement: account.UseCurrent,
+				Side:      account.SideCurrent,
+				Actor:     o.Actor,
+			})
 		}
+
 		if err != nil && !errors.Is(err, ErrRunning) {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -121,9 +142,11 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
+
 	directory.Fingerprint = "" // clear the fingerprint, so that Verify tries the secret even if Oracle recently refused it
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
+
 	look, decision, err := e.directories.Verify(limited, directory, target, policy, directory.ProbeUser)
 	if err != nil {
 		return err
@@ -135,6 +158,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil || look.Login != oracle.LoginRefused {
 		return err
 	}
+
 	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): "+
 		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", look.Answer.HTTPStatus, name)
 }

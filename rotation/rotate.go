@@ -35,6 +35,7 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 				return Outcome{}, err
 			}
 		}
+
 		if cred.Progress.InPhase() != account.PhaseIdle {
 			return r.resume(ctx, cred, o)
 		}
@@ -76,12 +77,14 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 		}
 		password = fresh
 	}
+
 	begun := now
 	entity := store.EntityOf(ctx, o.Actor)
 	if drawn > 0 {
 		begun = cred.Progress.Began
 		entity = cred.Progress.Entity
 	}
+
 	next := cred.Prepared(password, drawn+1, o.By, o.Actor, begun)
 	next.Progress.Entity = entity
 	next, err := r.save(ctx, cred, next, store.Step{})
@@ -98,6 +101,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	seen, outcome, err := r.find(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
@@ -111,6 +115,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
 		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
+
 	if cred.Method == account.MethodDirectory {
 		outcome, result, err := r.checkBeforeSend(ctx, cred, seen.Status)
 		if err != nil {
@@ -120,10 +125,12 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 			return r.fail(ctx, cred, cred.Abandoned(), outcome, result)
 		}
 	}
+
 	cred, err = r.regenerateIfRulesChanged(ctx, cred, before, seen.Status)
 	if err != nil {
 		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
 	}
+
 	if cred.Method == account.MethodSelf { // r.find has just logged in with the stored password, so mark it as verified
 		cred = cred.Cloned()
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
@@ -140,10 +147,16 @@ func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, 
 	if !cred.Awaited() || cred.Integration.Disabled {
 		return Outcome{}, nil, nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, jobs.LoginTimeout/2)
 	defer cancel()
+
 	if answer := r.verifier.pinger.Ping(ctx, cred.Endpoint); answer.Outcome != oracle.Refused { // a web filter's page is no answer
-		return Outcome{Error: account.PodSilent, Detail: account.AnswerText(answer), Throttled: answer.Throttled()}, nil, nil
+		return Outcome{
+			Error:     account.PodSilent,
+			Detail:    account.AnswerText(answer),
+			Throttled: answer.Throttled(),
+		}, nil, nil
 	}
 	return Outcome{}, nil, nil
 }
@@ -156,23 +169,35 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	if err != nil {
 		return Outcome{}, nil, err
 	}
+
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
 	// Until a login verifies a first rotation, applications keep reading the replaced password. So test first that a login is possible.
 	testsPod := cred.Awaited() && !s.PasswordUnusable(clock.Now())
 	if found && !testsPod && s.OwnsPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}
+
 	result, err := r.verify(ctx, cred, verification{
-		kind: rotationLogin, passwords: passwords, password: passwords.Stored, by: account.ByEngine, subject: cred.Subject(passwords),
+		kind:      rotationLogin,
+		passwords: passwords,
+		password:  passwords.Stored,
+		by:        account.ByEngine,
+		subject:   cred.Subject(passwords),
 	})
+
 	switch {
 	case err != nil || result.Accepted():
 		return Outcome{}, nil, err
 	case result.Refused():
 		return Outcome{Error: account.NotOwnPassword}, &result, nil
 	case result.Decision.Denial != account.Allowed:
-		return Outcome{Error: account.LoginHeldBack, Denial: result.Decision.Denial, Until: result.Decision.Until}, nil, nil
+		return Outcome{
+			Error:  account.LoginHeldBack,
+			Denial: result.Decision.Denial,
+			Until:  result.Decision.Until,
+		}, nil, nil
 	}
+
 	return Outcome{Error: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
 }
 
@@ -187,10 +212,15 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
 	}
+
 	return r.verifier.amend(ctx, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
 		return l.ObservedBy(cred.Watcher()).Observed(account.Observation{
-			Directory: cred.Watcher(), IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion,
-			Observed: seen.At, LedgerRevision: before.Revision, Status: seen.Status,
+			Directory:         cred.Watcher(),
+			IntegrationID:     cred.ID,
+			CredentialVersion: cred.Integration.CredentialVersion,
+			Observed:          seen.At,
+			LedgerRevision:    before.Revision,
+			Status:            seen.Status,
 		}, cred.Policy, seen.At)
 	})
 }
@@ -200,10 +230,12 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	stored := clock.Now()
 	if sent.Announce && sent.Progress.Sends == 1 && !jobs.Sleep(ctx, account.RotationNotice) {
 		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
+
 	setting, err := r.set(ctx, sent)
 	if err != nil && isPermission(err) {
 		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: usererror.Cause(err)})
@@ -211,6 +243,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	if err != nil {
 		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: usererror.Cause(err), Err: err})
 	}
+
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {
 	case oracle.SetAccepted:
@@ -230,6 +263,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	case oracle.SetUnknown:
 		return r.unanswered(ctx, sent, setting, outcome.Detail)
 	}
+
 	return r.notSet(ctx, sent, outcome)
 }
 
@@ -252,6 +286,7 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	err := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
 		l.Ping = l.Ping || setting.Answer.Delivery == oracle.Unanswered
 		return l.PasswordSet()
@@ -266,6 +301,7 @@ func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setti
 	if err = errors.Join(err, saveErr); err != nil {
 		return Outcome{}, err
 	}
+
 	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
@@ -274,7 +310,14 @@ func (r *Rotator) step(cred account.Credential, result *account.Verification, fa
 	if actor == "" {
 		actor = account.ActorEngine
 	}
-	return store.Step{Kind: account.EventRotation, Actor: actor, Side: account.SideStandby, Verification: result, Failed: failed}
+
+	return store.Step{
+		Kind:         account.EventRotation,
+		Actor:        actor,
+		Side:         account.SideStandby,
+		Verification: result,
+		Failed:       failed,
+	}
 }
 
 // promote completes a rotation by making the new password current, in a single storage write.
@@ -299,6 +342,7 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 			return cred.Renewed(password, step.Verification.Began, step.At), step
 		}
 	}
+
 	step.Side = account.SideCurrent
 	step.Done = true
 	return cred.Promoted(password, step.Verification.Began, step.At), step

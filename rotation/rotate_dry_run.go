@@ -16,11 +16,13 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	if err != nil || cred.Progress.InPhase() != account.PhaseIdle {
 		return Outcome{}, err
 	}
+
 	unlock, err := r.verifier.LockAccount(ctx, cred.Account(*cred.Rotating())) // wait for a running login, as a rotation does
 	if err != nil {
 		return Outcome{}, err
 	}
 	defer unlock()
+
 	if outcome, err := r.mayBegin(ctx, cred, account.ByPerson); err != nil || outcome.Error != account.NoFailure {
 		return outcome, err
 	}
@@ -44,9 +46,11 @@ func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcom
 		user = d.Account()
 		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy, Directory: d.WatchedBy}
 	}
+
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {
 		return Outcome{Error: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
 	}
+
 	verification, err := r.verifier.decide(ctx, user, account.ByEngine, a)
 	switch decision := verification.Decision; {
 	case err != nil || decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight:

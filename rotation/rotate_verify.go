@@ -17,6 +17,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	if cred.Progress.By == account.ByPerson {
 		by = account.ByPerson
 	}
+
 	// After failed logins, a login that comes too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
 	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson && noFailures}
@@ -24,9 +25,11 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 		p.by = account.BySettling
 		p.twice = false // use the engine's login budget; the operator may need their only login for a repair
 	}
+
 	if cred.Standby != nil || p.twice {
 		return r.verifySet(ctx, cred, p)
 	}
+
 	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
 	if !cred.Awaited() { // store Oracle's confirmation first, so that applications read the new password meanwhile
 		var err error
@@ -34,6 +37,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 			return Outcome{}, err
 		}
 	}
+
 	if !jobs.Sleep(ctx, account.PropagationDelay) {
 		return r.stillUnverified(ctx, cred, Outcome{})
 	}
@@ -47,10 +51,12 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 	if err != nil || !p.twice || !result.Refused() {
 		return result, err
 	}
+
 	p.by = account.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
 	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
 		return result, nil
 	}
+
 	again, err := r.verify(ctx, cred, p)
 	if err == nil && again.Decision.Denial != account.Allowed { // the guard denied the retry after a new directory lookup
 		return result, nil
@@ -67,6 +73,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	if p.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
 		p.password = passwords.Stored
 	}
+
 	// Oracle may keep refusing logins for UnlockDelay after an unlock. A second refusal that soon after the first therefore does not
 	// prove the password wrong.
 	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
@@ -74,10 +81,12 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
 		p.subject = cred.Subject(passwords)
 	}
+
 	result, err := r.verifyNow(ctx, cred, p)
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	now := clock.Now()
 	outcome := Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}
 	switch {
@@ -96,6 +105,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 		_, err := r.save(ctx, cred, cred.Unverified(true, now), step)
 		return outcome, err
 	}
+
 	outcome.Detail = account.CauseText(result.Findings)
 	return r.stillUnverified(ctx, cred, outcome)
 }

@@ -43,7 +43,13 @@ type Rotator struct {
 // NewRotator returns a Rotator.
 func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordSource) *Rotator {
 	return &Rotator{
-		store: s, verifier: verifier, surveyor: surveyor, directories: directories, setter: setter, source: source, running: map[account.Owner]bool{},
+		store:       s,
+		verifier:    verifier,
+		surveyor:    surveyor,
+		directories: directories,
+		setter:      setter,
+		source:      source,
+		running:     map[account.Owner]bool{},
 	}
 }
 
@@ -75,6 +81,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		r.mu.Unlock()
 		return Outcome{}, ErrRunning
 	}
+
 	r.running[owner] = true
 	r.mu.Unlock()
 	defer func() {
@@ -82,10 +89,12 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		defer r.mu.Unlock()
 		delete(r.running, owner)
 	}()
+
 	cred, err := r.store.LoadCredential(ctx, owner)
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
+
 	user := cred.Account(*cred.Side(side))
 	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -95,6 +104,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		return Outcome{}, err
 	}
 	defer unlock()
+
 	cred, err = r.store.LoadCredential(ctx, owner) // reload: the credential may have changed while waiting for the lock
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
@@ -102,11 +112,13 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	if cred.Account(*cred.Side(side)) != user {
 		return Outcome{}, ErrOtherAccount
 	}
+
 	if now := clock.Now(); cred.HasFutureTimestamps(now) {
 		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.Step{}); err != nil {
 			return Outcome{}, err
 		}
 	}
+
 	if cred.Progress.Propagating() { // a rotation was interrupted while applications read its password, so make that the stored one
 		next := cred.Unverified(false, clock.Now())
 		next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
@@ -146,19 +158,28 @@ type verification struct {
 func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
+
 	user := cred.Account(p.passwords)
 	fingerprint, err := r.store.Fingerprint(limited, user, p.password)
 	if err != nil {
 		return account.Verification{}, err
 	}
+
 	a := Attempt{
-		Subject: p.subject, IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint,
-		Kind: p.kind, Fingerprint: fingerprint, Policy: cred.Policy, Stored: p.stored,
-		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		Subject:           p.subject,
+		IntegrationID:     cred.ID,
+		CredentialVersion: cred.Integration.CredentialVersion,
+		Endpoint:          cred.Endpoint,
+		Kind:              p.kind,
+		Fingerprint:       fingerprint,
+		Policy:            cred.Policy,
+		Stored:            p.stored,
+		BeforeSend:        func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: p.passwords.Username, Password: p.password})
 		},
 	}
+
 	a.Directory = cred.Watcher()
 	if cred.Owner.Kind == account.OwnerIntegration {
 		of := cred.Integration

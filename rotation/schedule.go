@@ -29,6 +29,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 		result.Reason = "storage"
 		return result
 	}
+
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
 		return e.sweepDirectory(ctx, ref.Name, result, permit)
@@ -36,11 +37,13 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	if ref.Kind == store.KindSigner {
 		return e.sweepSigner(ctx, ref.Name, result, permit)
 	}
+
 	snapshot, found := e.cache.Snapshot(name)
 	if !found {
 		result.Reason = "deleted"
 		return result
 	}
+
 	now := time.Now()
 	var err error
 	switch action, due := snapshot.Due(now); {
@@ -52,6 +55,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 		result.Action = account.ActionCheck
 		result, err = e.sweepCheck(ctx, result, permit)
 	}
+
 	if err != nil {
 		result.Failed = true
 		result.Reason = "storage"
@@ -99,10 +103,12 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	if ref.Kind == store.KindSigner {
 		return e.signerTimes(ref.Name, now)
 	}
+
 	snapshot, found := e.cache.Snapshot(name)
 	if !found {
 		return sweep.Times{}, false
 	}
+
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
 	if reported.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
@@ -111,6 +117,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 			wake = now.Add(stateSaveDelay)
 		}
 	}
+
 	_, due := snapshot.Due(now)
 	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
 }
@@ -129,8 +136,13 @@ func (e *Engine) Limits() sweep.Limits {
 
 func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
-		By: account.ByEngine, Kind: account.EventCheck, Actor: account.ActorEngine, Scheduled: true, Permit: permit,
+		By:        account.ByEngine,
+		Kind:      account.EventCheck,
+		Actor:     account.ActorEngine,
+		Scheduled: true,
+		Permit:    permit,
 	})
+
 	after, found := e.cache.Snapshot(result.Name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != account.DenyInFlight
 	if decision.Denial != account.Allowed && !askedDirectory {
@@ -151,6 +163,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 			}
 		}
 	}
+
 	return result
 }
 
@@ -158,17 +171,20 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, stateSaveTimeout)
 	defer cancel()
+
 	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		stored, found := e.cache.Cached(name)
 		if !found || e.busy(name) {
 			return nil
 		}
+
 		snapshot := e.cache.SnapshotOfCached(name, stored)
 		reported, _ := account.StateAt(snapshot, now)
 		record := snapshot.Current()
 		if record.Reported == reported && !e.cache.HasUnsavedRead(name) {
 			return nil
 		}
+
 		after := snapshot
 		after.Record = record
 		after.Record.Reported = reported
@@ -185,11 +201,15 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 		result.Reason = string(account.DenyInFlight)
 		return e.withState(result), nil
 	}
+
 	ctx, cancel := e.jobs.RotationContext(ctx)
 	defer cancel()
+
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: result.Name}
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
-		By: account.ByEngine, Actor: account.ActorEngine, Permitted: e.stillDue,
+		By:        account.ByEngine,
+		Actor:     account.ActorEngine,
+		Permitted: e.stillDue,
 	})
 	switch {
 	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrOvertaken), errors.Is(err, errNotDue):
@@ -202,6 +222,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	default:
 		result.Reason = "rotated"
 	}
+
 	return e.withState(result), err
 }
 
@@ -239,6 +260,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 		result.Reason = string(account.DenyInFlight)
 		return result
 	}
+
 	if err := e.tokens.StepSigner(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
 		result.Failed = true
 		result.Reason = "storage"
@@ -259,6 +281,7 @@ func (e *Engine) MarkStateChanges(now time.Time) {
 			moved = append(moved, name)
 		}
 	}
+
 	e.cache.MarkChanged(moved)
 }
 
@@ -273,20 +296,24 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 			}
 			continue
 		}
+
 		if ref.Kind == store.KindSigner {
 			if times, found := e.signerTimes(ref.Name, now); found && !times.Due.After(now) && !times.Due.IsZero() {
 				plan = append(plan, sweep.Result{Name: name, Action: account.ActionCheck, DueSince: times.Due})
 			}
 			continue
 		}
+
 		snapshot, found := e.cache.Snapshot(name)
 		if !found {
 			continue
 		}
+
 		if result, due := Plan(snapshot, now); due {
 			plan = append(plan, result)
 		}
 	}
+
 	slices.SortStableFunc(plan, func(a, z sweep.Result) int { return a.DueSince.Compare(z.DueSince) })
 	return plan
 }
@@ -298,14 +325,21 @@ func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 	if action == account.ActionRotate {
 		slot = at
 	}
+
 	runs := !at.IsZero() && !at.After(now)
 	if (slot.IsZero() || slot.After(now)) && !runs {
 		return sweep.Result{}, false
 	}
+
 	_, verdict := account.StateAt(s, now)
 	result = sweep.Result{
-		Name: s.Integration.Name, Action: action, State: verdict.State, Reason: string(verdict.Reason), DueSince: clock.Earlier(slot, now),
+		Name:     s.Integration.Name,
+		Action:   action,
+		State:    verdict.State,
+		Reason:   string(verdict.Reason),
+		DueSince: clock.Earlier(slot, now),
 	}
+
 	switch {
 	case !runs && now.Before(s.Integration.PausedUntil):
 		result.Action = account.ActionSkip

@@ -25,6 +25,7 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 	if cred.Method == account.MethodSelf {
 		return r.findSelf(ctx, cred)
 	}
+
 	of := cred.Integration
 	of.Username = cred.Rotating().Username
 	look, err := r.directories.lookUp(ctx, of)
@@ -34,6 +35,7 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
+
 	return found(look)
 }
 
@@ -48,10 +50,15 @@ func lookUpFailed(of account.Integration, err error) Outcome {
 func found(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
-		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerText(look.Answer), Throttled: look.Answer.Throttled()}, nil
+		return Seen{}, Outcome{
+			Error:     account.DirectorySilent,
+			Detail:    account.AnswerText(look.Answer),
+			Throttled: look.Answer.Throttled(),
+		}, nil
 	case look.Status.Found != oracle.Yes || look.Status.ID == "":
 		return Seen{}, Outcome{Error: account.NoSuchUser}, nil
 	}
+
 	return look.seen(), Outcome{}, nil
 }
 
@@ -66,27 +73,39 @@ func directoryError(err error) account.Failure {
 func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
+
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
 		return Seen{}, Outcome{}, err
 	}
+
 	var look timedLookUp
 	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
-		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: fingerprint, Policy: cred.Policy,
-		Kind: storedLogin, BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
+		Subject:       cred.Subject(passwords),
+		IntegrationID: cred.ID,
+		Endpoint:      cred.Endpoint,
+		Fingerprint:   fingerprint,
+		Policy:        cred.Policy,
+		Kind:          storedLogin,
+		BeforeSend:    func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			look.LookUp = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
 			look.at = clock.Now()
 			return oracle.Findings{Login: look.Login, Cause: look.Answer}
 		},
 	})
+
 	switch {
 	case err != nil:
 		return Seen{}, Outcome{}, err
 	case verification.Decision.Denial != account.Allowed:
-		return Seen{}, Outcome{Error: account.LoginHeldBack, Denial: verification.Decision.Denial, Until: verification.Decision.Until}, nil
+		return Seen{}, Outcome{
+			Error:  account.LoginHeldBack,
+			Denial: verification.Decision.Denial,
+			Until:  verification.Decision.Until,
+		}, nil
 	case look.Login == oracle.LoginRefused:
 		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
@@ -94,6 +113,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	case look.Answer.Outcome == "": // the ping failed, so no login was sent
 		look.Answer = verification.Findings.Cause
 	}
+
 	return found(look)
 }
 
@@ -116,9 +136,14 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	if err != nil {
 		return oracle.Setting{}, err
 	}
+
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	err = r.verifier.change(ctx, user, Attempt{
-		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: fingerprint, Policy: cred.Policy,
+		Subject:       cred.Subject(passwords),
+		IntegrationID: cred.ID,
+		Endpoint:      cred.Endpoint,
+		Fingerprint:   fingerprint,
+		Policy:        cred.Policy,
 		Login: func(ctx context.Context) oracle.Findings {
 			setting = r.setter.SetPassword(ctx, cred.OwnDirectoryLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
 			return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
@@ -127,6 +152,7 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	if err != nil && setting.Result == oracle.SetNotDone {
 		return setting, err
 	}
+
 	return setting, nil // return Oracle's answer even if the ledger could not be updated
 }
 
@@ -148,20 +174,28 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 		}
 		return setting, nil
 	}
+
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
 		if d, target, policy, err = c.permittedToSet(ctx, i); err != nil { // reload: the password may have changed while waiting for the lock
 			return Attempt{}, err
 		}
+
 		return Attempt{
-			Subject: account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
-			Kind: storedLogin, Fingerprint: d.Fingerprint, Directory: d.WatchedBy,
+			Subject:     account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision},
+			Owner:       d.ID,
+			Endpoint:    target.Endpoint,
+			Policy:      policy,
+			Kind:        storedLogin,
+			Fingerprint: d.Fingerprint,
+			Directory:   d.WatchedBy,
 			Login: func(ctx context.Context) oracle.Findings {
 				setting = setter.SetPassword(ctx, target, userID, i.Username, password)
 				return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
 			},
 		}, nil
 	})
+
 	switch {
 	case setting.Answer.Outcome != "": // the request was attempted, so return its result even if the ledger update failed
 		c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
@@ -171,6 +205,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	case verification.Decision.Denial != account.Allowed:
 		return setting, errDirectoryHeld
 	}
+
 	setting.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	return setting, nil
 }

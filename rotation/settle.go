@@ -40,6 +40,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		}
 		return r.verifySet(ctx, cred, verification{by: settling(o.By)})
 	}
+
 	return Outcome{}, nil
 }
 
@@ -56,13 +57,16 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	if cred.Progress.Stale(now) {
 		cred.Progress.By = account.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
 	}
+
 	why := cred.MayBegin(ledger, cred.Progress.By, now)
 	if cred.Progress.By != account.ByPerson && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
+
 	if why != account.NoFailure {
 		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: why}, nil)
 	}
@@ -75,10 +79,12 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	if cred.Method != account.MethodDirectory {
 		return r.byLogin(ctx, cred)
 	}
+
 	before, err := r.ledger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
+
 	seen, outcome, err := r.find(ctx, cred)
 	switch {
 	case err != nil:
@@ -86,9 +92,11 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	case outcome.Error != account.NoFailure: // the lookup failed, so only a login can show which password is valid
 		return r.byLogin(ctx, cred)
 	}
+
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
+
 	switch {
 	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1 && !cred.Progress.Stale(clock.Now()):
 		return r.sendOnce(ctx, cred, seen.Status)
@@ -109,6 +117,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 	if err := r.verifier.amend(ctx, user, account.Ledger.ChangesRefunded); err != nil {
 		return Outcome{}, err
 	}
+
 	passwords := *cred.Rotating()
 	tried := false
 	for _, password := range []secret.Value{cred.Progress.Password, passwords.Stored} {
@@ -119,15 +128,18 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 		if refused {
 			continue
 		}
+
 		outcome, next, err := r.tryOne(ctx, cred, password, settling(by))
 		if err != nil || !next {
 			return outcome, err
 		}
+
 		tried = true
 		if by == account.ByPerson { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
+
 	if !tried {
 		if err := r.look(ctx, cred); err != nil { // the directory may show that the account was unlocked
 			return Outcome{}, err
@@ -141,10 +153,15 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 	if cred.Owner.Kind != account.OwnerIntegration || cred.Integration.Directory == "" {
 		return nil
 	}
+
 	of := cred.Integration
 	of.Username = cred.Rotating().Username
 	return r.verifier.lookOnly(ctx, cred.Account(*cred.Rotating()), Attempt{
-		IntegrationID: cred.ID, CredentialVersion: of.CredentialVersion, Policy: cred.Policy, Directory: of.DirectoryID, Look: r.directories.Looker(of),
+		IntegrationID:     cred.ID,
+		CredentialVersion: of.CredentialVersion,
+		Policy:            cred.Policy,
+		Directory:         of.DirectoryID,
+		Look:              r.directories.Looker(of),
 	})
 }
 
@@ -156,10 +173,12 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 	if stored {
 		p.subject = cred.Subject(passwords)
 	}
+
 	result, err := r.verify(ctx, cred, p)
 	if err != nil {
 		return Outcome{}, false, err
 	}
+
 	if denial := result.Decision.Denial; denial != account.Allowed {
 		outcome = Outcome{Error: account.OutcomeUnknown, Denial: denial, Until: result.Decision.Until}
 		if denial.NeedsPerson() {
@@ -169,6 +188,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		outcome, err = r.postpone(ctx, cred, outcome)
 		return outcome, false, err
 	}
+
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		if !stored {
@@ -184,11 +204,13 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
+
 	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerText(result.Findings.Cause)}
 	if account.Allow(result.Ledger, cred.Policy, by, clock.Now()).Denial.NeedsPerson() {
 		outcome, err = r.unresolved(ctx, cred, outcome)
 		return outcome, false, err
 	}
+
 	outcome, err = r.postpone(ctx, cred, outcome)
 	return outcome, false, err
 }
@@ -246,11 +268,13 @@ func (r *Rotator) tryCandidate(
 	if err != nil || refused {
 		return Outcome{}, refused, err
 	}
+
 	p := verification{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: account.BySettling}
 	result, err := r.verify(ctx, cred, p)
 	if err != nil || result.Decision.Denial != account.Allowed {
 		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
 	}
+
 	now := clock.Now()
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
@@ -260,8 +284,14 @@ func (r *Rotator) tryCandidate(
 		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.Step{})
 		return Outcome{}, false, err
 	}
+
 	_, err = r.save(ctx, cred, cred.Stated(side, candidate.Password, candidate.Own, clock.Earlier(candidate.Deadline, now), result.Began, now), store.Step{
-		Kind: account.EventRotation, Actor: account.ActorEngine, At: now, Side: side, Verification: &result, Done: true,
+		Kind:         account.EventRotation,
+		Actor:        account.ActorEngine,
+		At:           now,
+		Side:         side,
+		Verification: &result,
+		Done:         true,
 	})
 	return Outcome{}, false, err
 }

@@ -21,24 +21,31 @@ type tokenChecker struct{ services }
 func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions) error {
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
+
 	entry, found := c.cache.EntryOf(name)
 	if !found {
 		return usererror.UnknownIntegration(name)
 	}
+
 	snapshot, _ := c.cache.Snapshot(name)
 	plans := snapshot.Integration.Plans()
 	if options.LeastPrivilege {
 		plans = append(plans, snapshot.Integration.ExcessPlans()...)
 	}
+
 	verified := unasked(errTokenYields)
 	if options.By == account.ByPerson || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, name, plans)
 	}
+
 	saveCtx, cancelLate := jobs.SaveContext(limited)
 	defer cancelLate()
 	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
+
 	return c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
-		At: time.Now(), Kind: options.Kind, Actor: options.Actor,
+		At:    time.Now(),
+		Kind:  options.Kind,
+		Actor: options.Actor,
 		Decide: func(s account.Snapshot) account.Record {
 			switch {
 			case verified.held:
@@ -50,6 +57,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 				record.RetryAt = paced.RetryAt
 				return record
 			}
+
 			record := account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
 			_, fresh := s.Ledger.Evidence()
 			record.AtDomain = verified.atDomain
@@ -72,8 +80,11 @@ func (c *tokenChecker) observe(ctx context.Context, name string) error {
 
 func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
 	return Attempt{
-		IntegrationID: s.Integration.ID, CredentialVersion: s.Integration.CredentialVersion,
-		Policy: s.Policy, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
+		IntegrationID:     s.Integration.ID,
+		CredentialVersion: s.Integration.CredentialVersion,
+		Policy:            s.Policy,
+		Directory:         s.Integration.DirectoryID,
+		Look:              c.directories.Looker(s.Integration),
 	}
 }
 
@@ -85,17 +96,22 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	if cached.Token == nil {
 		return token, err
 	}
+
 	last, at := e.tokens.LastRequest(entry)
 	denied := cached.Token.Cause == account.ReasonTokenDenied
 	refused := last.Refusal != oracle.NotRefused
 	if refused == denied || !at.After(cached.Token.LastCheck) || !e.vault.WriteSafeReplicationState() {
 		return token, err
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	now := time.Now()
 	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Of, account.Change{
-		At: now, Kind: account.EventCheck, Actor: account.ActorEngine,
+		At:    now,
+		Kind:  account.EventCheck,
+		Actor: account.ActorEngine,
 		Decide: func(s account.Snapshot) account.Record {
 			switch r := s.TokenRecord(); {
 			case (r.Cause == account.ReasonTokenDenied) == refused: // another reader was faster
@@ -109,6 +125,7 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 	if saveErr != nil {
 		e.vault.Logger().Error("the result of a token request could not be stored", "integration", name, "error", saveErr)
 	}
+
 	return token, err
 }
 
@@ -134,9 +151,17 @@ type tokenVerification struct {
 
 // unasked returns the result of a check that sent no request.
 func unasked(err error) tokenVerification {
-	return tokenVerification{err: err, findings: oracle.Findings{
-		Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)},
-	}}
+	return tokenVerification{
+		err: err,
+		findings: oracle.Findings{
+			Login: oracle.LoginUnproved,
+			Cause: oracle.Answer{
+				Outcome:  oracle.UnexpectedContent,
+				Delivery: oracle.NotSent,
+				Detail:   usererror.Cause(err),
+			},
+		},
+	}
 }
 
 // verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
@@ -144,15 +169,18 @@ func unasked(err error) tokenVerification {
 func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, plans []oracle.Plan) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
+
 	cached := c.tokens.CachedToken(entry)
 	token, err := c.tokens.CheckedToken(limited, name, entry)
 	if err != nil {
 		return withoutToken(err)
 	}
+
 	verified := c.surveyByToken(ctx, name, entry, token, plans)
 	if verified.findings.Login != oracle.LoginRefused {
 		return verified
 	}
+
 	c.tokens.ForgetToken(entry, token)
 	if !cached.Token.Equal(token.Token) || cached.Token.IsZero() {
 		return verified
@@ -166,7 +194,11 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 func withoutToken(err error) tokenVerification {
 	var none tokens.NoTokenError
 	if errors.As(err, &none) {
-		return tokenVerification{findings: oracle.Findings{Login: oracle.LoginUnproved, Cause: none.Answer}, refusal: none.Refusal, atDomain: true}
+		return tokenVerification{
+			findings: oracle.Findings{Login: oracle.LoginUnproved, Cause: none.Answer},
+			refusal:  none.Refusal,
+			atDomain: true,
+		}
 	}
 	return unasked(err)
 }
@@ -176,6 +208,7 @@ func (c *tokenChecker) surveyByToken(
 ) tokenVerification {
 	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
+
 	snapshot := c.cache.SnapshotWith(name, entry)
 	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), c.attempt(snapshot), func(ctx context.Context) oracle.Findings {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, plans)
@@ -188,6 +221,7 @@ func (c *tokenChecker) surveyByToken(
 		held.held = true
 		return held
 	}
+
 	return tokenVerification{findings: findings}
 }
 
@@ -198,10 +232,12 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of acco
 		if !found {
 			return nil
 		}
+
 		before := c.cache.SnapshotOfCached(name, stored)
 		if before.Token == nil || before.TokenSubject() != of {
 			return nil
 		}
+
 		after := before
 		access := *before.Token
 		access.Record = change.Decide(before)

@@ -100,7 +100,12 @@ func (w *Writer) WriteIntegration(
 	}
 
 	stored, _ := w.cache.Snapshot(options.Name)
-	p := plannedWrite{Write: options, IntegrationRequest: req, old: old, plan: planWrite(options, req, old, stored, time.Now())}
+	p := plannedWrite{
+		Write:              options,
+		IntegrationRequest: req,
+		old:                old,
+		plan:               planWrite(options, req, old, stored, time.Now()),
+	}
 
 	if err := w.checkNotReplaced(ctx, p); err != nil {
 		return IntegrationResult{}, err
@@ -163,11 +168,13 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, made verifications)
 		if err := w.checkUnchanged(ctx, p.Write, p.old, p.Entry); err != nil {
 			return err
 		}
+
 		if p.Moves && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
 			if err := tx.AddPod(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
 				return err
 			}
 		}
+
 		now := time.Now().UTC()
 		entry := p.verifiedEntry(made)
 		entry.Modified = now
@@ -176,14 +183,17 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, made verifications)
 		if p.RemovesPassword && before.DomainShowsLoginsEnded() {
 			entry.LoginsEnded = now
 		}
+
 		after := w.after(p, entry, before, made, now)
 		if p.old.ID != "" && !store.Unchanged(p.old, entry) {
 			after.Record.Reported = after.Record.Reported.Counted(before, now)
 		}
+
 		result = p.result(entry, before, after, made, now)
 		if err := tx.PutIntegration(ctx, entry, after); err != nil {
 			return err
 		}
+
 		tx.AfterUnlock(func() {
 			w.tokens.TryPinPod(ctx, entry.Signer)
 			w.store.TryPinPods(ctx, entry.Directory)
@@ -195,6 +205,7 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, made verifications)
 				result.Warnings = append(result.Warnings, w.permitTry(ctx, entry, entry.Standby.Username, made.untriedStandby, target)...)
 			}
 		})
+
 		change := account.Change{At: now, Kind: account.EventWrite, Actor: p.Actor}
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			result.Warnings = append(result.Warnings,
@@ -206,6 +217,7 @@ func (w *Writer) commit(ctx context.Context, p plannedWrite, made verifications)
 	if err != nil {
 		return IntegrationResult{}, err
 	}
+
 	return result, nil
 }
 
@@ -222,6 +234,7 @@ func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store
 	if err := store.CheckIntegration(w.cache, req.Name, seen, next); err != nil {
 		return err
 	}
+
 	return w.claimAll(req, next)
 }
 
@@ -241,6 +254,7 @@ func (p plannedWrite) verifiedEntry(made verifications) store.IntegrationEntry {
 		revision++
 		entry.Standby.LoginRevision = revision
 	}
+
 	entry.Rotation.LastLoginRevision = revision
 	if made.current != nil {
 		entry.LoggedIn = true
@@ -250,6 +264,7 @@ func (p plannedWrite) verifiedEntry(made verifications) store.IntegrationEntry {
 		entry.Standby.LoggedIn = true
 		entry.Standby.KnownUser = true
 	}
+
 	return entry
 }
 
@@ -261,10 +276,12 @@ func (w *Writer) after(p plannedWrite, entry store.IntegrationEntry, before acco
 	after := w.cache.SnapshotOfCached(p.Name, known)
 	after.Record.Of = after.Integration.Subject()
 	existed := before.Integration.ID == entry.ID
+
 	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
 		after.Record.ForeignFailures = nil
 		after.Record.DirectorySilent = false
 	}
+
 	switch {
 	case made.current != nil:
 		after.Ledger = made.current.Ledger
@@ -272,12 +289,14 @@ func (w *Writer) after(p plannedWrite, entry store.IntegrationEntry, before acco
 	case p.plan.Current.NeedsVerification():
 		after = account.StoredUnverified(before, after, made.untried, now)
 	}
+
 	p.updateStandby(before.Standby, after.Standby, made, now)
 	if after.Token != nil {
 		access := *after.Token
 		access.Record = made.token.after(after, now)
 		after.Token = &access
 	}
+
 	if existed {
 		after.Record.Reported = account.StateAfter(before, after, now)
 	} else {
@@ -304,8 +323,12 @@ func (p plannedWrite) updateStandby(before, after *account.Snapshot, made verifi
 // result returns the result of a write that stores entry, and so changes the integration from before to after.
 func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, made verifications, now time.Time) IntegrationResult {
 	return IntegrationResult{
-		Plan: p.plan, Entry: entry, Snapshot: after, Warnings: made.warnings,
-		NextRotation: after.NextRotation(now), StartsInPlace: after.RotatesInPlace() && !before.RotatesInPlace(),
+		Plan:          p.plan,
+		Entry:         entry,
+		Snapshot:      after,
+		Warnings:      made.warnings,
+		NextRotation:  after.NextRotation(now),
+		StartsInPlace: after.RotatesInPlace() && !before.RotatesInPlace(),
 	}
 }
 
@@ -323,5 +346,6 @@ func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, us
 		return []string{"Oracle refused this password before, so the engine does not try it by itself: " +
 			"if it is right and the account was unlocked since, run " + release}
 	}
+
 	return nil
 }

@@ -31,10 +31,12 @@ func (w *Writer) WriteDirectory(
 	if err := w.cache.Load(ctx); err != nil {
 		return DirectoryChange{}, err
 	}
+
 	old, found, err := store.Optional(w.store.Directory(ctx, req.Name))
 	if err != nil {
 		return DirectoryChange{}, err
 	}
+
 	m, err := change(old, found)
 	if err != nil {
 		return DirectoryChange{}, err
@@ -45,20 +47,24 @@ func (w *Writer) WriteDirectory(
 	if req.DryRun {
 		return m, nil
 	}
+
 	if m.Entry.ID == "" {
 		m.Entry.ID = rand.Text()
 	}
 	if m.Changed {
 		m.Entry.LoginRevision = old.LoginRevision + 1
 	}
+
 	look, err := w.verifyDirectory(ctx, req, old, &m)
 	if err != nil {
 		return DirectoryChange{}, err
 	}
+
 	if look != nil && look.Login == oracle.LoginAccepted && m.Entry.Kind == oracle.FusionDirectory {
 		m.Entry.LoggedIn = true
 		m.Entry.KnownUser = true
 	}
+
 	if err := w.commitDirectory(ctx, req.Name, old, &m, look); err != nil {
 		return DirectoryChange{}, err
 	}
@@ -73,6 +79,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	if err := w.checkSecretNotReplaced(ctx, req, old, m); err != nil {
 		return nil, err
 	}
+
 	if !req.Verify {
 		if !m.Changed {
 			return nil, nil
@@ -80,8 +87,10 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until the next check of an integration with this directory")
 		return nil, nil
 	}
+
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
+
 	policy := w.cache.DirectoryPolicy(m.Entry)
 	directory := m.Entry.ToAccount(req.Name)
 	// Verify uses the fingerprint to recognize and skip a recently refused secret. Omit the fingerprint if the login is unchanged, so
@@ -96,10 +105,12 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 			directory.Fingerprint = ""
 		}
 	}
+
 	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(m.Entry), policy, store.ProbeUser(m.Entry))
 	if err != nil {
 		return nil, err
 	}
+
 	switch decision.Denial {
 	case account.Allowed:
 	case account.DenyRejected:
@@ -114,6 +125,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 		}
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 	}
+
 	if look.Login == oracle.LoginRefused && directory.Written && directory.Fingerprint != "" {
 		w.noteRefusal(ctx, store.IntegrationEntry{}, m.Entry.Passwords(), m.Entry.URL, directory.Fingerprint)
 	}
@@ -141,6 +153,7 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up (%s): %s; "+
 			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
 	}
+
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.",
 		account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
@@ -156,9 +169,11 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 				"nothing was stored, because somebody else wrote this directory at the same time: "+
 					"run `vault read MOUNT/directories/%s`, then write again", name)
 		}
+
 		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
 			return err
 		}
+
 		m.Entry.Pods = stored.Pods // the engine may have added one meanwhile
 		switch {
 		case m.Entry.Kind != oracle.IdentityDomain:
@@ -168,6 +183,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			m.Entry.Pods = []string{store.NoFirstPod}
 			m.OtherDomain = true
 		}
+
 		now := time.Now().UTC()
 		m.Entry.Modified = now
 		m.Entry.Revision = seen.Revision + 1
@@ -180,6 +196,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			}
 			return nil
 		}
+
 		if err := tx.PutHealth(ctx, name, *look, now); err != nil {
 			m.Warnings = append(m.Warnings, "the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
 			w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
@@ -196,6 +213,7 @@ func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryC
 	if err == nil {
 		tried, err = w.verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
 	}
+
 	switch {
 	case err != nil:
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more")

@@ -37,15 +37,24 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 
 	if p.NewPassword {
 		decision, err := w.replaced(ctx, p.Write, passwordChange{
-			old: p.old.PasswordsEntry, oldURL: p.old.ServerURL, next: p.Entry.PasswordsEntry, nextURL: p.Entry.ServerURL,
-			storedRefused: stored.Refusal().Refused, integration: integration,
+			old:           p.old.PasswordsEntry,
+			oldURL:        p.old.ServerURL,
+			next:          p.Entry.PasswordsEntry,
+			nextURL:       p.Entry.ServerURL,
+			storedRefused: stored.Refusal().Refused,
+			integration:   integration,
 		})
 		if err != nil || decision.Denial != account.Allowed {
 			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
 		}
 	}
 	if p.NewStandby {
-		change := passwordChange{oldURL: p.old.ServerURL, next: *p.Entry.Standby, nextURL: p.Entry.ServerURL, integration: integration}
+		change := passwordChange{
+			oldURL:      p.old.ServerURL,
+			next:        *p.Entry.Standby,
+			nextURL:     p.Entry.ServerURL,
+			integration: integration,
+		}
 		if p.old.Standby != nil {
 			change.old = *p.old.Standby
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
@@ -63,10 +72,15 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 	if m.Entry.Secret.Equal(old.Secret) {
 		return nil
 	}
+
 	change := passwordChange{
-		old: old.Passwords(), oldURL: old.URL, next: m.Entry.Passwords(), nextURL: m.Entry.URL,
+		old:           old.Passwords(),
+		oldURL:        old.URL,
+		next:          m.Entry.Passwords(),
+		nextURL:       m.Entry.URL,
 		storedRefused: w.cache.DirectorySnapshot(req.Name, store.CachedDirectory{Entry: old}).Refusal().Refused,
 	}
+
 	change.old.PasswordSetTime = old.Rotation.LastRotation
 	decision, err := w.replaced(ctx, req, change)
 	if err != nil || decision.Denial == account.Allowed {
@@ -80,10 +94,12 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 		return usererror.New(usererror.PasswordReplaced,
 			"nothing was stored and no login was sent, because this is an earlier secret of the client: omit client_secret, or send the current one")
 	}
+
 	override := ""
 	if decision.Since.IsZero() { // adopt would wait for an hour after a refusal
 		override = "write it with verify_connection=true and retry_refused=true, or "
 	}
+
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
 		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
 		replacedText(req, decision, false), override, req.Name)
@@ -97,13 +113,16 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 	if err != nil || fingerprint == "" { // a dry run gets none in a mount that has never had a password
 		return account.Decision{}, err
 	}
+
 	ledger, err := w.store.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Decision{}, err
 	}
+
 	at, replaced := ledger.ReplacedOn(fingerprint)
 	previous := c.next.Password.Equal(c.old.Previous)
 	rotated := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
+
 	// The address does not count here, because a playbook may still have the one from before a move.
 	sameUser := !c.old.Password.IsZero() && account.IDOf(c.old.Username, c.nextURL) == user
 	denied := account.Decision{Denial: account.DenyReplaced}
@@ -124,6 +143,7 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 			return account.Decision{}, err
 		}
 	}
+
 	return denied, nil
 }
 
@@ -199,10 +219,12 @@ func errReplaced(req Write, d account.Decision, field, name string, old store.In
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; "+
 			"if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
 	}
+
 	override := fmt.Sprint("cas=", old.CredentialVersion)
 	if d.Since.IsZero() && req.Verify { // Oracle has refused it, so neither cas nor adopt may try it for an hour
 		override = "retry_refused=true"
 	}
+
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
 		"if somebody set the old one again in Oracle, add %s, or run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`",
 		replacedText(req, d, old.Standby != nil), field, override, name)

@@ -22,12 +22,14 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, made *verific
 	if p.DryRun {
 		return w.previewTokens(ctx, p)
 	}
+
 	if p.plan.Token == LoginRequired {
 		if made.token, err = w.verifyToken(ctx, p.Name, p.Entry, p.ModulesAssumed); err != nil {
 			return err
 		}
 		made.warnings = append(made.warnings, moduleWarnings(made.token.findings)...)
 	}
+
 	if p.plan.StandbyToken == LoginRequired {
 		if _, err := w.verifyToken(ctx, p.Name, p.Entry.Swapped(), false); err != nil {
 			return standbyError(err)
@@ -40,9 +42,11 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, made *verific
 func (w *Writer) verifyToken(ctx context.Context, name string, entry store.IntegrationEntry, modulesAssumed bool) (*tokenVerification, error) {
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
+
 	if err := w.tokens.EstablishTrust(ctx, entry); err != nil {
 		return nil, err
 	}
+
 	verified := w.tokenChecker.verifyByToken(ctx, entry, name, entry.ToAccount(name).Plans())
 	f := verified.findings
 	switch {
@@ -65,6 +69,7 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
 				"To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
 	}
+
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
 		return nil, errNoPrivilege("token", f, modulesAssumed)
 	}
@@ -88,6 +93,7 @@ func tokensProven(c *store.Cache, p plannedWrite, verified *tokenVerification) b
 	cached.Entry = p.Entry
 	snapshot := c.SnapshotOfCached(p.Name, cached)
 	signer := snapshot.Token.Signer
+
 	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
 	outdated := p.plan.Token == LoginDeferred || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.after(snapshot, time.Now())
@@ -104,11 +110,13 @@ func (w *Writer) previewTokens(ctx context.Context, p plannedWrite) error {
 			return err
 		}
 	}
+
 	if p.plan.StandbyToken == LoginRequired {
 		if err := w.checkTokenAllowed(ctx, p.Name, p.Entry.Swapped(), p.plan.Standby); err != nil {
 			return standbyError(err)
 		}
 	}
+
 	if p.plan.Token == LoginRequired { // the test that was skipped could prove the tokens
 		return nil
 	}

@@ -33,13 +33,16 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, made *veri
 	if p.plan.Current != LoginRequired && p.plan.Standby != LoginRequired {
 		return nil
 	}
+
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
+
 	if p.plan.Current == LoginRequired {
 		if err := w.verifyCurrent(ctx, p, made); err != nil {
 			return err
 		}
 	}
+
 	switch p.plan.Standby {
 	case LoginRequired:
 		return w.verifyStandby(ctx, p, account.Subject{}, made)
@@ -84,6 +87,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, made *verifi
 	if stored := p.old.ToAccount(p.Name); !p.NewPassword && stored.Account() == integration.Account() {
 		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
+
 	made.current, err = w.verifyAccount(ctx, p, integration, subject, p.Entry.PasswordsEntry)
 	if err != nil {
 		if storedWorks := subject != (account.Subject{}) && made.current != nil && made.current.Accepted(); storedWorks {
@@ -91,6 +95,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, made *verifi
 		}
 		return err
 	}
+
 	made.warnings = append(made.warnings, moduleWarnings(made.current.Findings)...)
 	return nil
 }
@@ -116,10 +121,12 @@ func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, made *verific
 			return err
 		}
 	}
+
 	problem := "it could not log in, so it is not verified for these modules"
 	if made.standby != nil && made.standby.Accepted() {
 		problem = "it has no privilege for " + account.MissingPrivileges(made.standby.Findings.Modules)
 	}
+
 	made.warnings = append(made.warnings, standbyPrefix+problem+"; for the next step, run `vault read MOUNT/status/"+p.Name+"`")
 	return nil
 }
@@ -129,6 +136,7 @@ func (w *Writer) probeStandby(ctx context.Context, p plannedWrite, made *verific
 func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, made verifications) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
+
 	observe := func(s *account.Snapshot, verification *account.Verification) {
 		if s == nil || verification != nil {
 			return
@@ -137,6 +145,7 @@ func (w *Writer) askDirectory(ctx context.Context, p plannedWrite, made verifica
 			w.vault.Logger().Warn("the new directory of an integration could not be asked", "integration", p.Name, "error", err)
 		}
 	}
+
 	s := w.cache.SnapshotWith(p.Name, p.Entry)
 	observe(&s, made.current)
 	observe(s.Standby, made.standby)
@@ -168,18 +177,27 @@ func (w *Writer) verifyAccount(
 	if p.Import && !p.Retry && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
 		return nil, ErrRefusedBefore
 	}
+
 	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
 		stored, _ := w.cache.EntryOf(p.Name)
 		policy, _ = w.cache.Policy(p.Entry.Policy)
 		endpoint := w.cache.PodEndpoint(p.Entry) // allowed_hosts may have changed during the wait for the lock
 		login := oracle.Login{Username: passwords.Username, Password: passwords.Password.Value}
+
 		return Attempt{
-			Kind: p.attemptKind(), Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
-			Endpoint: endpoint, Fingerprint: fingerprint, Policy: policy,
+			Kind:              p.attemptKind(),
+			Subject:           subject,
+			IntegrationID:     integration.ID,
+			CredentialVersion: integration.CredentialVersion,
+			Endpoint:          endpoint,
+			Fingerprint:       fingerprint,
+			Policy:            policy,
 			Login: func(ctx context.Context) oracle.Findings {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
-			Directory: integration.DirectoryID, Look: w.directories.Looker(integration), DryRun: p.DryRun,
+			Directory: integration.DirectoryID,
+			Look:      w.directories.Looker(integration),
+			DryRun:    p.DryRun,
 		}, store.CheckIntegration(w.cache, p.Name, stored, p.Entry)
 	})
 	if err != nil {
@@ -190,17 +208,20 @@ func (w *Writer) verifyAccount(
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
 			w.denied(p.Name, integration, verification.Decision, subject == account.Subject{}))
 	}
+
 	if p.DryRun {
 		verification.Ledger = verification.Ledger.Accepted()
 		verification.Findings.Login = oracle.LoginAccepted
 		return &verification, nil
 	}
+
 	if verification.Refused() && subject == (account.Subject{}) {
 		w.noteRefusal(ctx, p.old, passwords, integration.ServerURL, fingerprint)
 	}
 	if err := refusal(verification, policy, p.Entry.ServerURL); err != nil {
 		return &verification, err
 	}
+
 	// A module that the account had before must not keep its valid password from being stored.
 	isNew := func(module string) bool { return !p.hadModule(integration.Account(), module) }
 	if slices.ContainsFunc(modulesWith(verification.Findings, oracle.NoPrivilege), isNew) {
@@ -241,6 +262,7 @@ func (w *Writer) denied(name string, i account.Integration, d account.Decision, 
 			user = stored.Standby.Username
 		}
 	}
+
 	if newPassword || !strings.EqualFold(user, i.Username) {
 		return owner.DeniedNew(d, side)
 	}
@@ -254,9 +276,12 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledg
 	if !found {
 		return
 	}
+
 	now := time.Now()
 	err := w.store.SaveRecord(ctx, snapshot, ledger, account.Change{
-		At: now, Kind: account.EventCheck, Actor: account.ActorEngine,
+		At:     now,
+		Kind:   account.EventCheck,
+		Actor:  account.ActorEngine,
 		Decide: func(s account.Snapshot) account.Record { return account.AcceptedElsewhere(s, now) },
 	})
 	if err != nil {
@@ -288,10 +313,12 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 					"%s in a row now: if the password is right, store it with verify_connection=false, "+
 					"and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
 		}
+
 		if words := account.DirectoryText(verification.Ledger); words != "" {
 			return usererror.New(usererror.LoginRefused, "nothing was stored, "+
 				"because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
 		}
+
 		return usererror.New(usererror.LoginRefused,
 			"nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: "+
 				"they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
@@ -305,6 +332,7 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
 			"%s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
 	}
+
 	return nil
 }
 
@@ -314,10 +342,12 @@ func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error 
 	for _, finding := range f.Modules {
 		tried = append(tried, string(finding.Module))
 	}
+
 	selection := "The engine tried modules=" + strings.Join(tried, ",")
 	if modulesAssumed {
 		selection += ", which is only the default: if the user works with other modules, send those, as in modules=AP,AR"
 	}
+
 	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",
 		proof, account.MissingPrivileges(f.Modules), selection)
 	if len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules) {
@@ -359,5 +389,6 @@ func moduleWarnings(f oracle.Findings) []string {
 	if text := account.ModuleErrors(f.Modules); text != "" {
 		warnings = append(warnings, text)
 	}
+
 	return warnings
 }

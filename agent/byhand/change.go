@@ -41,7 +41,16 @@ type step func(context.Context) (step, error)
 // Change leads the person through the change of the password of s, whose status was read when Vault's clock showed now. It ends with a
 // line that says what applications get, and returns the command's exit code.
 func Change(ctx context.Context, vault Vault, person Person, s estate.Status, now time.Time) int {
-	c := &change{person: person, integration: integration{vault: vault, mount: s.Mount, name: s.Name, clockLead: time.Until(now)}}
+	c := &change{
+		person: person,
+		integration: integration{
+			vault:     vault,
+			mount:     s.Mount,
+			name:      s.Name,
+			clockLead: time.Until(now),
+		},
+	}
+
 	var err error
 	for next := step(c.introduce); next != nil && err == nil; {
 		next, err = next(ctx)
@@ -54,6 +63,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	if err := c.load(ctx); err != nil {
 		return nil, err
 	}
+
 	s := c.status
 	if err := checkApplies(s); err != nil {
 		return nil, err
@@ -65,11 +75,13 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	c.person.Step("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
 	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
+
 	if s.PasswordRefused {
 		c.sayf("Stop every application now, unless it uses the proxy: each login with the refused password brings a lock closer.")
 	} else {
 		c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
 	}
+
 	if c.resumed {
 		return c.resume, nil
 	}

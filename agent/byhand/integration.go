@@ -80,6 +80,7 @@ func (i *integration) refresh(ctx context.Context) error {
 	if err := i.vault.Read(ctx, i.mount, "status/"+i.name, nil, &status); err != nil {
 		return err
 	}
+
 	var stored entry
 	if err := i.vault.Read(ctx, i.mount, "integrations/"+i.name, nil, &stored); err != nil {
 		return err
@@ -87,6 +88,7 @@ func (i *integration) refresh(ctx context.Context) error {
 	if i.entry.Username != "" && (stored.Username != i.entry.Username || stored.ServerURL != i.entry.ServerURL) {
 		return errors.New("somebody has given the integration another user or pod meanwhile")
 	}
+
 	i.status = status
 	i.entry = stored
 	return nil

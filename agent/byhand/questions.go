@@ -95,6 +95,7 @@ func (c *change) askPassword(ctx context.Context) (secret.Value, error) {
 		if first.IsZero() {
 			continue
 		}
+
 		second, err := c.person.AskSecret(ctx, "Once more:")
 		if err != nil || first.Equal(second) {
 			return first, err
@@ -129,5 +130,6 @@ func parseDate(text string, now time.Time) (time.Time, bool) {
 			return clock.Earlier(set, now), true
 		}
 	}
+
 	return time.Time{}, false
 }

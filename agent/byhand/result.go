@@ -24,14 +24,17 @@ func (c *change) conclude(ctx context.Context, err error) int {
 	} else if failed {
 		c.sayf("Stopped: %v.", err)
 	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastReadTimeout)
 	defer cancel()
+
 	again := "run `" + shell.Mount(c.mount).ChangePassword(c.name) + "`"
 	if err := c.refresh(ctx); err != nil {
 		cause := clock.ReadableIn(err.Error())
 		c.person.Step(fmt.Sprintf("It is not known what applications get from %s (%s). To continue, %s.", c.name, cause, again))
 		return output.ExitUnknown
 	}
+
 	s := c.status
 	if s.Disabled {
 		if end := c.storedWaitEnd(); c.now().Before(end) {
@@ -40,9 +43,11 @@ func (c *change) conclude(ctx context.Context, err error) int {
 		c.person.Step(fmt.Sprintf("Applications get nothing, because %s is disabled. To continue, %s.", c.name, again))
 		return output.ExitCritical
 	}
+
 	if c.verified || c.enabled {
 		return c.concludeEnabled()
 	}
+
 	c.person.Step(fmt.Sprintf("Applications get what Vault has stored, because %s is enabled. To change its password, %s.", c.name, again))
 	if failed {
 		return output.ExitUnknown

@@ -34,10 +34,17 @@ type Terminal struct {
 // NewTerminal returns a Terminal that wraps text at width, unless that is 0. If redraw is set, it moves the cursor to update a countdown.
 func NewTerminal(in *os.File, out io.Writer, width int, redraw bool) *Terminal {
 	lines := bufio.NewReader(in)
-	return &Terminal{in: in, out: out, width: width, redraw: redraw, lines: lines, hidden: term.NewTerminal(struct {
-		io.Reader
-		io.Writer
-	}{lines, out}, "")}
+	return &Terminal{
+		in:     in,
+		out:    out,
+		width:  width,
+		redraw: redraw,
+		lines:  lines,
+		hidden: term.NewTerminal(struct {
+			io.Reader
+			io.Writer
+		}{lines, out}, ""),
+	}
 }
 
 // Step implements Person.
@@ -78,6 +85,7 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	tick := time.Tick(time.Second)
 	left := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
 	fmt.Fprintln(t.out, left())
+
 	for waiting := true; waiting; {
 		select {
 		case <-ctx.Done():
@@ -91,10 +99,12 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 				return line.err
 			}
 		}
+
 		if t.redraw {
 			fmt.Fprintf(t.out, lineAbove, left())
 		}
 	}
+
 	return nil
 }
 
@@ -130,6 +140,7 @@ func (t *Terminal) await(ctx context.Context, result <-chan input) (string, erro
 	case <-ctx.Done():
 		got.err = ctx.Err()
 	}
+
 	if got.err != nil {
 		fmt.Fprint(t.out, "\r\n") // ends the line of the question
 	}

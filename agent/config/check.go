@@ -23,6 +23,7 @@ func (c Config) faults() []Fault {
 			faults = append(faults, Fault{Key: key + ".name", Text: "is already used by a receiver above: give each receiver its own name"})
 		}
 	}
+
 	for i := range faults {
 		faults[i].Place = c.origin.place(faults[i].Key)
 	}
@@ -47,26 +48,36 @@ func (a Auth) faults() []Fault {
 	if !slices.Contains(Methods(), a.Method) {
 		return []Fault{{Key: section + ".method", Text: oneOf(a.Method, Methods())}}
 	}
+
 	var faults []Fault
 	for _, key := range keysOfType[Auth]() {
 		if present[key] && !slices.Contains(a.Method.allowedKeys(), key) {
 			faults = append(faults, Fault{
-				Key: join(section, key), secondary: true,
-				Text: fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s", a.Method, joinOr(methodsAllowing(key))),
+				Key:       join(section, key),
+				secondary: true,
+				Text:      fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s", a.Method, joinOr(methodsAllowing(key))),
 			})
 		}
 	}
+
 	for _, key := range a.Method.requiredKeys() {
 		if !present[key] {
 			faults = append(faults, Fault{
-				Key: join(section, key), secondary: true,
-				Text: fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method),
+				Key:       join(section, key),
+				secondary: true,
+				Text:      fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method),
 			})
 		}
 	}
+
 	if a.Method == MethodAppRole && present["role_id"] == present["role_id_file"] {
-		faults = append(faults, Fault{Key: section, secondary: true, Text: "the method approle requires either role_id or role_id_file: set exactly one"})
+		faults = append(faults, Fault{
+			Key:       section,
+			secondary: true,
+			Text:      "the method approle requires either role_id or role_id_file: set exactly one",
+		})
 	}
+
 	if a.Mount != "" && !isPath(a.Mount) {
 		faults = append(faults, Fault{Key: section + ".mount", Text: wrongPath})
 	}
@@ -81,6 +92,7 @@ func (c Config) mountFaults() []Fault {
 	if len(c.Mounts) == 0 {
 		return []Fault{{Key: "mounts", Text: "is empty: name at least one mount of the engine, such as oracle-financials"}}
 	}
+
 	var faults []Fault
 	for i, mount := range c.Mounts {
 		key := fmt.Sprintf("mounts[%d]", i)
@@ -91,6 +103,7 @@ func (c Config) mountFaults() []Fault {
 			faults = append(faults, Fault{Key: key, Text: "is listed twice: remove one"})
 		}
 	}
+
 	return faults
 }
 
@@ -99,12 +112,14 @@ func (c Config) plainFaults() []Fault {
 	if c.Interval < MinInterval {
 		faults = append(faults, Fault{Key: "interval", Text: "is too short: set at least " + MinInterval.String()})
 	}
+
 	if c.Serves() && !isHostPort(c.Listen) {
 		faults = append(faults, Fault{
 			Key:  "listen",
 			Text: "must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP",
 		})
 	}
+
 	if problem := addressProblem(c.ExternalURL); c.ExternalURL != "" && problem != "" {
 		faults = append(faults, Fault{Key: "external_url", Text: problem})
 	}
@@ -114,6 +129,7 @@ func (c Config) plainFaults() []Fault {
 	if !slices.Contains(LogFormats(), c.LogFormat) {
 		faults = append(faults, Fault{Key: "log_format", Text: oneOf(c.LogFormat, LogFormats())})
 	}
+
 	if len(c.Receivers) > 0 && c.StateDir == "" {
 		faults = append(faults, Fault{
 			Key:  "receivers",
@@ -137,7 +153,7 @@ var hostText = regexp.MustCompile(`^[A-Za-z0-9._-]*$`)
 
 func isHostPort(text string) bool {
 	host, port, err := net.SplitHostPort(text)
-	if err != nil || !hostText.MatchString(host) && net.ParseIP(host) == nil {
+	if err != nil || (!hostText.MatchString(host) && net.ParseIP(host) == nil) {
 		return false
 	}
 	_, err = strconv.ParseUint(port, 10, 16)
@@ -159,6 +175,7 @@ func addressProblem(text string, socketSchemes ...string) string {
 	case address.Scheme != "https" && address.Scheme != "http", address.Hostname() == "":
 		return "is not a URL: it must begin with https:// or http:// and have a host, such as https://host.example.com:8200"
 	}
+
 	return ""
 }
 

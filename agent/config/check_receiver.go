@@ -14,16 +14,19 @@ func (r Receiver) faults(key string) []Fault {
 	add := func(name, text string) { faults = append(faults, Fault{Key: join(key, name), Text: text}) }
 	if !receiverName.MatchString(r.Name) {
 		faults = append(faults, Fault{
-			Key: join(key, "name"), secondary: r.Name == "",
-			Text: "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
+			Key:       join(key, "name"),
+			secondary: r.Name == "",
+			Text:      "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
 		})
 	}
+
 	if !slices.Contains(Severities(), r.MinSeverity) {
 		add("min_severity", oneOf(r.MinSeverity, Severities()))
 	}
 	if r.RepeatInterval != 0 && r.RepeatInterval < MinRepeat {
 		add("repeat_interval", "is too short: set at least 1m, or 0 to send no reminders")
 	}
+
 	for i, quiet := range r.QuietHours {
 		faults = append(faults, quiet.faults(fmt.Sprintf("%s.quiet_hours[%d]", key, i))...)
 	}
@@ -36,12 +39,14 @@ func (r Receiver) typeFaults(key string) []Fault {
 	if !known {
 		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), secondary: r.Type == ""}}
 	}
+
 	var faults []Fault
 	if r.Type == ReceiverEmail {
 		faults = r.emailFaults(key)
 	} else {
 		faults = r.urlFaults(key, rules)
 	}
+
 	for _, field := range []struct {
 		name   string
 		set    bool
@@ -65,16 +70,19 @@ func (r Receiver) typeFaults(key string) []Fault {
 		switch {
 		case field.demand == forbidden && field.set:
 			faults = append(faults, Fault{
-				Key: join(key, field.name), secondary: true,
-				Text: fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
+				Key:       join(key, field.name),
+				secondary: true,
+				Text:      fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
 			})
 		case field.demand == required && !field.set:
 			faults = append(faults, Fault{
-				Key: join(key, field.name), secondary: true,
-				Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
+				Key:       join(key, field.name),
+				secondary: true,
+				Text:      fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
 			})
 		}
 	}
+
 	return faults
 }
 
@@ -88,17 +96,20 @@ func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 		}}
 	case rules.urlFile && r.URLFile == "":
 		return []Fault{{
-			Key: join(key, "url_file"), secondary: true,
-			Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
+			Key:       join(key, "url_file"),
+			secondary: true,
+			Text:      fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
 		}}
 	case rules.url == optional && r.URLFile != "":
 		return []Fault{{
-			Key: join(key, "url_file"), secondary: true,
-			Text: fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
+			Key:       join(key, "url_file"),
+			secondary: true,
+			Text:      fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
 		}}
 	case rules.url == required && (r.URL == "") == (r.URLFile == ""):
 		return []Fault{{Key: key, secondary: true, Text: fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type)}}
 	}
+
 	problem := addressProblem(r.URL)
 	switch {
 	case r.URL == "" || problem == "":
@@ -125,15 +136,18 @@ func (q QuietHours) faults(key string) []Fault {
 	if q.From == endOfDay {
 		faults = append(faults, Fault{Key: key + ".from", Text: "must be before 24:00: write 00:00 for the beginning of the next day"})
 	}
+
 	for i, day := range q.Days {
 		if slices.Contains(q.Days[:i], day) {
 			faults = append(faults, Fault{Key: fmt.Sprintf("%s.days[%d]", key, i), Text: "is listed twice: remove one"})
 		}
 	}
+
 	if _, err := time.LoadLocation(q.TimeZone); err != nil || q.TimeZone == "" || q.TimeZone == "Local" {
 		faults = append(faults, Fault{
-			Key: key + ".time_zone", secondary: q.TimeZone == "",
-			Text: "must be a time zone of the IANA database, such as Europe/Berlin, or UTC",
+			Key:       key + ".time_zone",
+			secondary: q.TimeZone == "",
+			Text:      "must be a time zone of the IANA database, such as Europe/Berlin, or UTC",
 		})
 	}
 	return faults

@@ -42,6 +42,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 	case !isHostPort(r.SMTPServer) || host == "" || strings.Trim(port, "0") == "":
 		add("smtp_server", "must be host:port, such as smtp.example.com:587")
 	}
+
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
 		add("tls", oneOf(r.TLS, TLSModes()))
@@ -54,18 +55,22 @@ func (r Receiver) emailFaults(key string) []Fault {
 	case r.Username == "" && r.PasswordFile != "":
 		missing("username", "name the user whose password is in password_file, or remove password_file")
 	}
+
 	if strings.ContainsFunc(r.Username, unicode.IsControl) {
 		add("username", "has a line break or another control character: remove it")
 	}
+
 	const notAddress = "must be one e-mail address, such as name@example.com or Name <name@example.com>, with only ASCII in the address itself"
 	if r.From == "" {
 		missing("from", "set the sender's address, such as vault@example.com")
 	} else if bareEmail(r.From) == "" {
 		add("from", notAddress)
 	}
+
 	if len(r.To) == 0 {
 		missing("to", "list at least one recipient, such as [oracle-admins@example.com]")
 	}
+
 	seen := map[string]bool{}
 	for i, to := range r.To {
 		address := bareEmail(to)
@@ -76,6 +81,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 		}
 		seen[address] = true
 	}
+
 	return faults
 }
 

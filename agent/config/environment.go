@@ -40,9 +40,15 @@ func (c *Config) readFlags(flags []Flag) []Fault {
 // set assigns text to key. It returns a description of the problem, or "" on success.
 func (c *Config) set(key, text string) string {
 	into := map[string]*string{
-		"listen": &c.Listen, "external_url": &c.ExternalURL, "web_config_file": &c.WebConfigFile, "state_dir": &c.StateDir,
-		"log_level": &c.LogLevel, "log_format": &c.LogFormat, "heartbeat_url_file": &c.HeartbeatURLFile,
+		"listen":             &c.Listen,
+		"external_url":       &c.ExternalURL,
+		"web_config_file":    &c.WebConfigFile,
+		"state_dir":          &c.StateDir,
+		"log_level":          &c.LogLevel,
+		"log_format":         &c.LogFormat,
+		"heartbeat_url_file": &c.HeartbeatURLFile,
 	}
+
 	switch {
 	case !slices.Contains(PlainKeys(), key):
 		return "can be set in the configuration file only"
@@ -63,6 +69,7 @@ func (c *Config) set(key, text string) string {
 	default:
 		*into[key] = text
 	}
+
 	return ""
 }
 
@@ -81,6 +88,7 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 		}
 		c.origin.sources[key] = source
 	}
+
 	return faults
 }
 
@@ -102,12 +110,14 @@ func (c *Config) normalize() {
 	for i, mount := range c.Mounts {
 		c.Mounts[i] = strings.Trim(strings.TrimSpace(mount), "/")
 	}
+
 	c.Vault.Namespace = strings.Trim(c.Vault.Namespace, "/")
 	c.Vault.Auth.Mount = strings.TrimPrefix(strings.Trim(c.Vault.Auth.Mount, "/"), "auth/")
 	c.ExternalURL = strings.TrimRight(c.ExternalURL, "/")
 	if strings.EqualFold(c.Listen, ListenNone) {
 		c.Listen = ""
 	}
+
 	c.LogLevel = strings.ToLower(c.LogLevel)
 	c.LogFormat = strings.ToLower(c.LogFormat)
 	c.Vault.Auth.Method = lower(c.Vault.Auth.Method)
@@ -117,6 +127,7 @@ func (c *Config) normalize() {
 		c.Receivers[i].TLS = lower(c.Receivers[i].TLS)
 		c.Receivers[i].MinSeverity = lower(c.Receivers[i].MinSeverity)
 	}
+
 	c.Proxies = slices.Clone(c.Proxies)
 	for i := range c.Proxies {
 		c.Proxies[i].Login = lower(c.Proxies[i].Login)
@@ -137,6 +148,7 @@ func (c *Config) fillDefaults() {
 			r.TLS = TLSStart
 		}
 	}
+
 	for i := range c.Proxies {
 		if p := &c.Proxies[i]; p.Mount == "" && len(c.Mounts) == 1 {
 			p.Mount = c.Mounts[0]

@@ -72,11 +72,13 @@ func (o *origin) place(key string) string {
 	if o == nil {
 		return ""
 	}
+
 	for at := key; at != ""; at = parent(at) {
 		if source, set := o.sources[at]; set {
 			return source
 		}
 	}
+
 	for at := key; at != ""; at = parent(at) {
 		if line, present := o.lines[at]; present {
 			return fmt.Sprintf("%s:%d", o.file, line)
@@ -101,7 +103,7 @@ func under(key, section string) bool {
 func independentFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {
-			return under(fault.Key, known.Key) || fault.secondary && under(fault.Key, parent(known.Key))
+			return under(fault.Key, known.Key) || (fault.secondary && under(fault.Key, parent(known.Key)))
 		})
 	})
 }

@@ -28,6 +28,7 @@ func ReadSecret(path string) (secret.Value, error) {
 		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, errors.Unwrap(err))
 	}
 	defer file.Close() //nolint:errcheck // it was only read
+
 	raw, err := io.ReadAll(io.LimitReader(file, maxSecretFile+1))
 	switch {
 	case err != nil:
@@ -35,6 +36,7 @@ func ReadSecret(path string) (secret.Value, error) {
 	case len(raw) > maxSecretFile:
 		return secret.Value{}, fmt.Errorf("%s is too large for a secret: name the right file", path)
 	}
+
 	text := trimLines(raw)
 	if text == "" {
 		return secret.Value{}, fmt.Errorf("%s %w: put the token or secret into it", path, ErrEmpty)

@@ -46,6 +46,7 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
 	}
+
 	key := join(section, name.Value)
 	written := normalizeName(name.Value)
 	if sentence := inlineSecretAdvice(section, written); sentence != "" {
@@ -64,6 +65,7 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 		t.fault(name, key, "is in the wrong place: move it under %s", home)
 		return
 	}
+
 	t.fault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 }
 
@@ -96,6 +98,7 @@ func inlineSecretAdvice(section, name string) string {
 	case name == "basic_auth_users", name == "tls_server_config":
 		return "belongs in a separate file, in the format of Prometheus exporters: name that file in web_config_file"
 	}
+
 	return ""
 }
 
@@ -111,10 +114,12 @@ func findSection(key string, section reflect.Type, path string) string {
 		if keyOf(field) == "" {
 			continue
 		}
+
 		if below.Kind() == reflect.Slice {
 			below = below.Elem()
 			at = at + "[]"
 		}
+
 		if below.Kind() != reflect.Struct {
 			continue
 		}
@@ -125,6 +130,7 @@ func findSection(key string, section reflect.Type, path string) string {
 			return home
 		}
 	}
+
 	return ""
 }
 
@@ -148,6 +154,7 @@ func distance(from, to string) int {
 	for i := range row {
 		row[i] = i
 	}
+
 	for i := range len(from) {
 		diagonal := row[0]
 		row[0] = i + 1
@@ -160,6 +167,7 @@ func distance(from, to string) int {
 			row[j+1] = min(change, row[j]+1, row[j+1]+1)
 		}
 	}
+
 	return row[len(to)]
 }
 

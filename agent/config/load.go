@@ -42,6 +42,7 @@ func read(path string) ([]byte, error) {
 		return nil, fmt.Errorf("open the configuration: %w", err)
 	}
 	defer file.Close() //nolint:errcheck // it was only read
+
 	text, err := io.ReadAll(io.LimitReader(file, maxSize+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration: %w", err)
@@ -62,6 +63,7 @@ func parse(file string, text []byte, environ func(string) string, flags ...Flag)
 	if err := invalid(faults...); err != nil {
 		return Config{}, err
 	}
+
 	c.resolvePaths(filepath.Dir(file))
 	return c, nil
 }
@@ -71,10 +73,12 @@ func (c *Config) readFile(text []byte) []Fault {
 	if len(text) > maxSize {
 		return []Fault{{Place: file, Text: fmt.Sprintf("is longer than %d KiB, so it is not a configuration of the agent: correct the path", maxSize>>10)}}
 	}
+
 	text, problem := plainText(file, text)
 	if problem != nil {
 		return problem
 	}
+
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	var document, second yaml.Node
 	if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
@@ -82,6 +86,7 @@ func (c *Config) readFile(text []byte) []Fault {
 	} else if err != nil {
 		return []Fault{notYAML(file, text, err)}
 	}
+
 	switch err := decoder.Decode(&second); {
 	case err == nil:
 		return []Fault{{
@@ -91,6 +96,7 @@ func (c *Config) readFile(text []byte) []Fault {
 	case !errors.Is(err, io.EOF):
 		return []Fault{notYAML(file, text, err)}
 	}
+
 	root := document.Content[0]
 	if root.Kind == yaml.ScalarNode && root.Tag == "!!null" {
 		return nil
@@ -109,6 +115,7 @@ func notYAML(file string, text []byte, err error) Fault {
 		message = strings.TrimPrefix(message, "line "+found[1]+": ")
 		place = file + ":" + found[1]
 	}
+
 	if name, found := strings.CutPrefix(message, "unknown anchor '"); found {
 		name = strings.TrimSuffix(name, "' referenced")
 		before, _, _ := bytes.Cut(text, []byte("*"+name))

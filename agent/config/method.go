@@ -35,6 +35,7 @@ func (m Method) allowedKeys() []string {
 	case MethodCert:
 		return []string{"mount", "client_cert", "client_key", "cert_name"}
 	}
+
 	return nil
 }
 
@@ -55,17 +56,24 @@ func (m Method) requiredKeys() []string {
 	case MethodCert:
 		return []string{"client_cert", "client_key"}
 	}
+
 	return nil
 }
 
 // presentKeys reports for each key, except "method", whether it has a value.
 func (a Auth) presentKeys() map[string]bool {
 	return map[string]bool{
-		"mount": a.Mount != "", "token_file": a.TokenFile != "",
-		"role_id": a.RoleID != "", "role_id_file": a.RoleIDFile != "",
-		"secret_id_file": a.SecretIDFile != "", "secret_id_wrapped": a.SecretIDWrapped,
-		"role": a.Role != "", "jwt_file": a.JWTFile != "",
-		"client_cert": a.ClientCert != "", "client_key": a.ClientKey != "", "cert_name": a.CertName != "",
+		"mount":             a.Mount != "",
+		"token_file":        a.TokenFile != "",
+		"role_id":           a.RoleID != "",
+		"role_id_file":      a.RoleIDFile != "",
+		"secret_id_file":    a.SecretIDFile != "",
+		"secret_id_wrapped": a.SecretIDWrapped,
+		"role":              a.Role != "",
+		"jwt_file":          a.JWTFile != "",
+		"client_cert":       a.ClientCert != "",
+		"client_key":        a.ClientKey != "",
+		"cert_name":         a.CertName != "",
 	}
 }
 

@@ -29,6 +29,7 @@ func (c *Config) paths() []namedPath {
 		{"state_dir", &c.StateDir},
 		{"heartbeat_url_file", &c.HeartbeatURLFile},
 	}
+
 	for i := range c.Receivers {
 		r := &c.Receivers[i]
 		key := fmt.Sprintf("receivers[%d].", i)
@@ -40,6 +41,7 @@ func (c *Config) paths() []namedPath {
 			namedPath{key + "routing_key_file", &r.RoutingKeyFile},
 		)
 	}
+
 	for i := range c.Proxies {
 		p := &c.Proxies[i]
 		key := fmt.Sprintf("proxies[%d].", i)
@@ -84,11 +86,13 @@ func (c *Config) resolvePaths(folder string) {
 		}
 		return path
 	}
+
 	for _, path := range c.paths() {
 		if _, elsewhere := c.origin.sources[path.key]; !elsewhere {
 			*path.value = resolve(*path.value)
 		}
 	}
+
 	for i := range c.Proxies {
 		if socket, is := strings.CutPrefix(c.Proxies[i].Listen, socketPrefix); is {
 			c.Proxies[i].Listen = socketPrefix + resolve(socket)

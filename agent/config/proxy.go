@@ -46,6 +46,7 @@ func (p Proxy) Warning() string {
 	if isSocket(p.Listen) || strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback() {
 		return ""
 	}
+
 	var web struct {
 		Users map[string]string `yaml:"basic_auth_users"`
 		TLS   *struct {
@@ -55,6 +56,7 @@ func (p Proxy) Warning() string {
 	if text, err := os.ReadFile(p.WebConfigFile); err == nil {
 		_ = yaml.Unmarshal(text, &web) // an invalid file is reported when the proxy starts to listen
 	}
+
 	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Name, p.Listen)
 	switch {
 	case p.Login == LoginNone && len(web.Users) == 0 && (web.TLS == nil || web.TLS.ClientAuth != "RequireAndVerifyClientCert"):
@@ -76,23 +78,31 @@ var integrationName = regexp.MustCompile(`^\w[\w.-]*$`)
 func (p Proxy) faults(section string) []Fault {
 	var faults []Fault
 	if !integrationName.MatchString(p.Name) {
-		faults = append(faults, Fault{Key: join(section, "name"), secondary: p.Name == "", Text: "must be the name of an integration, such as gl-prod"})
+		faults = append(faults, Fault{
+			Key:       join(section, "name"),
+			secondary: p.Name == "",
+			Text:      "must be the name of an integration, such as gl-prod",
+		})
 	}
+
 	switch {
 	case p.Mount == "":
 		faults = append(faults, Fault{
-			Key: join(section, "mount"), secondary: true,
-			Text: "is missing, but several mounts are configured: set the mount of the integration",
+			Key:       join(section, "mount"),
+			secondary: true,
+			Text:      "is missing, but several mounts are configured: set the mount of the integration",
 		})
 	case !isPath(p.Mount):
 		faults = append(faults, Fault{Key: join(section, "mount"), Text: wrongPath})
 	}
+
 	if !isHostPort(p.Listen) && !isSocket(p.Listen) {
 		faults = append(faults, Fault{
 			Key:  join(section, "listen"),
 			Text: "must be host:port, such as " + DefaultProxyListen + ", or unix: with the path of a socket",
 		})
 	}
+
 	if logins := []ProxyLogin{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
 		faults = append(faults, Fault{Key: join(section, "login"), Text: oneOf(p.Login, logins) + ", or omitted to require no login"})
 	}
@@ -102,6 +112,7 @@ func (p Proxy) faults(section string) []Fault {
 	if p.MaxInFlight < 0 || p.MaxInFlight > maxInFlight {
 		faults = append(faults, Fault{Key: join(section, "max_in_flight"), Text: fmt.Sprintf("must be from 1 to %d, or 0 for the default", maxInFlight)})
 	}
+
 	return faults
 }
 

@@ -101,5 +101,6 @@ func (t ReceiverType) rules() (typeRules, bool) {
 	case ReceiverAlertmanager:
 		return typeRules{url: required}, true
 	}
+
 	return typeRules{}, false
 }

@@ -29,12 +29,14 @@ func unmarkedUTF16(raw []byte) (order unicode.Endianness, wide bool) {
 	if len(raw) < 2 || len(raw)%2 != 0 {
 		return order, false
 	}
+
 	zeros := [2]int{}
 	for i, b := range raw {
 		if b == 0 {
 			zeros[i%2]++
 		}
 	}
+
 	switch half := len(raw) / 2; {
 	case zeros[0] == 0 && zeros[1] == half:
 		return unicode.LittleEndian, true
@@ -58,5 +60,6 @@ func plainText(file string, raw []byte) (text []byte, problem []Fault) {
 			return nil, []Fault{{Place: fmt.Sprintf("%s:%d", file, line), Text: "the three backticks are from a Markdown example: remove the line"}}
 		}
 	}
+
 	return text, nil
 }

@@ -48,6 +48,7 @@ func (t *tree) rejectIndirection(node *yaml.Node) {
 		t.fault(node, "", "tags (!) are not allowed: write the value without a tag, in quotes if it begins with an exclamation mark")
 		return
 	}
+
 	for _, child := range node.Content {
 		if len(t.faults) < maxFaults {
 			t.rejectIndirection(child)
@@ -61,6 +62,7 @@ func (t *tree) section(key string, node *yaml.Node, into reflect.Value) {
 		t.fault(node, key, "needs keys below it, each on its own line: %s", strings.Join(keysOf(into.Type()), ", "))
 		return
 	}
+
 	first := map[string]int{}
 	for i := 0; i+1 < len(node.Content) && len(t.faults) < maxFaults; i += 2 {
 		name := node.Content[i]
@@ -84,6 +86,7 @@ func (t *tree) value(key string, node *yaml.Node, into reflect.Value) {
 		t.fault(node, key, "has no value: set one, or remove the line")
 		return
 	}
+
 	kind := into.Kind()
 	switch {
 	case kind == reflect.Struct:
@@ -106,6 +109,7 @@ func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 		into.SetInt(int64(duration))
 		return
 	}
+
 	if into.Kind() == reflect.Bool {
 		if node.Tag != "!!bool" {
 			t.fault(node, key, "must be true or false")
@@ -113,16 +117,19 @@ func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 		into.SetBool(strings.EqualFold(node.Value, "true"))
 		return
 	}
+
 	if into.Type() == reflect.TypeFor[int]() {
 		if node.Tag != "!!int" || node.Decode(into.Addr().Interface()) != nil {
 			t.fault(node, key, "must be a whole number")
 		}
 		return
 	}
+
 	if node.Tag != "!!str" {
 		t.fault(node, key, "must be text: put the value in quotes")
 		return
 	}
+
 	if reader, ok := into.Addr().Interface().(encoding.TextUnmarshaler); ok {
 		if err := reader.UnmarshalText([]byte(node.Value)); err != nil {
 			t.fault(node, key, "%s", err)
@@ -141,6 +148,7 @@ func (t *tree) list(key string, node *yaml.Node, into reflect.Value) {
 		t.fault(node, key, "has more than %d entries: remove some", maxList)
 		return
 	}
+
 	into.Set(reflect.MakeSlice(into.Type(), len(node.Content), len(node.Content)))
 	for i, child := range node.Content {
 		if len(t.faults) >= maxFaults {
@@ -169,6 +177,7 @@ func readDuration(text string) (time.Duration, error) {
 	if !durationText.MatchString(text) {
 		return 0, errors.New("must be a number with a unit, ms, s, m or h: write 60s, or 24h for a day")
 	}
+
 	duration, err := time.ParseDuration(text)
 	if err != nil {
 		return 0, errors.New("is too large: write a duration of at most a few years, in h")

@@ -31,6 +31,7 @@ func (c Config) Validate() error {
 			ofFiles = append(ofFiles, Fault{Place: c.origin.place(path.key), Key: path.key, Text: problem})
 		}
 	}
+
 	// Do not report an invalid path as a missing file too.
 	return invalid(append(faults, without(ofFiles, faults)...)...)
 }
@@ -49,6 +50,7 @@ func (c Config) ValidateSigningSecrets(check func(secret.Value) error) error {
 			faults = append(faults, Fault{Place: c.origin.place(key), Key: key, Text: err.Error()})
 		}
 	}
+
 	return invalid(faults...)
 }
 
@@ -64,13 +66,16 @@ func (c Config) fileProblem(key, path string) string {
 	if key == "state_dir" {
 		return folderProblem(path)
 	}
+
 	content, problem := readRegular(path)
 	if content == nil {
 		return problem
 	}
+
 	if strings.HasPrefix(key, "proxies[") {
 		_, key, _ = strings.Cut(key, ".")
 	}
+
 	switch key {
 	case "vault.ca_cert":
 		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
@@ -94,6 +99,7 @@ func (c Config) fileProblem(key, path string) string {
 			return "is not a valid web configuration for Prometheus exporters: " + masked(err)
 		}
 	}
+
 	return ""
 }
 
@@ -112,11 +118,13 @@ func readRegular(path string) (content []byte, problem string) {
 	case !info.Mode().IsRegular():
 		return nil, ""
 	}
+
 	file, err := os.Open(path) //nolint:gosec // the operator names the file
 	if err != nil {
 		return nil, describeFileError(err)
 	}
 	defer file.Close() //nolint:errcheck // it was only read
+
 	content, err = io.ReadAll(io.LimitReader(file, maxFile))
 	switch {
 	case err != nil:
@@ -133,6 +141,7 @@ func folderProblem(path string) string {
 	if errors.Is(err, fs.ErrNotExist) {
 		info, err = os.Stat(filepath.Dir(path))
 	}
+
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "neither the folder nor its parent exists: create it, or correct the path"
@@ -152,6 +161,7 @@ func describeFileError(err error) string {
 	case errors.Is(err, fs.ErrPermission):
 		return "permission denied: allow the agent's user to read the file"
 	}
+
 	var pathError *fs.PathError
 	if errors.As(err, &pathError) {
 		err = pathError.Err

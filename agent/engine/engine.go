@@ -64,11 +64,14 @@ type SweepRequest struct {
 func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
 	var data json.RawMessage
 	_, err := e.Write(ctx, mount, "sweep", Fields{
-		"wait": int(min(max(request.Wait, 0), maxWait) / time.Second), "dry_run": request.DryRun, "limit": max(request.Limit, 0),
+		"wait":    int(min(max(request.Wait, 0), maxWait) / time.Second),
+		"dry_run": request.DryRun,
+		"limit":   max(request.Limit, 0),
 	}, &data)
 	if err != nil {
 		return estate.Progress{}, err
 	}
+
 	progress, err := estate.ReadProgress(mount, data)
 	if err != nil {
 		return estate.Progress{}, unreadable(err)
@@ -115,10 +118,12 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 	if err != nil {
 		return nil, err
 	}
+
 	data, err := e.read(ctx, req, nil)
 	if err != nil {
 		return nil, err
 	}
+
 	events, err := estate.ReadHistory(mount, name, data)
 	if err != nil {
 		return nil, unreadable(err)
@@ -146,11 +151,13 @@ func (e *Engine) writeForStatus(ctx context.Context, mount, path, name string) (
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
+
 	var data json.RawMessage
 	warnings, err := e.Write(ctx, mount, req.path, nil, &data)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
+
 	status, err := req.status(data)
 	return status, warnings, err
 }
@@ -176,5 +183,9 @@ func (c call) status(data []byte) (estate.Status, error) {
 
 // unreadable returns the Fault for a response that cannot be decoded.
 func unreadable(err error) *Fault {
-	return &Fault{Kind: Broken, cause: err, Text: err.Error() + "; check the mount, and check that the agent and the engine have the same version"}
+	return &Fault{
+		Kind:  Broken,
+		cause: err,
+		Text:  err.Error() + "; check the mount, and check that the agent and the engine have the same version",
+	}
 }

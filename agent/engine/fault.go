@@ -105,6 +105,7 @@ func kindOf(reason login.Reason) Kind {
 	case login.Refused, login.Unready:
 		return Denied
 	}
+
 	return Broken
 }
 
@@ -112,10 +113,12 @@ func (c call) fault(err error) *Fault {
 	if unavailable := login.Unavailable(err); unavailable != nil {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
 	}
+
 	var response *api.ResponseError
 	if errors.As(err, &response) {
 		return c.refusal(response)
 	}
+
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
 		return &Fault{Kind: Broken, Text: login.NotVault, cause: err}
@@ -152,6 +155,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	case login.MayBeUnaudited(response):
 		return fail(Broken, "Vault answered 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
 	}
+
 	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }
 

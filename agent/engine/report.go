@@ -51,14 +51,17 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	if after != "" {
 		query.Set("after", after)
 	}
+
 	data, err := e.read(ctx, call{mount: mount, path: "report", capability: "read"}, query)
 	if err != nil {
 		return estate.Report{}, err
 	}
+
 	report, err := estate.ReadReport(mount, data)
 	if err != nil {
 		return estate.Report{}, unreadable(err)
 	}
+
 	report.Namespace = e.Namespace()
 	report.More = len(report.Statuses) == size
 	return report, nil

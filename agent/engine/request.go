@@ -42,6 +42,7 @@ func (e *Engine) List(ctx context.Context, mount, path string) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
+
 	data, err := e.read(ctx, req, url.Values{"list": {"true"}})
 	var response *api.ResponseError
 	if IsKind(err, NotFound) && errors.As(err, &response) && response.StatusCode == http.StatusNotFound && len(response.Errors) == 0 {
@@ -50,6 +51,7 @@ func (e *Engine) List(ctx context.Context, mount, path string) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
+
 	var list struct {
 		Keys []string `json:"keys"`
 	}
@@ -72,6 +74,7 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 	if err != nil {
 		return nil, err
 	}
+
 	body := Fields{}
 	maps.Copy(body, fields)
 	for name, value := range body {
@@ -79,6 +82,7 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 			body[name] = hidden.Reveal()
 		}
 	}
+
 	response, err := e.send(ctx, req, nil, body)
 	if err != nil || out == nil {
 		return response.Warnings, err
@@ -152,6 +156,7 @@ func (e *Engine) send(ctx context.Context, req call, query url.Values, body Fiel
 	if fault == nil {
 		return response, nil
 	}
+
 	if fault.Kind == Refused && (json.Unmarshal(response.Data, &fault.Details) != nil || fault.Code == "") {
 		fault.Throttled = saysThrottled(fault.Text)
 	}
@@ -214,6 +219,7 @@ func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *a
 	if err != nil {
 		return noLogin(err)
 	}
+
 	pacer, _ := e.pacers.LoadOrStore(req.mount, login.NewPacer(e.maxQuotaWait, e.onPause))
 	err = pacer.(*login.Pacer).Do(ctx, func() error {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -223,6 +229,7 @@ func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *a
 	if err == nil {
 		return nil
 	}
+
 	fault := req.fault(err)
 	if response, ok := errors.AsType[*api.ResponseError](err); ok {
 		fault.Status = response.StatusCode
@@ -237,5 +244,6 @@ func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *a
 		// Redact the Vault token. Vault never includes it in an error, but a network proxy in front of Vault may.
 		fault.Text = strings.ReplaceAll(fault.Text, token, "[redacted]")
 	}
+
 	return fault
 }

@@ -10,7 +10,7 @@ import (
 
 // OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
 func (s Status) OutlivesMaxAge() bool {
-	return s.Reason == account.ReasonPastMaxAge || s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
+	return s.Reason == account.ReasonPastMaxAge || (s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced)
 }
 
 // PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
@@ -33,12 +33,13 @@ const (
 // PasswordFault returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
 // expired, replaced or turned off early. A date in the past always applies.
 func (s Status) PasswordFault(now time.Time) PasswordFault {
-	if s.Access == account.AccessToken || s.Expiry != nil && !now.Before(*s.Expiry) {
+	if s.Access == account.AccessToken || (s.Expiry != nil && !now.Before(*s.Expiry)) {
 		return NoPasswordFault
 	}
 	if s.State == account.StateExpired && s.Reason != account.ReasonCertificateExpired {
 		return PasswordExpired
 	}
+
 	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
 	case account.ReasonMustChange:
 		return PasswordMustChange
@@ -52,6 +53,7 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 			return PasswordExpired
 		}
 	}
+
 	return NoPasswordFault
 }
 
@@ -79,6 +81,7 @@ func (s Status) Renewal(now time.Time) account.Renewal {
 	if s.Standby != nil {
 		r.StandbyUsername = s.Standby.Username
 	}
+
 	return r
 }
 

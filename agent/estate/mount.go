@@ -42,6 +42,7 @@ func (m Mount) With(pages ...Report) Mount {
 			known[status.Name] = status
 		}
 	}
+
 	for _, page := range pages {
 		for _, name := range page.Deleted {
 			delete(known, name)
@@ -50,6 +51,7 @@ func (m Mount) With(pages ...Report) Mount {
 			known[status.Name] = status
 		}
 	}
+
 	m.Statuses = slices.SortedFunc(maps.Values(known), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
 	m.Directories = last.Directories
 	m.Counts = last.Counts

@@ -94,5 +94,6 @@ func (s Status) NextStep(now time.Time) Step {
 	case s.Usage.LastRead == nil && s.Usage.Brief(now):
 		return StepWait
 	}
+
 	return StepRemove
 }

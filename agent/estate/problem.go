@@ -21,6 +21,7 @@ func GroupProblems(statuses []Status) []Problem {
 		severity   account.Severity
 		reason     account.Reason
 	}
+
 	var problems []Problem
 	index := map[key]int{}
 	for _, s := range ByUrgency(statuses) {
@@ -35,6 +36,7 @@ func GroupProblems(statuses []Status) []Problem {
 		index[k] = len(problems)
 		problems = append(problems, Problem{s})
 	}
+
 	slices.SortStableFunc(problems, func(a, z Problem) int {
 		return cmp.Or(rank(a[0].Severity)-rank(z[0].Severity), min(len(z), 2)-min(len(a), 2))
 	})

@@ -53,11 +53,13 @@ func (m Mount) CriticalReminders(now time.Time) (due []Reminder) {
 			due = append(due, Reminder{m.Path, s.Name, *s.Expiry})
 		}
 	}
+
 	for _, d := range m.Directories {
 		if d.ExpiryUrgent(now) && d.NeedsReminder(now) {
 			due = append(due, Reminder{m.Path, "directories/" + d.Name, *d.Expiry})
 		}
 	}
+
 	for _, s := range m.Signers {
 		if s.CertificateUrgent(now) {
 			due = append(due, Reminder{m.Path, "signers/" + s.Name, *s.CertificateEnds()})

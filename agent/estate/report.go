@@ -88,6 +88,7 @@ func (d Directory) Standing() account.DirectoryState {
 	case d.State == account.DirectoryOK && d.warnsOfExpiry() && CompareTimes(d.NextRotation, d.Expiry) >= 0:
 		return DirectoryExpiring
 	}
+
 	return d.State
 }
 
@@ -155,10 +156,19 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		return Report{}, fmt.Errorf("read the report of %s: it has no revision, so another plugin may be mounted there "+
 			"(vault secrets list shows it)", mount)
 	}
+
 	report := Report{
-		Generated: raw.Generated, Revision: raw.Revision, Full: raw.Full, Counts: raw.Counts, Deleted: raw.Deleted,
-		Sweep: raw.Sweep, Version: raw.Version, Access: raw.Access, PasswordEnd: raw.PasswordEnd,
+		Generated:   raw.Generated,
+		Revision:    raw.Revision,
+		Full:        raw.Full,
+		Counts:      raw.Counts,
+		Deleted:     raw.Deleted,
+		Sweep:       raw.Sweep,
+		Version:     raw.Version,
+		Access:      raw.Access,
+		PasswordEnd: raw.PasswordEnd,
 	}
+
 	for _, row := range raw.Integrations {
 		status, err := ReadStatus(mount, "", row)
 		if err != nil {
@@ -169,6 +179,7 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		}
 		report.Statuses = append(report.Statuses, status)
 	}
+
 	for _, row := range raw.Directories {
 		directory := Directory{Mount: mount, Raw: row}
 		if err := json.Unmarshal(row, &directory); err != nil {
@@ -176,10 +187,12 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		}
 		report.Directories = append(report.Directories, directory)
 	}
+
 	signers, err := readSigners(mount, raw.Signers)
 	if err != nil {
 		return Report{}, err
 	}
+
 	report.Signers = signers
 	return report, nil
 }

@@ -49,17 +49,31 @@ func (m Mount) ServicesInTrouble(now time.Time) []Service {
 	for _, s := range m.Signers {
 		if severity := severities[s.Name]; Trouble(severity) {
 			services = append(services, Service{
-				Mount: m.Path, Kind: KindSigner, Name: s.Name, State: string(s.Standing(now)), Severity: severity, Message: s.Message, Action: s.Action,
+				Mount:    m.Path,
+				Kind:     KindSigner,
+				Name:     s.Name,
+				State:    string(s.Standing(now)),
+				Severity: severity,
+				Message:  s.Message,
+				Action:   s.Action,
 			})
 		}
 	}
+
 	for _, d := range m.Directories {
 		if severity := d.Severity(); Trouble(severity) {
 			message, action := d.Advice()
 			services = append(services, Service{
-				Mount: m.Path, Kind: KindDirectory, Name: d.Name, State: string(d.Standing()), Severity: severity, Message: message, Action: action,
+				Mount:    m.Path,
+				Kind:     KindDirectory,
+				Name:     d.Name,
+				State:    string(d.Standing()),
+				Severity: severity,
+				Message:  message,
+				Action:   action,
 			})
 		}
 	}
+
 	return services
 }

@@ -40,7 +40,11 @@ type Certificate struct {
 
 // Permits reports whether the signer's allowlists include the integration's name, user and pod.
 func (s Signer) Permits(status Status) bool {
-	rule := account.Signer{AllowedUsernames: s.AllowedUsernames, AllowedServerHosts: s.AllowedServerHosts, AllowedIntegrations: s.AllowedIntegrations}
+	rule := account.Signer{
+		AllowedUsernames:    s.AllowedUsernames,
+		AllowedServerHosts:  s.AllowedServerHosts,
+		AllowedIntegrations: s.AllowedIntegrations,
+	}
 	return rule.Serves(status.Name, status.Username, status.ServerURL) == nil
 }
 
@@ -90,6 +94,7 @@ func (s Signer) Standing(now time.Time) account.SignerState {
 	case s.State == account.SignerOK && due != nil && !now.Before(*due):
 		return SignerCertificateExpiring
 	}
+
 	return s.State
 }
 
@@ -104,6 +109,7 @@ func (s Signer) Since(now time.Time) time.Time {
 	case SignerCertificateExpiring:
 		since = s.CertificateDue()
 	}
+
 	if since == nil {
 		return time.Time{}
 	}
@@ -131,6 +137,7 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	for _, signer := range m.Signers {
 		all[signer.Name] = SignerSeverity(signer.Standing(now))
 	}
+
 	for _, status := range m.Statuses {
 		if status.Severity != account.SeverityCritical {
 			continue
@@ -144,7 +151,7 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 
 // FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
-	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
+	if s.Token == nil || (s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble) {
 		return ""
 	}
 	switch s.Token.Reason {

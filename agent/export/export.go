@@ -100,11 +100,13 @@ func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]
 		summaries = append(summaries, summary)
 		users = append(users, rows...)
 	}
+
 	err := cmp.Or(
 		events.close(),
 		newTable[User](bufio.NewWriter(open(inventoryFile)), document, "inventory").close(users...),
 		newTable[Summary](bufio.NewWriter(open(summaryFile)), document, "summary").close(summaries...),
 	)
+
 	fmt.Fprintln(document, "}")
 	return summaries, cmp.Or(err, document.Flush())
 }
@@ -115,19 +117,27 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	if err != nil {
 		return Summary{}, nil, err
 	}
+
 	schedules, err := x.readSchedules(ctx, mount.Path)
 	if err != nil {
 		return Summary{}, nil, err
 	}
+
 	now := mount.Generated.Add(time.Second) // add a second, because the engine rounds Generated down to whole seconds
 	period := Period{cmp.Or(x.Period.From, page.CompleteSince), clock.Earlier(cmp.Or(x.Period.To, now), now)}
 	if !period.From.Before(period.To) {
 		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(period.From), clock.Stamp(period.To))
 	}
+
 	s := Summary{
-		Mount: mount.Path, From: period.From, To: period.To, Generated: mount.Generated,
-		CompleteSince: page.CompleteSince, NotRecorded: notRecorded(),
+		Mount:         mount.Path,
+		From:          period.From,
+		To:            period.To,
+		Generated:     mount.Generated,
+		CompleteSince: page.CompleteSince,
+		NotRecorded:   notRecorded(),
 	}
+
 	day := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
 	inventory := newInventory(period, s.CompleteSince, schedules)
 	for {
@@ -138,6 +148,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 			} else {
 				inventory.addLater(e)
 			}
+
 			e.Mount = mount.Path
 			if period.contains(e.Time) {
 				s.Events++
@@ -146,9 +157,11 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 				}
 			}
 		}
+
 		if len(page.Events) > 0 {
 			x.Progress(day(page.Events[0].Time), day(now), "days of "+mount.Path)
 		}
+
 		s.Damaged += page.Damaged
 		if page.Next == "" {
 			break
@@ -157,6 +170,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 			return Summary{}, nil, err
 		}
 	}
+
 	inventory.damaged = s.Damaged > 0
 	users := inventory.finish(mount, now)
 	s.Gaps = inventory.gaps
@@ -165,6 +179,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	for _, u := range users {
 		counts[u.Compliance]++
 	}
+
 	s.Compliant = counts[Compliant]
 	s.NotCompliant = counts[NotCompliant]
 	s.Unknown = counts[Unknown]
@@ -176,6 +191,7 @@ func (x Export) readSchedules(ctx context.Context, mount string) (map[string]acc
 	if err != nil {
 		return nil, err
 	}
+
 	schedules := map[string]account.RotationSchedule{}
 	for _, name := range names {
 		var s account.RotationSchedule

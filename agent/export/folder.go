@@ -25,6 +25,7 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("create the folder: %w", err)
 	}
+
 	files := map[string]*os.File{}
 	defer func() {
 		for _, file := range files {
@@ -32,6 +33,7 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 			_ = os.Remove(file.Name()) // both fail harmlessly after the rename
 		}
 	}()
+
 	for _, name := range Files() {
 		file, err := os.CreateTemp(dir, "."+name+".*")
 		if err != nil {
@@ -39,13 +41,16 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 		}
 		files[name] = file
 	}
+
 	summaries, err := x.Write(ctx, func(name string) io.Writer { return files[name] })
 	for _, file := range files {
 		err = cmp.Or(err, file.Sync(), file.Close())
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	for _, name := range Files() {
 		if err := os.Rename(files[name].Name(), filepath.Join(dir, name)); err != nil {
 			return nil, fmt.Errorf("replace %s: %w: close programs that have it open, and export again", name, err)

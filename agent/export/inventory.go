@@ -65,8 +65,11 @@ type inventory struct {
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
 	return &inventory{
-		period: period, completeSince: completeSince, schedules: schedules,
-		policyChanges: map[string][]Event{}, latest: map[string]*timeline{},
+		period:        period,
+		completeSince: completeSince,
+		schedules:     schedules,
+		policyChanges: map[string][]Event{},
+		latest:        map[string]*timeline{},
 	}
 }
 
@@ -141,6 +144,7 @@ func (v *inventory) addTo(t *timeline, e Event) {
 			t.setUsers(t.usersOf(nil, e.Account))
 		}
 	}
+
 	r := t.rowOf(e.Account)
 	switch {
 	case r == nil:
@@ -170,6 +174,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	} else if e.changes("password", "username") {
 		step = 1
 	}
+
 	v.checkVersion(t, version, step, e.Time)
 	if t.username == "" && !e.changes("username") {
 		t.username = e.Account
@@ -177,6 +182,7 @@ func (v *inventory) addChange(t *timeline, e Event) {
 	if t.serverURL == "" && !e.changes("server_url") {
 		t.serverURL = e.ServerURL
 	}
+
 	v.advance(t, e.Before, rotated, e.Time)
 	t.apply(e)
 	if e.changes("username", "standby_username") && (e.Before == nil || len(e.Before.Users) == 0) {
@@ -196,11 +202,13 @@ func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated s
 		v.judge(t, nil, until)
 		return
 	}
+
 	t.serverURL = cmp.Or(facts.ServerURL, t.serverURL)
 	for i, r := range t.active {
 		r.learn(users[i], t.held)
 		r.Policy = facts.Policy
 	}
+
 	for _, change := range v.policyChanges[facts.Policy] {
 		if change.Time.After(t.judged) {
 			v.judge(t, change.Before, change.Time)
@@ -220,6 +228,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judged
 	}
+
 	inPeriod := t.judged.Before(v.period.To)
 	t.judged = until
 	for _, r := range t.active {
@@ -233,10 +242,12 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 			r.Reason = graver(r.Reason, RecordIncomplete)
 			continue
 		}
+
 		maxAge := limits.MaxAgeSeconds
 		if maxAge == ownLimit || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
+
 		r.cover(end, maxAge, t.schedule)
 		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
@@ -254,6 +265,7 @@ func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it
 		return RecordIncomplete
 	}
+
 	return WithinPolicy
 }
 
@@ -262,6 +274,7 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 	for _, status := range mount.Statuses {
 		v.addStatus(v.timeline(status.Name), status, now)
 	}
+
 	var users []User
 	for _, t := range v.timelines {
 		if len(t.rows) == 0 { // the integration was created, and then vanished without an event
@@ -276,6 +289,7 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) []User {
 		}
 		includeStandby(users[first:])
 	}
+
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(a.Name, b.Name) })
 	return users
 }
@@ -287,12 +301,14 @@ func includeStandby(rows []User) {
 	if i < 0 {
 		return
 	}
+
 	pair := &rows[i]
 	j := slices.IndexFunc(rows, func(u User) bool { return u.Username == pair.StandbyUsername && u.Removed.IsZero() })
 	if j < 0 {
 		pair.StandbyUsername = ""
 		return
 	}
+
 	pair.Reason = graver(pair.Reason, rows[j].Reason)
 	pair.OldestDays = max(pair.OldestDays, rows[j].OldestDays)
 	pair.Compliance = pair.Reason.Verdict()
@@ -312,6 +328,7 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 	if r.JudgedFrom.Before(v.completeSince) || v.damaged || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
 		r.Reason = graver(r.Reason, RecordIncomplete)
 	}
+
 	r.endPassword()
 	r.Reason = cmp.Or(r.Reason, RecordIncomplete)
 	r.Compliance = r.Reason.Verdict()
@@ -322,16 +339,25 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
 	accounts := status.Accounts()
 	facts := &account.PasswordFacts{
-		Policy: status.Policy, RotationSchedule: v.schedules[status.Policy], ServerURL: status.ServerURL, Users: status.Users,
+		Policy:           status.Policy,
+		RotationSchedule: v.schedules[status.Policy],
+		ServerURL:        status.ServerURL,
+		Users:            status.Users,
 	}
+
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
-		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, MaxAgeFromDirectory: a.Rules.Source == "directory"}
+		user := account.UserFacts{
+			Username:            a.Username,
+			MaxAgeSeconds:       a.Rules.MaxAge,
+			MaxAgeFromDirectory: a.Rules.Source == "directory",
+		}
 		if status.Access != account.AccessToken {
 			user.SetTime = setTime(a)
 			user.SetSource = a.SetSource
 		}
 		facts.Users = append(facts.Users, user)
 	}
+
 	v.checkVersion(t, status.Version, 0, now)
 	v.advance(t, facts, "", now)
 	t.exists = true
@@ -340,9 +366,11 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 		r.Owner = status.Owner
 		r.Description = status.Description
 	}
+
 	for i, a := range accounts {
 		t.active[i].describe(status, a)
 	}
+
 	t.active[0].Invalidated = status.Invalidated
 	if status.Standby != nil {
 		t.active[0].StandbyUsername = status.Standby.Username
@@ -366,6 +394,7 @@ func (u *User) describe(status, a estate.Status) {
 	if status.Token != nil {
 		u.Signer = status.Token.Signer
 	}
+
 	if status.Access != account.AccessToken {
 		u.PasswordSet = setTime(a)
 		u.PasswordSource = a.SetSource

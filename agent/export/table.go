@@ -39,10 +39,12 @@ func (t *table[Row]) write(row Row) error {
 	if err != nil {
 		return err
 	}
+
 	t.rows++
 	if t.rows > 1 {
 		fmt.Fprint(t.json, ",")
 	}
+
 	fmt.Fprintf(t.json, "\n%s", data)
 	value := reflect.ValueOf(row)
 	cells := make([]string, 0, value.NumField())
@@ -51,6 +53,7 @@ func (t *table[Row]) write(row Row) error {
 			cells = append(cells, quote(cellText(field)))
 		}
 	}
+
 	_, err = fmt.Fprintf(t.csv, "%s\r\n", strings.Join(cells, ","))
 	return err
 }
@@ -96,8 +99,9 @@ func quote(text string) string {
 			cell.WriteByte('\'')
 		}
 		cell.WriteRune(r)
-		atStart = strings.ContainsRune(";\t\r\n", r) || atStart && (r == ' ' || r == '"' || !unicode.IsPrint(r))
+		atStart = strings.ContainsRune(";\t\r\n", r) || (atStart && (r == ' ' || r == '"' || !unicode.IsPrint(r)))
 	}
+
 	if !strings.ContainsAny(text, "\",;\t\r\n") {
 		return cell.String()
 	}

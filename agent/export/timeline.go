@@ -56,18 +56,24 @@ func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users 
 	if facts != nil && len(facts.Users) > 0 {
 		return facts.Users
 	}
+
 	var user account.UserFacts
 	if facts != nil {
 		user = account.UserFacts{
-			MaxAgeSeconds: facts.MaxAgeSeconds, MaxAgeFromDirectory: facts.MaxAgeFromDirectory, SetTime: facts.SetTime, SetSource: facts.SetSource,
+			MaxAgeSeconds:       facts.MaxAgeSeconds,
+			MaxAgeFromDirectory: facts.MaxAgeFromDirectory,
+			SetTime:             facts.SetTime,
+			SetSource:           facts.SetSource,
 		}
 	}
+
 	names := []string{t.username, rotated}
 	for _, r := range t.active {
 		names = append(names, r.Username)
 	}
+
 	for i, name := range names {
-		if i == 0 || name != "" && !slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) }) {
+		if i == 0 || (name != "" && !slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) })) {
 			user.Username = name
 			users = append(users, user)
 		}
@@ -90,6 +96,7 @@ func (t *timeline) setUsers(users []account.UserFacts) {
 		active = append(active, t.active[i])
 		t.active = slices.Delete(t.active, i, i+1)
 	}
+
 	for _, r := range t.active {
 		r.Removed = t.judged
 	}
@@ -116,19 +123,21 @@ func (t *timeline) apply(e Event) {
 	if e.Result == account.ResultRotated || e.changes("password") {
 		t.current = e.Time
 	}
+
 	for i, r := range t.active {
 		mine := sameUser(r.Username, e.Account)
 		if mine && e.Result == account.ResultRotated && r.password.SetSource == account.SetByEngine {
 			r.password.Unverified = false // the rotation may have served the password before this login verified it
 		}
-		ended := i == 0 && e.changes("password") || i > 0 && e.changes("standby_password") || mine && e.Result == account.ResultRotated
+		ended := (i == 0 && e.changes("password")) || (i > 0 && e.changes("standby_password")) || (mine && e.Result == account.ResultRotated)
 		if ended && e.Kind == account.AuditChange && !e.changes("username", "standby_username") {
 			r.password.replaced = e.Time
 		}
-		if ended || anyChanged && r.password.HeldSince.IsZero() { // earlier releases did not tell the passwords of a pair apart
+		if ended || (anyChanged && r.password.HeldSince.IsZero()) { // earlier releases did not tell the passwords of a pair apart
 			r.endPassword()
 		}
 	}
+
 	// A move keeps the passwords and their dates. Any other change of the host replaces the user with one of the same name on another pod.
 	otherPod := t.serverURL != "" && e.changes("server_url") && account.IDOf("", e.ServerURL) != account.IDOf("", t.serverURL)
 	if otherPod && e.changes("password", "password_set_time") {
@@ -156,9 +165,11 @@ func (r *row) learn(facts account.UserFacts, held time.Time) {
 	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero():
 		facts.SetTime = clock.Earlier(facts.SetTime, held)
 	}
+
 	if !facts.SetTime.IsZero() && !facts.Retired {
 		r.Invalidated = false
 	}
+
 	before := r.password.UserFacts
 	another := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
 	if another || before.Retired != facts.Retired || facts.SetTime.IsZero() {
@@ -171,6 +182,7 @@ func (r *row) learn(facts account.UserFacts, held time.Time) {
 			facts.SetSource = before.SetSource
 		}
 	}
+
 	r.password.UserFacts = facts
 	r.lastSet = facts.SetTime
 }
@@ -231,5 +243,6 @@ func (p password) reason(verifiedSet time.Time) Reason {
 	case p.Unverified && !mistyped:
 		return PasswordUnverified
 	}
+
 	return WithinPolicy
 }

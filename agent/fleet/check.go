@@ -13,11 +13,16 @@ func Check(ctx context.Context, e once.Engine, selected []estate.Status, run fun
 	tasks := make([]Task, len(answers))
 	for i, status := range selected {
 		answers[i].Name = once.Name{Mount: status.Mount, Name: status.Name}
-		tasks[i] = Task{Name: status.Name, Pod: status.ServerURL, Run: func(ctx context.Context, _ bool) Result {
-			answers[i] = once.Check(ctx, e, answers[i].Name)
-			return Result{Outcome: Done}
-		}}
+		tasks[i] = Task{
+			Name: status.Name,
+			Pod:  status.ServerURL,
+			Run: func(ctx context.Context, _ bool) Result {
+				answers[i] = once.Check(ctx, e, answers[i].Name)
+				return Result{Outcome: Done}
+			},
+		}
 	}
+
 	for i, result := range run(ctx, tasks) {
 		if result.Outcome != Done {
 			answers[i].Fault = "was not checked, because " + once.WhyEnded(ctx)

@@ -21,6 +21,7 @@ func ParseCutoff(text string, now time.Time) (time.Time, error) {
 	if text == "now" {
 		return now, nil
 	}
+
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00"} {
 		cutoff, err := time.Parse(layout, text)
 		if err == nil && cutoff.After(now.Add(maxClockLead)) {
@@ -30,6 +31,7 @@ func ParseCutoff(text string, now time.Time) (time.Time, error) {
 			return cutoff.Truncate(time.Second), nil
 		}
 	}
+
 	return time.Time{}, fmt.Errorf("--before needs now or a time with its zone: to replace all current passwords, use --before %s", stamp(now))
 }
 
@@ -61,6 +63,7 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || neverProved(s) || heldAt(s, s.Username, cutoff) {
 		return 0
 	}
+
 	count := 0
 	for _, kind := range newPasswords(history, cutoff) {
 		count++
@@ -68,6 +71,7 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 			count = 0
 		}
 	}
+
 	// The history does not show what happened to the standby's password after its rotation.
 	if side, standby := rotatingAccount(s); side == account.SideStandby && (passwordRefused(standby) || heldAt(s, standby.Username, cutoff)) {
 		return min(count, 1)

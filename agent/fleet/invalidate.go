@@ -36,6 +36,7 @@ func (r Rotator) WithInvalidation(
 		}
 		return results
 	}
+
 	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasUnheld(s) })
 	if len(unheld) == 0 {
 		return results
@@ -57,11 +58,13 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 		Users     []reset `json:"users"`
 		Throttled bool    `json:"throttled"`
 	}
+
 	// The cutoff stands for its whole second.
 	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
 		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).naming(usersOf(s))
 	}
+
 	result := resetsResult(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
 		if advice, command := r.directoryAdvice(ctx, s); advice != "" {
@@ -103,7 +106,9 @@ func resetsResult(resets []reset) Result {
 		default:
 			next.Outcome = Done
 		}
+
 		result = result.and(next)
 	}
+
 	return result
 }

@@ -66,6 +66,7 @@ func (m Move) CheckTarget(to string, fingerprints []string) error {
 	default:
 		return nil
 	}
+
 	return errors.New("nothing was moved: moves/" + m.Name + " leads to " + m.Target() + ", but " + problem)
 }
 
@@ -94,6 +95,7 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 		report.Results = append(report.Results, result)
 		progress(name)
 	}
+
 	fields := engine.Fields{"id": m.ID, "dry_run": dryRun}
 	for {
 		var page struct {
@@ -107,6 +109,7 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 			add("moves/"+m.Name, Failure(err))
 			return report
 		}
+
 		report.Notes = slices.Compact(append(report.Notes, warnings...))
 		for _, moved := range page.Results {
 			if moved.Type == "directory" {
@@ -114,11 +117,13 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 			}
 			add(moved.Name, moved.result(m.To))
 		}
+
 		if page.Next == "" {
 			break
 		}
 		fields["after"] = page.Next
 	}
+
 	if len(report.Results) == 0 {
 		add("moves/"+m.Name, Resultf(Unchanged, "nothing is left to move from %s", m.From))
 	}
@@ -140,6 +145,7 @@ func (e movedEntry) result(address string) Result {
 		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.Untested, " and ") +
 			": a password that is refused, past its expiry or being rotated moves without a login, so read the status afterwards"}
 	}
+
 	switch e.Result {
 	case "moved":
 		if len(e.Untested) > 0 {
@@ -151,5 +157,6 @@ func (e movedEntry) result(address string) Result {
 	case "failed":
 		return Resultf(Failed, "%s", e.Error)
 	}
+
 	return unknownResult(e.Result)
 }

@@ -33,18 +33,25 @@ func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 		if s.Token == nil || slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path }) {
 			continue
 		}
-		tasks = append(tasks, Task{Mount: s.Mount, Name: path, Pod: s.ServerURL, Run: func(ctx context.Context, dryRun bool) Result {
-			if dryRun {
-				return Resultf(Planned, "would test whether the identity domain trusts its key")
-			}
-			var signer estate.Signer
-			warnings, err := r.Engine.Write(ctx, s.Mount, path+"/check", nil, &signer)
-			if err != nil {
-				return Failure(err)
-			}
-			return signerResult(signer, r.Cutoff).withWarnings(warnings...)
-		}})
+
+		tasks = append(tasks, Task{
+			Mount: s.Mount,
+			Name:  path,
+			Pod:   s.ServerURL,
+			Run: func(ctx context.Context, dryRun bool) Result {
+				if dryRun {
+					return Resultf(Planned, "would test whether the identity domain trusts its key")
+				}
+				var signer estate.Signer
+				warnings, err := r.Engine.Write(ctx, s.Mount, path+"/check", nil, &signer)
+				if err != nil {
+					return Failure(err)
+				}
+				return signerResult(signer, r.Cutoff).withWarnings(warnings...)
+			},
+		})
 	}
+
 	return tasks
 }
 
@@ -67,11 +74,13 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	if err != nil {
 		return Failure(err)
 	}
+
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command).naming(settings.usernames())
 	}
+
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
 		// An earlier run did the work. Test whether its passwords still log in, and replace them again if they do not.
@@ -80,6 +89,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 			result = r.replacePasswords(ctx, s, settings, dryRun)
 		}
 	}
+
 	switch {
 	case result.Outcome == Failed:
 		return r.explainFailure(ctx, s, result).naming(settings.usernames())
@@ -88,6 +98,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	case s.Token != nil:
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
+
 	if dryRun || !result.Outcome.Succeeded() {
 		return result
 	}
@@ -113,7 +124,7 @@ func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Resul
 	switch side, standby := rotatingAccount(s); {
 	case err != nil:
 		return Failure(err)
-	case lacksModule(s) || s.Critical() && !s.Disabled:
+	case lacksModule(s) || (s.Critical() && !s.Disabled):
 		return Resultf(Failed, "%s", s.Message).WithAction(s.Action)
 	case side == account.SideStandby && lacksModule(standby):
 		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message).WithAction(standby.Action)
@@ -136,7 +147,7 @@ func lacksModule(s estate.Status) bool {
 func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) (advice, command string) {
 	var d estate.Directory
 	path := "directories/" + s.Directory
-	if s.Directory == "" || r.Engine.Read(ctx, s.Mount, path, nil, &d) != nil || d.State != account.DirectoryHeld && d.State != account.DirectoryRejected {
+	if s.Directory == "" || r.Engine.Read(ctx, s.Mount, path, nil, &d) != nil || (d.State != account.DirectoryHeld && d.State != account.DirectoryRejected) {
 		return "", ""
 	}
 	if d.Type != fusionDirectory {
@@ -164,18 +175,20 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 // verifyToken checks that the integration's tokens work. The result is Unchanged if an earlier run has found that too.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	works := func(token *estate.Token) bool {
-		return token == nil || (s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
+		return token == nil || ((s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff))
 	}
 	outcome := Done
 	if works(s.Token) {
 		outcome = Unchanged
 	}
+
 	switch {
 	case dryRun && outcome == Unchanged:
 		return Resultf(Unchanged, "tokens worked after %s", stamp(r.Cutoff))
 	case dryRun:
 		return Resultf(Planned, "would test a token")
 	}
+
 	checked, result := r.check(ctx, s)
 	switch {
 	case (result.Outcome.Succeeded() || checked.NoResult) && !works(checked.Token):

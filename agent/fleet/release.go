@@ -21,10 +21,12 @@ func Release(e *engine.Engine, countReset bool) Action {
 		if dryRun {
 			return planRelease(ctx, e, selected, countReset)
 		}
+
 		s, err := e.Status(ctx, selected.Mount, selected.Name)
 		if err != nil {
 			return Failure(err)
 		}
+
 		var warnings []string
 		for _, side := range heldSides(s) {
 			if accountOn(side, s).Refused > accountOn(side, selected).Refused {
@@ -38,6 +40,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 			}
 			warnings = append(warnings, more...)
 		}
+
 		if len(heldSides(s)) > 0 {
 			return Resultf(Failed, "still held: %s", s.Message).WithAction(s.Action).withWarnings(warnings...).
 				throttledIf(s.Reason == account.ReasonThrottled)
@@ -73,11 +76,12 @@ func unproved(before, after estate.Status, countReset bool) (message, command st
 		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
 		return after.Token.Message, after.Token.Action
 	}
+
 	for _, side := range heldSides(before) {
 		was := accountOn(side, before)
 		is := accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
-		if was.Held && !before.RotationOpen() && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
+		if was.Held && !before.RotationOpen() && (is.Refused > 0 || (countReset && after.NoResult)) && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message, is.Action
 		}
 	}
@@ -89,7 +93,7 @@ func isLater(a, b *time.Time) bool { return a != nil && (b == nil || a.After(*b)
 // heldSides returns the accounts that Release acts on. Each has a hold on its logins, a refused token or an unfinished rotation.
 func heldSides(s estate.Status) []account.Side {
 	var sides []account.Side
-	if s.Held || s.Token != nil && s.Token.Reason == account.ReasonTokenRefused {
+	if s.Held || (s.Token != nil && s.Token.Reason == account.ReasonTokenRefused) {
 		sides = append(sides, account.SideCurrent)
 	}
 	if side, rotating := rotatingAccount(s); rotating.Held || s.RotationOpen() {
@@ -113,33 +117,43 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 		if d.State != account.DirectoryHeld {
 			continue
 		}
+
 		elsewhere := func(s estate.Status) bool { return s.Mount != d.Mount || s.ServerURL != d.URL }
 		wholePod := len(slices.DeleteFunc(all.All(), elsewhere)) == len(slices.DeleteFunc(slices.Clone(selected), elsewhere))
 		path := "directories/" + d.Name
-		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: func(ctx context.Context, dryRun bool) Result {
-			switch {
-			case d.Type != fusionDirectory:
-				return Resultf(Skipped, "is held, and only an administrator can release it").
-					WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
-			case !wholePod:
-				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-					WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
-			case dryRun:
-				return Resultf(Planned, "would test its password with one login")
-			}
-			_, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
-			if err == nil {
-				err = e.Read(ctx, d.Mount, path, nil, &d)
-			}
-			switch {
-			case err != nil:
-				return Failure(err)
-			case d.State == account.DirectoryHeld:
-				return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
-			}
-			return Resultf(Done, "released; the state is %s", d.State)
-		}})
+
+		tasks = append(tasks, Task{
+			Mount: d.Mount,
+			Name:  path,
+			Pod:   d.URL,
+			Run: func(ctx context.Context, dryRun bool) Result {
+				switch {
+				case d.Type != fusionDirectory:
+					return Resultf(Skipped, "is held, and only an administrator can release it").
+						WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
+				case !wholePod:
+					return Resultf(Skipped, "is held, and can be released only together with its whole pod").
+						WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
+				case dryRun:
+					return Resultf(Planned, "would test its password with one login")
+				}
+
+				_, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
+				if err == nil {
+					err = e.Read(ctx, d.Mount, path, nil, &d)
+				}
+
+				switch {
+				case err != nil:
+					return Failure(err)
+				case d.State == account.DirectoryHeld:
+					return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
+				}
+				return Resultf(Done, "released; the state is %s", d.State)
+			},
+		})
 	}
+
 	return tasks
 }
 

@@ -21,16 +21,19 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 	for _, mount := range mounts {
 		replaced[mount] = r.newProxyPasswords(ctx, mount)
 	}
+
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		settings, err := readEntry(ctx, r.Engine, s)
 		if err != nil {
 			return Failure(err)
 		}
+
 		// The proxy's password comes first, because it can be replaced even while Oracle is down.
 		proxy := Result{Outcome: Unchanged}
 		if settings.ProxyURL != "" && !replaced[s.Mount][s.Name] {
 			proxy = r.replaceProxyPassword(ctx, s, dryRun)
 		}
+
 		result := r.replacePasswords(ctx, s, settings, dryRun)
 		if !result.Outcome.Succeeded() {
 			result = result.withWarnings(leakWarning(s, settings.usernames()))
@@ -59,6 +62,7 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 	if dryRun {
 		patch = DryRun(patch)
 	}
+
 	if _, err := patch(ctx, s.Mount, "integrations/"+s.Name, engine.Fields{"rotate_proxy_password": true}, nil); err != nil {
 		return Failure(fmt.Errorf("replace the proxy's password: %w", err))
 	}
@@ -90,6 +94,7 @@ func (r Rotator) newProxyPasswords(ctx context.Context, mount string) map[string
 				names[event.Name] = true
 			}
 		}
+
 		if page.Next == "" {
 			return names
 		}

@@ -156,18 +156,22 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	counts := r.counts()
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
+
 	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
 		if counts[outcome] > 0 {
 			summary = append(summary, fmt.Sprintf("%d %s", counts[outcome], outcome))
 		}
+
 		for _, result := range r.Results {
 			if result.Outcome != outcome {
 				continue
 			}
+
 			label := result.Name
 			if withMounts {
 				label = result.Mount + "/" + result.Name
 			}
+
 			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(label), outcome, output.Paragraph(result.Message, "", 0))
 			for _, warning := range result.Warnings {
 				warnings.add(warning, withoutName(warning, result.Name), label)
@@ -175,20 +179,24 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 			actions.add(result.Action, result.Action, label)
 		}
 	}
+
 	_ = table.Flush() // a strings.Builder cannot fail
 	text.WriteString("\n")
 	for _, warning := range warnings.all {
 		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warning.names)+": "+warning.text))
 	}
+
 	for _, action := range actions.all {
 		fmt.Fprintf(&text, "What to do for %s:\n  %s\n", output.Line(Abbreviate(action.names)), output.Command(action.text))
 	}
+
 	if len(summary) > 0 {
 		fmt.Fprintf(&text, "%s.\n", strings.Join(summary, ", "))
 	}
 	if r.DryRun {
 		text.WriteString("This was a dry run: nothing was changed, and no login was sent to Oracle.\n")
 	}
+
 	for _, note := range r.Notes {
 		fmt.Fprintln(&text, output.Line(note))
 	}
@@ -216,6 +224,7 @@ func (s *sharedTexts) add(text, pattern, name string) {
 	if s.byPattern == nil {
 		s.byPattern = map[string]*sharedText{}
 	}
+
 	shared := s.byPattern[pattern]
 	switch {
 	case shared == nil:
@@ -225,6 +234,7 @@ func (s *sharedTexts) add(text, pattern, name string) {
 	case shared.text != text:
 		shared.text = pattern
 	}
+
 	shared.names = append(shared.names, name)
 }
 

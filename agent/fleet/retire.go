@@ -25,6 +25,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		}
 		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
+
 		stopped := func(result Result) Result {
 			if o.Invalidate {
 				return result.naming(usersOf(s))
@@ -34,6 +35,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		if err != nil {
 			return stopped(Failure(err))
 		}
+
 		result := unknownResult(response.Result)
 		switch {
 		case response.Result == "recently_read":
@@ -46,12 +48,14 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		case response.Result == "retired":
 			result = Resultf(Done, "removed the password from Vault")
 		}
+
 		switch {
 		case !o.Invalidate && result.Outcome != Unchanged:
 			result.Message += ", but not from Oracle"
 		case o.Invalidate && len(response.Users) == 0:
 			result = result.and(Resultf(Unfinished, "this version of the engine does not prove an invalidation: upgrade it and run the command again"))
 		}
+
 		// The engine repeats the messages about some users as warnings.
 		warnings = slices.DeleteFunc(warnings, func(warning string) bool {
 			return slices.ContainsFunc(response.Users, func(user reset) bool { return user.Message == warning })
@@ -69,6 +73,7 @@ func RetireQuestion(selected []estate.Status, now time.Time) string {
 			brief = append(brief, s.Name)
 		}
 	}
+
 	question := "Remove the passwords of " + Abbreviate(all) + " for good?"
 	if len(brief) == 0 {
 		return question

@@ -37,6 +37,7 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 		return Resultf(Skipped, "cannot be rotated until it has a directory: name one with `%s`",
 			shell.Mount(s.Mount).Patch("integrations/"+s.Name, "directory=NAME"))
 	}
+
 	result := r.ensureRotations(ctx, s, 1, dryRun)
 	if result.Outcome == Unchanged && s.Critical() {
 		return result.withWarnings(fmt.Sprintf("its state is %s, although it needs no rotation: %s", s.State, s.Message)).WithAction(s.Action)
@@ -52,14 +53,17 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	if settings.Directory != "" || settings.SelfManaged {
 		return r.ensureRotations(ctx, s, len(settings.usernames()), dryRun)
 	}
+
 	history, err := r.Engine.History(ctx, s.Mount, s.Name)
 	if err != nil {
 		return Failure(err)
 	}
+
 	stored := len(newPasswords(history, r.Cutoff)) > 0 && !heldAt(s, s.Username, r.Cutoff)
 	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
+
 	byHand := account.Renewal{Mount: shell.Mount(s.Mount), Name: s.Name, Username: settings.Username}.Advice()
 	return Resultf(Skipped, "has no directory. %s", byHand.Message).WithAction(byHand.Action)
 }
@@ -70,6 +74,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	if err != nil {
 		return Failure(err)
 	}
+
 	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
 	switch {
 	case s.Phase == account.PhaseUnresolved:
@@ -84,10 +89,12 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 			return result
 		}
 	}
+
 	history, err := r.Engine.History(ctx, s.Mount, s.Name)
 	if err != nil {
 		return Failure(err)
 	}
+
 	missing := wanted - rotationsSince(s, history, r.Cutoff)
 	switch {
 	case dryRun && missing == 1:
@@ -95,6 +102,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	case dryRun && missing > 1:
 		return planRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate twice, to replace both passwords of the pair"))
 	}
+
 	for range missing {
 		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
 		s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version})
@@ -102,6 +110,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 			return result
 		}
 	}
+
 	if wanted > 1 && result.Outcome == Done {
 		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.Version).withWarnings(result.Warnings...)
 	}
@@ -114,6 +123,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	if err != nil {
 		return s, Failure(err)
 	}
+
 	waited := s.RotationOpen()
 	deadline := time.Now().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
@@ -138,6 +148,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	case waited: // the warnings describe the open rotation
 		warnings = nil
 	}
+
 	return s, Resultf(Done, "rotated; the version is %d", s.Version).withWarnings(warnings...)
 }
 

@@ -43,6 +43,7 @@ func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
 			return Limits{Total: 1, PerPod: 1}
 		}
 	}
+
 	return limits
 }
 
@@ -60,6 +61,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	for i, task := range tasks {
 		byPod[podOf(task.Pod)] = append(byPod[podOf(task.Pod)], i)
 	}
+
 	results := make([]Result, len(tasks))
 	slots := make(chan struct{}, max(r.Limits.Total, 1))
 	var workers sync.WaitGroup
@@ -69,6 +71,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		for _, i := range indexes {
 			queue <- i
 		}
+
 		close(queue)
 		for range max(r.Limits.PerPod, 1) {
 			workers.Go(func() {
@@ -80,6 +83,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 			})
 		}
 	}
+
 	workers.Wait()
 	return results
 }
@@ -96,6 +100,7 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 	if r.Progress != nil && ctx.Err() == nil {
 		defer r.Progress(task.Name)
 	}
+
 	for delay := firstBackoff; ; delay *= 2 {
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)

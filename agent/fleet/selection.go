@@ -40,6 +40,7 @@ func (s Selection) Validate() error {
 	if s.IsZero() {
 		return fmt.Errorf("%w: give names or patterns, --pod, --owner, --directory, --signer, --state, or --all", ErrEmpty)
 	}
+
 	for _, c := range s.criteria() {
 		switch {
 		case s.All:
@@ -48,6 +49,7 @@ func (s Selection) Validate() error {
 			return fmt.Errorf("%w, because %s is empty: give it a value", ErrEmpty, c.flag)
 		}
 	}
+
 	for _, state := range s.States {
 		if !slices.Contains(account.States(), account.State(strings.ToLower(state))) {
 			return fmt.Errorf("--state is not a state: use one of %v", account.States())
@@ -65,6 +67,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	if err := s.checkAmbiguity(statuses); err != nil {
 		return nil, err
 	}
+
 	selected := slices.Clone(statuses)
 	for _, c := range s.criteria() {
 		var matchers []matcher
@@ -79,6 +82,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 			return !slices.ContainsFunc(matchers, func(matches matcher) bool { return matches(status) })
 		})
 	}
+
 	if len(selected) == 0 {
 		return nil, fmt.Errorf("%w, because none matches the whole selection: the command status lists all integrations", ErrEmpty)
 	}

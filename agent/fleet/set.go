@@ -33,6 +33,7 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 		if _, repeated := fields[field]; repeated {
 			return nil, nil, fmt.Errorf("%s is given twice: keep one value", field)
 		}
+
 		switch {
 		case field == "password" || field == "standby_password":
 			return nil, nil, fmt.Errorf("set does not change passwords: store one with vault patch MOUNT/integrations/NAME %s=@FILE, "+
@@ -51,6 +52,7 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 			fields[field] = text
 		}
 	}
+
 	if len(fields) == 0 {
 		return nil, nil, errors.New("set needs at least one FIELD=VALUE, such as owner=treasury")
 	}
@@ -64,16 +66,19 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &stored); err != nil {
 			return Failure(err)
 		}
+
 		changed := ChangedFields(stored, fields)
 		if len(changed) == 0 {
 			return Resultf(Unchanged, "has these values already")
 		}
+
 		patch := Send(e.Patch)
 		result := Resultf(Done, "set %s", strings.Join(changed, ", "))
 		if dryRun {
 			patch = DryRun(patch)
 			result = planSet(s, fields, changed)
 		}
+
 		var written struct {
 			NextRotation string `json:"next_rotation_time"`
 		}
@@ -81,6 +86,7 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if err != nil {
 			return Failure(err)
 		}
+
 		if fields["auto_rotate"] == true && stored["password_set"] == true && written.NextRotation == "" && !slices.Contains(warnings, notChecked) {
 			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
 				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule")

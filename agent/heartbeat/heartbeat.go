@@ -64,6 +64,7 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 		clear(h.logged)
 		return now.Add(recheck)
 	}
+
 	if reason := reasonToWithhold(h.source.Snapshot(), cfg.Interval, now); reason != "" {
 		if h.withheldSince.IsZero() {
 			h.withheldSince = now
@@ -73,6 +74,7 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 		}
 		return now.Add(recheck)
 	}
+
 	h.withheldSince = time.Time{}
 	switch err := receiver.Ping(ctx, h.client, cfg.HeartbeatURLFile); {
 	case err == nil && !h.accepted:
@@ -85,6 +87,7 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 	default:
 		h.log.Error("the heartbeat failed", "error", err)
 	}
+
 	return now.Add(period)
 }
 
@@ -107,12 +110,14 @@ func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) 
 			return fmt.Sprintf("the mount %s was not read for more than %s: check that Vault answers, and restart the agent if it does", mount.Path, staleAfter)
 		}
 	}
+
 	if s.Notifications == nil {
 		return ""
 	}
 	if s.Notifications.StateFault != "" {
 		return "the record of sent notifications cannot be stored: check state_dir"
 	}
+
 	for _, r := range s.Notifications.Receivers {
 		if r.Down(now) {
 			return fmt.Sprintf("the receiver %s keeps failing: see the error in this log or on the status page", r.Name)

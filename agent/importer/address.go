@@ -65,6 +65,7 @@ func roleOf(label, field string) role {
 	case field == fieldOwner, field == fieldDescription:
 		return roleNone
 	}
+
 	return roleUnknown
 }
 
@@ -84,12 +85,14 @@ func parseSite(text string, r role) (site, bool) {
 	if end := strings.IndexAny(rest, `/?#\`); end >= 0 {
 		rest = rest[:end]
 	}
+
 	if at := strings.LastIndex(rest, "@"); at >= 0 {
 		if !hasScheme && !strings.HasPrefix(text, "jdbc:") {
 			return site{}, false
 		}
 		rest = rest[at+1:]
 	}
+
 	u := url.URL{Host: strings.ToLower(rest)}
 	s := site{text, strings.TrimSuffix(u.Hostname(), "."), u.Port()}
 	switch {
@@ -100,7 +103,8 @@ func parseSite(text string, r role) (site, bool) {
 	case r == roleUnknown:
 		return s, hostName.MatchString(s.host) && webHost.MatchString(s.host)
 	}
-	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || s.port != "" && hostName.MatchString(s.host+".com")
+
+	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || (s.port != "" && hostName.MatchString(s.host+".com"))
 }
 
 // sites returns the addresses in a cell. Bitwarden and 1Password put several into one.
@@ -108,6 +112,7 @@ func sites(text string, r role) (found []site) {
 	if r == roleNone {
 		return nil
 	}
+
 	for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(`,;| "<>()`, r) || isInvisible(r) }) {
 		if s, ok := parseSite(word, r); ok {
 			found = append(found, s)
@@ -121,7 +126,7 @@ func sites(text string, r role) (found []site) {
 // is reports whether s is the pod at serverURL. An address without a port matches any port.
 func (s site) is(serverURL string) bool {
 	pod, ok := parseSite(serverURL, roleAddress)
-	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || s.port == "443" && pod.port == "")
+	return ok && s.host == pod.host && (s.port == "" || s.port == pod.port || (s.port == "443" && pod.port == ""))
 }
 
 // resemblesPod reports whether s has the host name of a Fusion pod. A pod's sign-in page has a similar one.
@@ -151,6 +156,7 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 	case slices.ContainsFunc(found, func(s site) bool { return s.is(pod) }):
 		return pod, false
 	}
+
 	isAllowed := func(s site) bool {
 		return o.AllowedHosts == nil || oracle.HostAllowed(o.AllowedHosts, "https://"+s.hostPort())
 	}
@@ -163,6 +169,7 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 			found = slices.DeleteFunc(found, func(s site) bool { return !better(s) })
 		}
 	}
+
 	first := found[0]
 	return first.text, isAllowed(first) && slices.ContainsFunc(found, func(s site) bool { return !s.is("https://" + first.hostPort()) })
 }
@@ -182,7 +189,8 @@ func (r record) checkSite(serverURL string) (namesPod bool, err error) {
 			other = c
 		}
 	}
-	if other.role == roleNone || namesPod && other.role < roleAddress {
+
+	if other.role == roleNone || (namesPod && other.role < roleAddress) {
 		return namesPod, nil
 	}
 	return namesPod, otherSiteError(other.where)
@@ -200,6 +208,7 @@ func (o Options) skipOtherSites(users []User) {
 	if o.defaultURL() == "" || !slices.ContainsFunc(users, isOther) {
 		return
 	}
+
 	for i := range users {
 		switch u := &users[i]; {
 		case u.otherSite, u.values == nil:

@@ -43,6 +43,7 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	if err := o.validate(); err != nil {
 		return Source{}, err
 	}
+
 	text, guessed, err := ReadText(r)
 	if err != nil {
 		return Source{}, err
@@ -53,10 +54,12 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	if jsonStart.MatchString(text) {
 		return Source{}, errors.New("the file is JSON, but import reads CSV: export it as CSV, with a row for each user")
 	}
+
 	s := o.findHeader(text)
 	if err := s.checkHeader(o); err != nil {
 		return Source{}, err
 	}
+
 	s.prepare()
 	source, err := s.readRows(o)
 	if guessed {
@@ -72,6 +75,7 @@ func (o Options) findHeader(text string) sheet {
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
 		separators = slices.Insert(separators, 0, m[1])
 	}
+
 	inCell := quotedLines(text, separators)
 	var best sheet
 	for _, separator := range separators {
@@ -81,20 +85,23 @@ func (o Options) findHeader(text string) sheet {
 			if s.header != nil {
 				s.above = append(s.above, s.header)
 			}
+
 			start := len(text) - len(s.text)
 			s.header, _ = s.next()
 			if inCell(start) {
 				continue
 			}
+
 			s.format = findFormat(s.header)
 			s.columns = s.format.match(s.header, o)
-			if s.hasLogin() && !best.hasLogin() || s.hasLogin() == best.hasLogin() && len(s.columns) > len(best.columns) {
+			if (s.hasLogin() && !best.hasLogin()) || (s.hasLogin() == best.hasLogin() && len(s.columns) > len(best.columns)) {
 				line = strings.TrimRight(line, separator+" ")
 				best = s
 				best.padded = strings.Count(line, separator) == strings.Count(line, separator+" ")
 			}
 		}
 	}
+
 	return best
 }
 
@@ -109,6 +116,7 @@ func quotedLines(text string, separators []string) func(offset int) bool {
 			rows = append(rows, [2]int{start, len(text) - len(s.text)})
 		}
 	}
+
 	return func(offset int) bool {
 		return slices.ContainsFunc(rows, func(row [2]int) bool { return row[0] < offset && offset < row[1] })
 	}
@@ -122,6 +130,7 @@ func (s *sheet) checkHeader(o Options) error {
 		return errors.New("the file has no header: add a row such as name,server_url,username,password above the users, " +
 			"or name your columns with --map username=COLUMN --map password=COLUMN")
 	}
+
 	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
 	for _, f := range o.fields() {
 		switch columns := s.columns[f.name]; {
@@ -141,6 +150,7 @@ func (s *sheet) checkHeader(o Options) error {
 			return fmt.Errorf("the header in row %d has no %s: add --map %[2]s=COLUMN", s.row, f.name)
 		}
 	}
+
 	return nil
 }
 
@@ -152,6 +162,7 @@ func (s *sheet) prepare() {
 		s.fields = append(s.fields, fields[i])
 		s.roles = append(s.roles, roleOf(label, fields[i]))
 	}
+
 	if s.format.isExport() {
 		for _, i := range indexesOf(s.header, "url "+s.format.addresses) {
 			if fields[i] == "" || fields[i] == fieldURL {
@@ -162,6 +173,7 @@ func (s *sheet) prepare() {
 			s.roles[i] = roleUnknown
 		}
 	}
+
 	if s.format.name == cyberArk {
 		s.extras = map[string][]int{"port": indexesOf(s.header, "port"), "secrettype": indexesOf(s.header, "secrettype")}
 	}
@@ -180,12 +192,14 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		}
 		source.noteIgnored(names)
 	}
+
 	for i, cells := range s.above {
 		if s.resemblesRow(cells) {
 			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.row)
 			source.Users = append(source.Users, s.refuse(o, fmt.Sprintf("row %d", i+1), cells, err))
 		}
 	}
+
 	width := s.usualWidth()
 	for count := 0; s.text != ""; {
 		before := s.text
@@ -193,15 +207,18 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
 		}
+
 		count++
 		if count > MaxUsers {
 			return Source{}, errTooMany
 		}
+
 		where := fmt.Sprintf("row %d", s.row)
 		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, broken, width))
 		if broken >= 0 {
 			s.noteBroken(before[:len(before)-len(s.text)], broken)
 		}
+
 		switch {
 		case broken < 0 && s.isDecoration(cells):
 			if column := s.findLogin(cells); column >= 0 {
@@ -216,12 +233,14 @@ func (s *sheet) readRows(o Options) (Source, error) {
 			source.Users = append(source.Users, s.readUser(o, where, cells))
 		}
 	}
+
 	if len(source.Users) == 0 {
 		return Source{}, errors.New("the file has a header but no users: check that the right sheet was saved")
 	}
 	if s.format.isExport() {
 		o.skipOtherSites(source.Users)
 	}
+
 	markDuplicates(source.Users)
 	return source, nil
 }
@@ -256,6 +275,7 @@ func (s *sheet) isDecoration(cells []string) bool {
 	if slices.EqualFunc(cells, s.header, func(a, b string) bool { return fold(a) == fold(b) }) {
 		return true
 	}
+
 	if !slices.ContainsFunc(cells[1:], hasText) {
 		if strings.HasPrefix(cells[0], "#") || fold(cells[0]) == "" {
 			return true
@@ -264,6 +284,7 @@ func (s *sheet) isDecoration(cells []string) bool {
 			return false
 		}
 	}
+
 	isBlank := func(field string) bool {
 		return !hasText(s.value(cells, field)) || fold(s.value(cells, field)) == "total"
 	}
@@ -275,13 +296,15 @@ func (s *sheet) checkShape(cells []string, broken, width int) error {
 	if broken >= 0 {
 		return fmt.Errorf("%s: the quotes do not match: enclose the value in quotes, and double each quote inside it", columnName(broken))
 	}
+
 	named := len(s.header)
 	for !hasText(s.header[named-1]) {
 		named--
 	}
+
 	// Text beyond the last named column suggests that an unquoted separator has shifted the cells, so reject the row. But if the row is
 	// exactly as wide as the header, the text is just a remark in an unnamed column.
-	if len(cells) > width || len(cells) != len(s.header) && slices.ContainsFunc(cells[min(named, len(cells)):], hasText) {
+	if len(cells) > width || (len(cells) != len(s.header) && slices.ContainsFunc(cells[min(named, len(cells)):], hasText)) {
 		return fmt.Errorf("%s: the row has more cells than the header: enclose values that contain the separator in quotes", columnName(named))
 	}
 	return nil

@@ -42,6 +42,7 @@ func markDuplicates(users []User) {
 			}
 		}
 	}
+
 	first := map[account.ID]string{}
 	for i := range users {
 		u := &users[i]
@@ -54,9 +55,11 @@ func markDuplicates(users []User) {
 				u.Err = u.errorf(m.field, "has a duplicate with another password in %s: keep the right one", others[at].where)
 			}
 		}
+
 		if u.Err != nil {
 			continue
 		}
+
 		for field, id := range u.accounts {
 			if first[id] != "" {
 				u.Err = cmp.Or(u.Err, u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", first[id]))

@@ -90,13 +90,16 @@ func (o Options) match(labels []string) map[string][]int {
 			indexes[label] = append(indexes[label], i)
 		}
 	}
+
 	found := map[string][]int{}
 	for name, label := range o.Map {
 		found[name] = indexes[fold(label)]
 	}
+
 	for _, label := range o.Map {
 		delete(indexes, fold(label))
 	}
+
 	for _, f := range o.fields() {
 		if _, mapped := o.Map[f.name]; mapped {
 			continue
@@ -108,6 +111,7 @@ func (o Options) match(labels []string) map[string][]int {
 			}
 		}
 	}
+
 	maps.DeleteFunc(found, func(_ string, indexes []int) bool { return len(indexes) == 0 })
 	return found
 }
@@ -127,11 +131,13 @@ func (o Options) validate() error {
 			return fmt.Errorf("--set %s %w", f.name, err)
 		}
 	}
+
 	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.Set)), maps.Keys(o.Map)) {
 		if !slices.Contains(names, name) {
 			return fmt.Errorf("--set or --map has an unknown field before the equals sign: use one of %s", strings.Join(names, ", "))
 		}
 	}
+
 	if !slices.Contains([]string{"", "dmy", "mdy", "ymd"}, o.DateOrder) {
 		return errors.New("--date-order must be dmy, mdy or ymd")
 	}

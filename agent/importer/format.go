@@ -31,6 +31,7 @@ func findFormat(header []string) format {
 	for _, label := range header {
 		labels[fold(label)] = true
 	}
+
 	isPresent := func(list string) bool {
 		return !slices.ContainsFunc(strings.Fields(list), func(label string) bool { return !labels[label] })
 	}
@@ -54,6 +55,7 @@ func findFormat(header []string) format {
 			return f
 		}
 	}
+
 	return format{plainSheet, nil, "website loginurl address", "loginname loginusername", "loginpassword"}
 }
 
@@ -72,15 +74,18 @@ func (f format) match(header []string, o Options) map[string][]int {
 		case field == fieldURL: // in a plain sheet, "Address" may mean something else
 			wanted = wanted && o.Set[fieldURL] == ""
 		}
+
 		if mapped || !wanted {
 			continue
 		}
+
 		for _, i := range indexesOf(header, labels) {
 			if !slices.Contains(used, i) {
 				columns[field] = append(columns[field], i)
 			}
 		}
 	}
+
 	return columns
 }
 

@@ -29,6 +29,7 @@ func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fle
 			settings[field] = u.get(field)
 		}
 	}
+
 	if len(settings) == 0 {
 		return result
 	}
@@ -37,6 +38,7 @@ func (t *target) ignoredFields(ctx context.Context, u User, s estate.Status) fle
 	if err := t.engine.Read(ctx, t.mount, "integrations/"+s.Name, nil, &stored); err != nil {
 		return fleet.Failure(err)
 	}
+
 	// The values are not shown, because a password may be in the wrong column.
 	if differing := fleet.ChangedFields(stored, settings); len(differing) > 0 {
 		result.Warnings = append(result.Warnings, fmt.Sprintf("the source has other values for %s, which were not stored: to change one, run `%s FIELD=VALUE`",

@@ -24,6 +24,7 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 	if depth > maxDepth {
 		return nil
 	}
+
 	switch value := value.(type) {
 	case map[string]any:
 		for _, key := range slices.Sorted(maps.Keys(value)) {
@@ -47,6 +48,7 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 	case nil, bool:
 		return nil
 	}
+
 	if text := fmt.Sprint(value); hasText(text) {
 		return []leaf{{path, label, text}}
 	}
@@ -68,6 +70,7 @@ func addressCells(key, field string, values []leaf) (cells []cell) {
 		}
 		cells = append(cells, c)
 	}
+
 	return cells
 }
 
@@ -106,6 +109,7 @@ func findLoginKeys(values []leaf) (k loginKeys) {
 			k.secrets = append(k.secrets, v.path)
 		}
 	}
+
 	return k
 }
 
@@ -124,7 +128,7 @@ func holdsPair(v leaf) bool {
 
 // found reports whether the keys amount to a login. With a signer, a user name is enough.
 func (k loginKeys) found(hasSigner bool) bool {
-	return len(k.passwords)+len(k.texts) > 0 || len(k.usernames) > 0 && (hasSigner || len(k.secrets) > 0)
+	return len(k.passwords)+len(k.texts) > 0 || (len(k.usernames) > 0 && (hasSigner || len(k.secrets) > 0))
 }
 
 // describe names the keys, and says how to import them from the secret with the given data.
@@ -132,11 +136,13 @@ func (k loginKeys) describe(data map[string]any) string {
 	if len(k.passwords) == 0 {
 		k.passwords = k.secrets
 	}
+
 	paths := slices.Compact(slices.Concat(k.usernames, k.passwords, k.texts))
 	problem := "seems to hold a login in " + strings.Join(paths[:min(len(paths), 10)], ", ")
 	if len(k.texts) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
 		return problem + ": to import it, store username and password as keys of their own"
 	}
+
 	advice := "--map username=" + soleKey(k.usernames)
 	if len(k.passwords) > 0 {
 		advice += " --map password=" + soleKey(k.passwords)

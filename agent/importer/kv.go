@@ -43,15 +43,18 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	if err := o.validate(); err != nil {
 		return Source{}, err
 	}
+
 	r := kvReader{vault: vault, options: o, ignored: map[string]bool{}}
 	folder, err := r.findMount(ctx, strings.Trim(root, "/"))
 	if err != nil {
 		return Source{}, err
 	}
+
 	secrets, err := r.list(ctx, folder)
 	if err != nil {
 		return Source{}, err
 	}
+
 	// The root path may itself be a secret. If so, and nothing is listed below it, drop any listing error from r.source.Users. Importing a
 	// single secret needs no permission to list.
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
@@ -62,6 +65,7 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	} else if err != nil && len(secrets)+len(r.source.Users) == 0 && folder != "" {
 		return Source{}, kvError("read the path of --kv", err)
 	}
+
 	for i, secret := range secrets {
 		if data, err := r.read(ctx, secret); err == nil {
 			r.add(secret, strings.TrimPrefix(secret, folder), data)
@@ -70,10 +74,12 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 		}
 		progress(i+1, len(secrets), secret)
 	}
+
 	if len(r.source.Users) == 0 {
 		return Source{}, errors.New(`no secret at or below --kv has a user: give the path as "vault kv list" takes it, without data/, ` +
 			"and name other keys with --map username=KEY --map password=KEY")
 	}
+
 	if len(r.ignored) > 0 {
 		r.source.noteIgnored(slices.Sorted(maps.Keys(r.ignored)))
 	}
@@ -88,9 +94,10 @@ func (r *kvReader) findMount(ctx context.Context, root string) (string, error) {
 	if err != nil {
 		return "", kvError("find the mount of --kv", err)
 	}
-	if found == nil || found.Data["type"] != "kv" && found.Data["type"] != "generic" {
+	if found == nil || (found.Data["type"] != "kv" && found.Data["type"] != "generic") {
 		return "", errors.New(`--kv is not a path in a KV engine: "vault secrets list" shows the mounts`)
 	}
+
 	options, _ := found.Data["options"].(map[string]any)
 	r.versioned = options["version"] == "2"
 	r.mount, _ = found.Data["path"].(string)
@@ -116,11 +123,13 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	if listed == nil {
 		return nil, nil
 	}
+
 	keys, _ := listed.Data["keys"].([]any)
 	r.entries += len(keys)
 	if r.entries > MaxUsers {
 		return nil, errTooMany
 	}
+
 	var secrets []string
 	for _, key := range keys {
 		name, _ := key.(string)
@@ -129,6 +138,7 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 			r.source.Users = append(r.source.Users, User{Where: r.mount + strings.TrimPrefix(folder+"/", "/") + name, Err: errOddPath})
 			continue
 		}
+
 		found := []string{path.Join(folder, name)}
 		if strings.HasSuffix(name, "/") {
 			if found, err = r.list(ctx, found[0]); err != nil {
@@ -137,6 +147,7 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 		}
 		secrets = append(secrets, found...)
 	}
+
 	return secrets, nil
 }
 
@@ -167,6 +178,7 @@ func kvError(action string, err error) error {
 	if unavailable := login.Unavailable(err); unavailable != nil {
 		return fmt.Errorf("%s: %w", action, unavailable)
 	}
+
 	var response *api.ResponseError
 	switch {
 	case !errors.As(err, &response):
@@ -177,6 +189,7 @@ func kvError(action string, err error) error {
 		return fmt.Errorf("%s: Vault denied it: check the path, "+
 			"and give your login the policy deploy/policies/import.hcl with that path", action)
 	}
+
 	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
 }
 
@@ -196,6 +209,7 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 			unread = append(unread, values...)
 		}
 	}
+
 	login := findLoginKeys(unread)
 	hasUser := matches[fieldUsername] != nil || matches[fieldPassword] != nil
 	switch {
@@ -209,9 +223,11 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 		r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
 		return
 	}
+
 	for _, i := range unmatched(keys, matches) {
 		r.ignored["key "+keys[i]] = true
 	}
+
 	var err error
 	for _, field := range slices.Sorted(maps.Keys(matches)) {
 		key := keys[matches[field][0]]
@@ -224,9 +240,10 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 		}
 		rec.fields[field] = cell{text: text, where: "key " + key}
 	}
+
 	user := r.options.newUser(rec)
 	user.Err = cmp.Or(err, user.Err)
-	if len(login.usernames) > 0 && len(login.passwords) > 0 || len(login.texts) > 0 {
+	if (len(login.usernames) > 0 && len(login.passwords) > 0) || len(login.texts) > 0 {
 		user.Warnings = append(user.Warnings, "the secret also "+login.describe(data))
 	}
 	r.source.Users = append(r.source.Users, user)
@@ -249,5 +266,6 @@ func kvText(field string, value any) (text string, ok bool) {
 		}
 		return text, field == "modules"
 	}
+
 	return "", value == nil
 }

@@ -60,7 +60,7 @@ func transliterate(text string) string {
 // losesLetters reports whether text has a letter that cannot be spelled in a name.
 func losesLetters(text string) bool {
 	return strings.ContainsFunc(transliterate(text), func(r rune) bool {
-		return r >= utf8.RuneSelf && isLetterOrDigit(r) || r == utf8.RuneError
+		return (r >= utf8.RuneSelf && isLetterOrDigit(r)) || r == utf8.RuneError
 	})
 }
 
@@ -108,11 +108,12 @@ func (o Options) setName(u *User, path string) {
 	u.values[fieldName] = secret.New(u.parts.expand(o.Name))
 	u.oldName = secret.New(parts(withoutAccents).expand(o.Name))
 
-	if title == "" && slug(transliterate(path)) == "" || strings.Contains(o.Name, "{username}") {
+	if (title == "" && slug(transliterate(path)) == "") || strings.Contains(o.Name, "{username}") {
 		u.namedBy = fieldUsername
 	} else if title != "" {
 		u.namedBy = fieldName
 	}
+
 	const lost = "has letters that a name cannot hold: "
 	switch {
 	case u.namedBy == fieldUsername && losesLetters(username):
@@ -136,8 +137,13 @@ type nameList struct {
 
 func newNameList(mount estate.Mount, users []User) *nameList {
 	l := &nameList{
-		users: users, claimed: map[string]string{}, wanted: map[string]int{}, stored: map[string]string{}, others: map[string]bool{},
+		users:   users,
+		claimed: map[string]string{},
+		wanted:  map[string]int{},
+		stored:  map[string]string{},
+		others:  map[string]bool{},
 	}
+
 	l.advice = sync.OnceValue(l.adviseTemplate)
 	inSource := map[account.ID]bool{}
 	for _, u := range users {
@@ -146,6 +152,7 @@ func newNameList(mount estate.Mount, users []User) *nameList {
 			inSource[id] = true
 		}
 	}
+
 	for _, status := range mount.Statuses {
 		l.stored[strings.ToLower(status.Name)] = status.Name
 		l.others[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
@@ -169,6 +176,7 @@ func (l *nameList) claim(u User) error {
 	case l.claimed[key] != "":
 		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimed[key], l.advice())
 	}
+
 	l.claimed[key] = u.Where
 	return nil
 }
@@ -202,5 +210,6 @@ func (l *nameList) adviseTemplate() string {
 			return fmt.Sprintf("rename it, or add --name '%s'", template)
 		}
 	}
+
 	return `give it another name in a column or key "name"`
 }

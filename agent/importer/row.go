@@ -24,6 +24,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 			}
 			continue
 		}
+
 		problem := columnName(i) + " has a line that looks like another login"
 		switch s.fields[i] {
 		case "":
@@ -35,6 +36,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 			err = fmt.Errorf("%s: the cell has a line that looks like another login: check the quotes", columnName(i))
 		}
 	}
+
 	u := o.newUser(r)
 	u.Warnings = append(u.Warnings, warnings...)
 	switch {
@@ -45,6 +47,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	case strings.EqualFold(s.join(cells, s.extras["secrettype"]), "key"):
 		return User{Where: where, Err: skipf("has a key instead of a password, and cannot be a user of a pod")}
 	}
+
 	return u
 }
 
@@ -53,6 +56,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 	for field, columns := range s.columns {
 		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.roles[columns[0]]}
 	}
+
 	for i, text := range cells {
 		c := cell{text: text, role: roleUnknown}
 		if i < len(s.header) {
@@ -63,11 +67,13 @@ func (s *sheet) newRecord(where string, cells []string) record {
 			r.others = append(r.others, c)
 		}
 	}
+
 	port, err := parseNumber(trim(s.join(cells, s.extras["port"])), 1, math.MaxUint16)
 	if c := r.fields[fieldURL]; err == nil && bareHost.MatchString(c.text) {
 		c.text += ":" + port
 		r.fields[fieldURL] = c
 	}
+
 	// A title in a password manager is free text, such as AP/AR.
 	if c := r.fields[fieldName]; s.format.isExport() && !resemblesWeakPassword(c.text) && !losesLetters(c.text) {
 		if _, err := checkTitle(c.text); err != nil {
@@ -85,6 +91,7 @@ func (s *sheet) refuse(o Options, where string, cells []string, err error) User 
 	if len(cells) <= len(s.header) {
 		return u
 	}
+
 	// The cells may be shifted, so a later one may be the user name, and any may be the password or the address.
 	var passwords []secret.Value
 	pod := ""
@@ -94,6 +101,7 @@ func (s *sheet) refuse(o Options, where string, cells []string, err error) User 
 			pod = strings.TrimSuffix(found[0].hostPort(), ":443")
 		}
 	}
+
 	u.mentions = nil
 	u.otherSite = false
 	for _, text := range cells[s.columns[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
@@ -121,6 +129,7 @@ func (s *sheet) resemblesRow(cells []string) bool {
 	if hasText(address) {
 		return len(sites(address, roleAddress)) > 0 && len(sites(password, roleUnknown)) == 0
 	}
+
 	isMixed := strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter)
 	return len(password) >= minPassword && isMixed &&
 		!resemblesUsername(password) && !ldapPart.MatchString(password) && !mailAddress.MatchString(password)
@@ -133,6 +142,7 @@ func (s *sheet) holdsRow(text string, column int) bool {
 	if !strings.Contains(text, "\n") || !strings.Contains(text, s.separator) {
 		return false
 	}
+
 	cells := make([]string, column) // the first line continues the row
 	for line := range strings.SplitSeq(text, "\n") {
 		if s.resemblesRow(append(cells, strings.SplitN(line, s.separator, len(s.header)+1)...)) {
@@ -161,16 +171,19 @@ func (d doubt) check(row int) error {
 // Such a cell may end at any later stray quote. If it is still open and no such quote follows, it may end anywhere.
 func (s *sheet) noteBroken(text string, column int) {
 	oneLine := []string{fieldName, fieldURL, fieldUsername, fieldPassword, fieldStandbyUsername, fieldStandbyPassword}
-	if s.row <= s.doubt.last || column < len(s.fields) && slices.Contains(oneLine, s.fields[column]) {
+	if s.row <= s.doubt.last || (column < len(s.fields) && slices.Contains(oneLine, s.fields[column])) {
 		return
 	}
+
 	open := s.countQuotes(text)%2 == 1
 	if !open && strings.HasSuffix(strings.TrimRight(text, s.separator+" \n"), `"`) {
 		return
 	}
+
 	if s.doubt.row == 0 {
 		s.doubt.lastOdd = s.lastOddRow()
 	}
+
 	s.doubt.row = s.row
 	s.doubt.column = column
 	s.doubt.last = s.doubt.lastOdd
@@ -193,6 +206,7 @@ func (s *sheet) findLogin(cells []string) int {
 			return i
 		}
 	}
+
 	return -1
 }
 
@@ -205,7 +219,7 @@ var (
 
 // mentionsLogin reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
 func mentionsLogin(text string) bool {
-	return usernameInText.MatchString(text) && passwordInText.MatchString(text) || basicLogin.MatchString(text)
+	return (usernameInText.MatchString(text) && passwordInText.MatchString(text)) || basicLogin.MatchString(text)
 }
 
 var labelledPassword = regexp.MustCompile(`(?i)(?:pass(?:word|wd|wort)?|pwd)["']?[ \t]*[:=>][ \t]*(\S+)`)

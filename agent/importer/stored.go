@@ -28,7 +28,11 @@ func storedAccounts(s estate.Status) []storedAccount {
 	if s.Standby == nil {
 		return []storedAccount{current}
 	}
-	standby := storedAccount{Status: *s.Standby, id: account.IDOf(s.Standby.Username, s.ServerURL), field: fieldStandbyPassword}
+	standby := storedAccount{
+		Status: *s.Standby,
+		id:     account.IDOf(s.Standby.Username, s.ServerURL),
+		field:  fieldStandbyPassword,
+	}
 	return []storedAccount{standby, current}
 }
 
@@ -58,6 +62,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 		}
 		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
 	}
+
 	steps := []fleet.Result{fleet.Resultf(fleet.Unchanged, "is already stored")}
 	for _, a := range stored {
 		switch field := u.passwordField(a.id); {
@@ -71,6 +76,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 				a.Username, t.patchCommand(s, a.field+"=@FILE")))
 		}
 	}
+
 	for field, id := range u.accounts {
 		if !slices.ContainsFunc(stored, func(a storedAccount) bool { return a.id == id }) {
 			steps = append(steps, t.otherStandby(ctx, u, s, field))
@@ -86,6 +92,7 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	if set := u.get(fieldDate); set != "" && field == fieldPassword && a.field == fieldPassword {
 		body[fieldDate] = set
 	}
+
 	result := t.send(ctx, t.engine.Patch, u, s.Name, body, dryRun)
 	switch result.Outcome {
 	case fleet.Planned:
@@ -95,6 +102,7 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	default:
 		result.Message = fmt.Sprintf("Oracle refuses the stored password of %s: %s", a.Username, result.Message)
 	}
+
 	return result
 }
 
@@ -108,6 +116,7 @@ func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, fiel
 	if err := t.engine.Read(ctx, t.mount, "integrations/"+s.Name, nil, &entry); err != nil {
 		return fleet.Failure(err)
 	}
+
 	fields := "standby_username=USER standby_password=@FILE"
 	if s.Directory == "" {
 		fields += " directory=NAME"
@@ -115,6 +124,7 @@ func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, fiel
 	if entry.Standby != "" {
 		fields += " replace_user=true"
 	}
+
 	outcome := fleet.Skipped
 	problem := "is not an account of this integration"
 	if slices.ContainsFunc(entry.Former, func(name string) bool { return account.IDOf(name, "") == account.IDOf(u.get(field), "") }) {

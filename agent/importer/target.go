@@ -35,11 +35,19 @@ type target struct {
 func Import(
 	ctx context.Context, e Engine, mount estate.Mount, source Source, retryRefused bool, run func(context.Context, []fleet.Task) []fleet.Result,
 ) fleet.Report {
-	t := &target{engine: e, mount: mount.Path, retryRefused: retryRefused, accounts: byAccount(mount), names: newNameList(mount, source.Users)}
+	t := &target{
+		engine:       e,
+		mount:        mount.Path,
+		retryRefused: retryRefused,
+		accounts:     byAccount(mount),
+		names:        newNameList(mount, source.Users),
+	}
+
 	tasks := make([]fleet.Task, len(source.Users))
 	for i, u := range source.Users {
 		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
 	}
+
 	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
 	created := ""
 	for i, u := range source.Users {
@@ -56,11 +64,13 @@ func Import(
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}
+
 		result.Warnings = slices.Concat(u.Warnings, result.Warnings)
 		if result.Name != u.Where {
 			result.Message = u.Where + ": " + result.Message
 		}
 	}
+
 	if created != "" {
 		report.Notes = append(report.Notes, "Imported users do not rotate. Turn rotation on for each once its applications read from this "+
 			"engine, as in `"+estate.Command("set", t.mount, created)+" auto_rotate=true`.")
@@ -110,12 +120,14 @@ func (t *target) action(ctx context.Context, u User) func(ctx context.Context, d
 			return fleet.Combine([]fleet.Result{updated, t.ignoredFields(ctx, u, s)})
 		}
 	}
+
 	if u.Err == nil {
 		u.Err = t.names.claim(u)
 	}
 	if u.Err != nil {
 		return func(context.Context, bool) fleet.Result { return u.refusal() }
 	}
+
 	if t.names.isShared(u) { // a user that the engine refuses must leave the name to the next one
 		if result := t.create(ctx, u, true); result.Outcome == fleet.Failed {
 			t.names.release(u)
@@ -144,6 +156,7 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 	if dryRun {
 		write = fleet.DryRun(write)
 	}
+
 	var written struct{ State account.State }
 	warnings, err := write(ctx, t.mount, "integrations/"+name, body, &written)
 	switch {
@@ -157,7 +170,16 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 		for i, warning := range warnings { // no login has shown yet that the values are in the right columns
 			warnings[i] = u.redact(warning)
 		}
-		return fleet.Result{Outcome: fleet.Planned, Message: "would be verified at " + oracle.Host(u.serverURL()) + " and stored", Warnings: warnings}
+		return fleet.Result{
+			Outcome:  fleet.Planned,
+			Message:  "would be verified at " + oracle.Host(u.serverURL()) + " and stored",
+			Warnings: warnings,
+		}
 	}
-	return fleet.Result{Outcome: fleet.Done, Message: "verified and stored, state " + string(written.State), Warnings: warnings}
+
+	return fleet.Result{
+		Outcome:  fleet.Done,
+		Message:  "verified and stored, state " + string(written.State),
+		Warnings: warnings,
+	}
 }

@@ -21,6 +21,7 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 	if err != nil {
 		return "", false, fmt.Errorf("read the file: %w", err)
 	}
+
 	starts := func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) }
 	head := data[:min(len(data), 1024)]
 	var zeros [2]int // counts of zero bytes at even and odd offsets; in UTF-16, every ASCII character has a zero byte
@@ -29,6 +30,7 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 			zeros[i%2]++
 		}
 	}
+
 	var from encoding.Encoding
 	switch {
 	case starts("PK\x03\x04"), starts("\xd0\xcf\x11\xe0"):
@@ -47,9 +49,11 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 		from = charmap.Windows1252
 		guessed = true
 	}
+
 	if data, err = from.NewDecoder().Bytes(data); err != nil {
 		return "", false, fmt.Errorf("decode the file: %w", err)
 	}
+
 	text = strings.TrimSuffix(string(data), "\x1a") // Windows' copy command appends this end-of-file mark
 	return strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n").Replace(text), guessed, nil
 }
@@ -78,6 +82,7 @@ func (s *scanner) next() (cells []string, broken int) {
 			if end < 0 {
 				end = len(s.text)
 			}
+
 			cell = s.text[:end]
 			s.text = s.text[end:]
 			if broken < 0 && strings.HasPrefix(cell, `"`) {
@@ -87,14 +92,17 @@ func (s *scanner) next() (cells []string, broken int) {
 				cell = unescape.Replace(cell)
 			}
 		}
+
 		if len(cells) <= maxColumns {
 			cells = append(cells, cell)
 		}
+
 		s.text, more = strings.CutPrefix(s.text, s.separator)
 		if more && s.padded {
 			s.text = strings.TrimPrefix(s.text, " ")
 		}
 	}
+
 	s.text = strings.TrimPrefix(s.text, "\n")
 	return cells, broken
 }
@@ -107,22 +115,26 @@ func (s *scanner) quoted() (cell string, ok bool) {
 	if !ok {
 		return "", false
 	}
+
 	end := 0
 	for ; end < len(body); end++ {
-		if s.escaped && body[end] == '\\' || strings.HasPrefix(body[end:], `""`) {
+		if (s.escaped && body[end] == '\\') || strings.HasPrefix(body[end:], `""`) {
 			end++
 		} else if body[end] == '"' {
 			break
 		}
 	}
+
 	if end >= len(body) {
 		return "", false
 	}
+
 	cell = body[:end]
 	rest := strings.TrimLeft(body[end+1:], " ")
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {
 		return "", false
 	}
+
 	s.text = rest
 	if s.escaped {
 		return unescape.Replace(cell), true

@@ -173,17 +173,20 @@ func (o Options) setAddress(u *User, r record) string {
 	if !u.hasAddress {
 		return ""
 	}
+
 	address, ambiguous := o.chooseAddress(c)
 	if ambiguous {
 		u.Warnings = append(u.Warnings, c.where+" has several addresses, and the first allowed one is used: "+
 			"choose another with --set server_url=ADDRESS")
 	}
+
 	c.text = address
 	r.fields[fieldURL] = c
 	found := sites(address, max(c.role, roleAddress))
 	if len(found) == 0 {
 		return ""
 	}
+
 	u.unknownPod = o.isOtherSite(found[0])
 	return strings.TrimSuffix(found[0].hostPort(), ":443")
 }
@@ -195,14 +198,17 @@ func (o Options) parseFields(u *User, cells map[string]cell) {
 		if !isSecret(f.name) {
 			c.text = trim(c.text)
 		}
+
 		if common := trim(o.Set[f.name]); c.text == "" && common != "" {
 			c.text = common
 		} else if found {
 			u.places[f.name] = c.where
 		}
+
 		if c.text == "" {
 			continue
 		}
+
 		if value, err := f.parse(c.text); err != nil {
 			u.Err = cmp.Or(u.Err, u.errorf(f.name, "%w", err))
 		} else if value != "" {
@@ -238,14 +244,17 @@ func (u User) checkFields() error {
 	if u.get(fieldStandbyUsername)+u.get(fieldStandbyPassword) != "" {
 		required = append(required, fieldStandbyUsername, fieldStandbyPassword)
 	}
+
 	for _, field := range required {
 		if u.get(field) == "" {
 			return u.errorf(field, "is missing: fill it in, or see --map and --set")
 		}
 	}
+
 	if u.get(fieldStandbyUsername) != "" && u.get("directory") == "" {
 		return u.errorf("directory", "is missing, but a standby needs one: fill it in, or see --map and --set")
 	}
+
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
 		for _, field := range []string{fieldName, fieldUsername, fieldOwner, fieldDescription} {
 			if len(password) >= minPassword && strings.Contains(u.get(field), password) {
@@ -280,8 +289,8 @@ func (u User) request() engine.Fields {
 // successful login to Oracle has shown that the columns are right.
 func (u User) label() string {
 	origin := u.get(u.namedBy)
-	doubtful := len(origin) >= minPassword && !resemblesUsername(origin) || !u.aligned && resemblesWeakPassword(origin)
-	if resemblesPassword(origin) || u.namedBy == fieldUsername && (doubtful || origin == "") {
+	doubtful := (len(origin) >= minPassword && !resemblesUsername(origin)) || (!u.aligned && resemblesWeakPassword(origin))
+	if resemblesPassword(origin) || (u.namedBy == fieldUsername && (doubtful || origin == "")) {
 		return ""
 	}
 	return u.name()
@@ -311,5 +320,6 @@ func (u User) redact(message string) string {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
 		}
 	}
+
 	return strings.NewReplacer(pairs...).Replace(message)
 }

@@ -73,6 +73,7 @@ func checkPassword(text string) (string, error) {
 	case strings.TrimSpace(text) != text:
 		return "", errors.New("begins or ends with a space, and a password is never trimmed: remove the space")
 	}
+
 	return text, nil
 }
 
@@ -100,6 +101,7 @@ func parseModules(text string) (string, error) {
 			codes = append(codes, string(module))
 		}
 	}
+
 	return strings.Join(codes, ","), nil
 }
 
@@ -142,16 +144,19 @@ func (o Options) parseDate(text string) (string, error) {
 		text = strings.TrimSuffix(text, m[0])
 		clock = strings.ReplaceAll(m[1], " ", "")
 	}
+
 	day, err := o.parseDay(text)
 	if err != nil {
 		return "", err
 	}
+
 	var layouts []string
 	for _, layout := range []string{"15:04", "15:04:05", "3:04PM", "3:04:05PM"} {
 		for _, zone := range []string{"", "Z07:00", "Z0700", "Z07", "UTC", "GMT"} {
 			layouts = append(layouts, time.DateOnly+" "+layout+zone)
 		}
 	}
+
 	at, err := parseAny(day.Format(time.DateOnly)+" "+clock, layouts...)
 	switch {
 	case err != nil || at.Year() < 1980: // an empty date appears as 1899 or 1900 in spreadsheets, and as 1970 elsewhere
@@ -161,6 +166,7 @@ func (o Options) parseDate(text string) (string, error) {
 	case at.After(o.Now):
 		at = o.Now
 	}
+
 	return at.UTC().Format(time.RFC3339), nil
 }
 
@@ -169,15 +175,17 @@ func (o Options) parseDay(text string) (time.Time, error) {
 		days, err := strconv.Atoi(m[1])
 		return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC), err // Excel and LibreOffice count days from 1899-12-30
 	}
+
 	m := numericDate.FindStringSubmatch(text)
 	if m == nil {
 		words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,./-", r) })
 		return parseAny(strings.Join(words, " "), "2006 1 2", "20060102", "2 Jan 2006", "2 Jan 06", "2 January 2006",
 			"Jan 2 2006", "January 2 2006", "Monday January 2 2006", "Monday 2 January 2006")
 	}
+
 	var found time.Time
 	for order, layouts := range map[string][]string{"dmy": {"2 1 2006", "2 1 06"}, "mdy": {"1 2 2006", "1 2 06"}, "ymd": {"06 1 2"}} {
-		unusual := order == "ymd" && m[2] != "-" || order == "mdy" && m[2] == "." // no spreadsheet uses this separator with this order
+		unusual := (order == "ymd" && m[2] != "-") || (order == "mdy" && m[2] == ".") // no spreadsheet uses this separator with this order
 		if order != o.DateOrder && (o.DateOrder != "" || unusual) {
 			continue
 		}
@@ -188,6 +196,7 @@ func (o Options) parseDay(text string) (time.Time, error) {
 			found = day
 		}
 	}
+
 	if found.IsZero() {
 		return found, errDate
 	}

@@ -35,14 +35,17 @@ func (a *approleLogin) Login(ctx context.Context, client *api.Client) (*api.Secr
 		}
 		role = read.Reveal()
 	}
+
 	secretID, err := a.secretID(ctx, client)
 	if err != nil {
 		return nil, err
 	}
+
 	login, err := approle.NewAppRoleAuth(role, &approle.SecretID{FromString: secretID.Reveal()}, approle.WithMountPath(a.mount))
 	if err != nil {
 		return nil, fmt.Errorf("prepare the login: %w", err)
 	}
+
 	response, err := login.Login(ctx, client)
 	return response, scrubbed(err, secretID)
 }
@@ -56,8 +59,10 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if read.Equal(a.wrapping) {
 		return a.unwrapped, nil
 	}
+
 	// UnwrapWithContext stores the wrapping token in a client that has no token. Remove it again afterwards.
 	defer client.ClearToken()
+
 	response, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
 	if err != nil {
 		return secret.Value{}, a.unwrapFailure(scrubbed(err, read))
@@ -65,11 +70,13 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if response == nil {
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
+
 	text, _ := response.Data["secret_id"].(string)
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
+
 	a.wrapping = read
 	a.unwrapped = secret.New(text)
 	return a.unwrapped, nil

@@ -40,17 +40,25 @@ func tokenMethod(openBao bool) (method, error) {
 		command = "bao"
 		variable = "BAO_TOKEN"
 	}
+
 	source, err := find()
 	if err != nil {
 		return method{}, err
 	}
+
 	source.command = command
 	source.variable = variable
 	hint := "run " + command + " login, or set " + variable + " to a new token"
 	if !source.fromEnv.IsZero() {
 		hint = "restart the agent with a new " + variable + ", or use an auth method that can log in again"
 	}
-	return method{AuthMethod: &tokenLogin{command: source}, external: true, files: nonEmpty(source.file), hint: hint}, nil
+
+	return method{
+		AuthMethod: &tokenLogin{command: source},
+		external:   true,
+		files:      nonEmpty(source.file),
+		hint:       hint,
+	}, nil
 }
 
 func vaultToken() (*cliToken, error) {
@@ -64,6 +72,7 @@ func vaultToken() (*cliToken, error) {
 			source.file = filepath.Join(home, ".vault-token")
 		}
 	}
+
 	return source, nil
 }
 
@@ -77,6 +86,7 @@ func (c *cliToken) read(ctx context.Context) (secret.Value, error) {
 	case c.file == "":
 		return secret.Value{}, nil
 	}
+
 	read, err := readFile(c.file)
 	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, config.ErrEmpty) {
 		return secret.Value{}, nil
@@ -90,9 +100,14 @@ func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
 	helper.WaitDelay = time.Second                      // do not hang if a child of the helper keeps stdout open
 	output, err := helper.Output()
 	if err != nil {
-		return secret.Value{}, &Failure{Reason: Unready, cause: err, Text: fmt.Sprintf("cannot log in: the token helper %s failed (%s): "+
-			"run it with the argument get to see the reason, or set %s", c.helper, oneLine(err.Error()), c.variable)}
+		return secret.Value{}, &Failure{
+			Reason: Unready,
+			cause:  err,
+			Text: fmt.Sprintf("cannot log in: the token helper %s failed (%s): "+
+				"run it with the argument get to see the reason, or set %s", c.helper, oneLine(err.Error()), c.variable),
+		}
 	}
+
 	return secret.New(strings.TrimSpace(string(output))), nil
 }
 

@@ -35,10 +35,12 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	if settings.Error != nil {
 		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", settings.Error)
 	}
+
 	transport, ok := settings.HttpClient.Transport.(*http.Transport)
 	if !ok {
 		return nil, nil, errors.New("the Vault client's transport cannot be configured")
 	}
+
 	transport.OnProxyConnectResponse = netproxy.CheckConnect
 	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
 	if openBao {
@@ -47,11 +49,13 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 		}
 		cfg.Namespace = cmp.Or(cfg.Namespace, os.Getenv("BAO_NAMESPACE"))
 	}
+
 	settings.MaxRetries = 0
 	if cfg.Address != "" {
 		settings.Address = cfg.Address
 		settings.AgentAddress = "" // VAULT_AGENT_ADDR would override the address
 	}
+
 	if cfg.CACert != "" {
 		roots, err := config.ReadPEM(cfg.CACert)
 		if err == nil {
@@ -61,13 +65,16 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 			return nil, nil, fmt.Errorf("vault.ca_cert: %w", err)
 		}
 	}
+
 	if cfg.Auth.Method == config.MethodCert {
 		transport.TLSClientConfig.GetClientCertificate = certificateLoader(cfg.Auth.ClientCert, cfg.Auth.ClientKey)
 	}
+
 	client, err = api.NewClient(settings)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the Vault client: %w", err)
 	}
+
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
 	settings.HttpClient.Transport = limitedTransport{next: wrapped(transport, wrap), limit: maxResponseBytes}
 	client.ClearToken()

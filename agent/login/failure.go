@@ -74,6 +74,7 @@ func Unavailable(err error) *Failure {
 	case errors.Is(err, client.ErrNotVault):
 		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}
 	}
+
 	return nil
 }
 
@@ -99,11 +100,17 @@ func serverFailure(err error) *Failure {
 	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
 		return nil
 	}
+
 	advice := "check Vault's log"
 	if MayBeUnaudited(err) {
 		advice = AuditAdvice
 	}
-	return &Failure{Reason: Unreachable, Text: "Vault answered 500" + quoted(ResponseText(response)) + ": " + advice, cause: err}
+
+	return &Failure{
+		Reason: Unreachable,
+		Text:   "Vault answered 500" + quoted(ResponseText(response)) + ": " + advice,
+		cause:  err,
+	}
 }
 
 // isBareDenial reports whether the response is a 403 that says only "permission denied". Vault answers an AppRole login that way if the
@@ -157,6 +164,7 @@ func responseFailure(response *api.ResponseError) *Failure {
 	case errors.Is(cause, client.ErrNotVault):
 		return fail(Unreachable, "%s (it answered %d)", NotVault, response.StatusCode)
 	}
+
 	return nil
 }
 
@@ -183,6 +191,7 @@ func transportFailure(err error) *Failure {
 	case strings.Contains(cause.Error(), "x509:"):
 		text = "Vault's certificate is not trusted (" + oneLine(cause.Error()) + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its authority"
 	}
+
 	return &Failure{Reason: Unreachable, Text: text, cause: err}
 }
 
@@ -213,6 +222,7 @@ func messagesOf(response *api.ResponseError) string {
 	if response.RawError {
 		return ""
 	}
+
 	var messages []string
 	for line := range strings.Lines(strings.Join(response.Errors, "\n")) {
 		// Vault formats several errors as a bulleted list under a heading such as "2 errors occurred:". Drop bullets and heading.

@@ -46,6 +46,7 @@ func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
 	case m.external:
 		return stepEnd, t.expiry
 	}
+
 	return stepLogIn, part(logInFrom, logInTo)
 }
 

@@ -36,34 +36,42 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 		return tokenMethod(openBao)
 	case config.MethodTokenFile:
 		return method{
-			AuthMethod: &tokenLogin{file: auth.TokenFile}, files: []string{auth.TokenFile}, external: true, renewedElsewhere: true,
-			hint: "the agent needs another token in " + auth.TokenFile + ": check that Vault Agent, or the program that writes the file, is running",
+			AuthMethod:       &tokenLogin{file: auth.TokenFile},
+			files:            []string{auth.TokenFile},
+			external:         true,
+			renewedElsewhere: true,
+			hint:             "the agent needs another token in " + auth.TokenFile + ": check that Vault Agent, or the program that writes the file, is running",
 		}, nil
 	case config.MethodAppRole:
 		return method{
-			AuthMethod: &approleLogin{mount: mount, auth: auth}, files: nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
-			hint: "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
-			role: mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
+			AuthMethod: &approleLogin{mount: mount, auth: auth},
+			files:      nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
+			hint:       "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
+			role:       mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
 			lockedHint: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
 				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; then run the command again if it has ended",
 		}, nil
 	case config.MethodKubernetes:
 		return method{
-			AuthMethod: &kubernetesLogin{mount: mount, auth: auth}, files: nonEmpty(auth.JWTFile),
-			hint: "check that the role " + auth.Role + " at auth/" + mount + " allows this service account and its namespace",
+			AuthMethod: &kubernetesLogin{mount: mount, auth: auth},
+			files:      nonEmpty(auth.JWTFile),
+			hint:       "check that the role " + auth.Role + " at auth/" + mount + " allows this service account and its namespace",
 		}, nil
 	case config.MethodJWT:
 		return method{
-			AuthMethod: &jwtLogin{mount: mount, auth: auth}, files: nonEmpty(auth.JWTFile),
+			AuthMethod: &jwtLogin{mount: mount, auth: auth},
+			files:      nonEmpty(auth.JWTFile),
 			hint: "check that the role " + auth.Role + " at auth/" + mount + " accepts the claims of the token in " + auth.JWTFile +
 				", and that the token has not expired",
 		}, nil
 	case config.MethodCert:
 		return method{
-			AuthMethod: &certLogin{mount: mount, auth: auth}, files: nonEmpty(auth.ClientCert, auth.ClientKey),
-			hint: "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its authority",
+			AuthMethod: &certLogin{mount: mount, auth: auth},
+			files:      nonEmpty(auth.ClientCert, auth.ClientKey),
+			hint:       "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its authority",
 		}, nil
 	}
+
 	return method{}, fmt.Errorf("unknown auth method %q: use token, token_file, approle, kubernetes, jwt or cert", auth.Method)
 }
 

@@ -30,6 +30,7 @@ func useOpenBao(address string) (use bool, note string) {
 	if server+agent+os.Getenv("BAO_TOKEN") == "" {
 		return false, ""
 	}
+
 	const ignored = "the BAO_ variables are ignored, because "
 	// Only these VAULT_ variables count, because Kubernetes sets others, such as VAULT_PORT, for any service named vault.
 	for _, name := range []string{
@@ -41,6 +42,7 @@ func useOpenBao(address string) (use bool, note string) {
 			return false, ignored + name + " is set"
 		}
 	}
+
 	address = strings.TrimRight(address, "/")
 	switch {
 	case server+agent == "":
@@ -56,20 +58,29 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 	settings.Address = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address)
 	settings.AgentAddress = os.Getenv("BAO_AGENT_ADDR")
 	tls := api.TLSConfig{
-		CACert: os.Getenv("BAO_CACERT"), CACertBytes: []byte(os.Getenv("BAO_CACERT_BYTES")), CAPath: os.Getenv("BAO_CAPATH"),
-		ClientCert: os.Getenv("BAO_CLIENT_CERT"), ClientKey: os.Getenv("BAO_CLIENT_KEY"), TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
+		CACert:        os.Getenv("BAO_CACERT"),
+		CACertBytes:   []byte(os.Getenv("BAO_CACERT_BYTES")),
+		CAPath:        os.Getenv("BAO_CAPATH"),
+		ClientCert:    os.Getenv("BAO_CLIENT_CERT"),
+		ClientKey:     os.Getenv("BAO_CLIENT_KEY"),
+		TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
 	}
+
 	for name, flag := range map[string]*bool{
-		"BAO_SKIP_VERIFY": &tls.Insecure, "BAO_SRV_LOOKUP": &settings.SRVLookup, "BAO_DISABLE_REDIRECTS": &settings.DisableRedirects,
+		"BAO_SKIP_VERIFY":       &tls.Insecure,
+		"BAO_SRV_LOOKUP":        &settings.SRVLookup,
+		"BAO_DISABLE_REDIRECTS": &settings.DisableRedirects,
 	} {
 		if *flag, err = strconv.ParseBool(cmp.Or(os.Getenv(name), strconv.FormatBool(*flag))); err != nil {
 			return fmt.Errorf("%s must be true or false", name)
 		}
 	}
+
 	timeout, err := parseutil.ParseDurationSecond(os.Getenv("BAO_CLIENT_TIMEOUT"))
 	if err != nil {
 		return errors.New("BAO_CLIENT_TIMEOUT must be a duration, such as 60s")
 	}
+
 	settings.Timeout = cmp.Or(timeout, settings.Timeout)
 	if text := cmp.Or(os.Getenv("BAO_PROXY_ADDR"), os.Getenv("BAO_HTTP_PROXY")); text != "" {
 		proxy, err := url.Parse(text)
@@ -87,6 +98,7 @@ func openBaoToken() (*cliToken, error) {
 	if token := secret.New(secret.TrimLineBreaks(os.Getenv("BAO_TOKEN"))); !token.IsZero() {
 		return &cliToken{fromEnv: token}, nil
 	}
+
 	configFile := os.Getenv("BAO_CONFIG_PATH")
 	tokenFile := os.Getenv("BAO_TOKEN_PATH")
 	if home, err := os.UserHomeDir(); err == nil {
@@ -96,16 +108,19 @@ func openBaoToken() (*cliToken, error) {
 			configFile = filepath.Join(home, rest)
 		}
 	}
+
 	var settings struct {
 		Helper string `hcl:"token_helper"`
 	}
+
 	text, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || hcl.Unmarshal(config.Text(text), &settings) != nil {
+	if (err != nil && !errors.Is(err, fs.ErrNotExist)) || hcl.Unmarshal(config.Text(text), &settings) != nil {
 		return nil, fmt.Errorf("cannot read OpenBao's configuration %s: run bao token lookup to see the reason, or set BAO_TOKEN", configFile)
 	}
 	if settings.Helper == "" {
 		return &cliToken{file: tokenFile}, nil
 	}
+
 	helper, err := tokenhelper.ExternalTokenHelperPath(settings.Helper)
 	if err != nil {
 		return nil, fmt.Errorf("cannot find the token helper (%w): correct %s, or set BAO_TOKEN", err, configFile)

@@ -39,11 +39,13 @@ func quotaError(method string, response *http.Response) error {
 	if response.StatusCode != http.StatusTooManyRequests {
 		return nil
 	}
+
 	body, err := io.ReadAll(response.Body)
 	response.Body.Close() //nolint:gosec // the body has been read
 	if err != nil {
 		return err
 	}
+
 	response.Body = io.NopCloser(bytes.NewReader(body))
 	header := response.Header.Get("Retry-After")
 	if !bytes.Contains(body, []byte(quotaText)) && (method != http.MethodGet || header == "") {
@@ -52,6 +54,7 @@ func quotaError(method string, response *http.Response) error {
 	if at, err := http.ParseTime(header); err == nil {
 		return &QuotaError{RetryAfter: max(time.Until(at), 0)}
 	}
+
 	seconds, _ := strconv.ParseUint(header, 10, 31)
 	return &QuotaError{RetryAfter: time.Duration(seconds) * time.Second}
 }
@@ -91,8 +94,10 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 	if p.maxWait <= 0 {
 		return send()
 	}
+
 	waiting, cancel := context.WithTimeout(ctx, p.maxWait)
 	defer cancel()
+
 	for p.wait(waiting) {
 		sent := time.Now()
 		err := send()
@@ -105,9 +110,11 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 			p.onPause()
 		}
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if errors.Is(ctx.Err(), context.Canceled) || p.gap == 0 && ctx.Err() != nil {
+
+	if errors.Is(ctx.Err(), context.Canceled) || (p.gap == 0 && ctx.Err() != nil) {
 		return ctx.Err()
 	}
 	return &QuotaError{}
@@ -121,6 +128,7 @@ func (p *Pacer) wait(ctx context.Context) bool {
 	case <-ctx.Done():
 		return false
 	}
+
 	for deadline, _ := ctx.Deadline(); ctx.Err() == nil; {
 		delay := p.reserve()
 		if delay <= 0 {
@@ -134,6 +142,7 @@ func (p *Pacer) wait(ctx context.Context) bool {
 		case <-ctx.Done():
 		}
 	}
+
 	return false
 }
 
@@ -165,6 +174,7 @@ func (p *Pacer) passed(sent time.Time) {
 func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	now := time.Now()
 	isNew := sent.After(p.refused)
 	if isNew {
@@ -178,6 +188,7 @@ func (p *Pacer) pause(sent time.Time, retryAfter time.Duration) bool {
 		p.refused = now
 		p.refusals++
 	}
+
 	if until := now.Add(retryAfter); until.After(p.next) {
 		p.next = until
 	}

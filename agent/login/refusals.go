@@ -103,6 +103,7 @@ func (l *ledger) write(refused refusals) error {
 		}
 		return nil
 	}
+
 	raw, err := json.Marshal(refused)
 	if err != nil {
 		return err
@@ -110,14 +111,17 @@ func (l *ledger) write(refused refusals) error {
 	if err := os.MkdirAll(filepath.Dir(l.file), 0o700); err != nil {
 		return err
 	}
+
 	temp, err := os.CreateTemp(filepath.Dir(l.file), filepath.Base(l.file)+".*")
 	if err != nil {
 		return err
 	}
+
 	_, err = temp.Write(raw)
 	if err = errors.Join(err, temp.Close()); err == nil {
 		err = os.Rename(temp.Name(), l.file)
 	}
+
 	if err != nil {
 		return errors.Join(err, os.Remove(temp.Name()))
 	}
@@ -139,11 +143,13 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	if s.method.role == "" {
 		return nil
 	}
+
 	refused := s.refused.read()
 	until := refused.next(now, hash)
 	if !until.After(now) {
 		return nil
 	}
+
 	clock := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. "+
 		"Five lock the role for all its users, so the agent waits until %s before the next one: %s",
@@ -153,6 +159,7 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 			"Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
 			s.method.name, clock(refused.Last), clock(until), s.method.hint)
 	}
+
 	if s.refused.file != "" {
 		text += "; to try again now, delete " + s.refused.file + " and restart the agent"
 	}

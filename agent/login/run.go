@@ -24,6 +24,7 @@ const (
 // token stays in use until a new login succeeds. Token changes are logged, and a repeated error is logged only once.
 func (s *Session) Run(ctx context.Context) {
 	defer s.closeIdle()
+
 	failures := 0
 	lastError := ""
 	loggedIn := s.currentToken() != nil
@@ -37,22 +38,27 @@ func (s *Session) Run(ctx context.Context) {
 				continue
 			}
 		}
+
 		loggedIn = false
 		lastError = ""
 		s.logLogin()
 		began := time.Now()
+
 		why := s.watch(ctx)
 		if why == endStopped {
 			return
 		}
+
 		s.log.Info("the Vault token is no longer used", "reason", string(why))
 		if why == endRevoked {
 			s.drop()
 		}
+
 		if time.Since(began) >= minTokenLife {
 			failures = 0
 			continue
 		}
+
 		failures++
 		s.pause(ctx, backoff(Unreachable, failures, randomFraction()), hash)
 	}
@@ -95,8 +101,10 @@ func (s *Session) logLogin() {
 func (s *Session) pause(ctx context.Context, delay time.Duration, hash [sha256.Size]byte) {
 	timer := time.NewTimer(delay)
 	defer timer.Stop()
+
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
+
 	for {
 		select {
 		case <-ctx.Done():

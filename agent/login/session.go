@@ -62,18 +62,28 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 	if err != nil {
 		return nil, err
 	}
+
 	chosen.name = cfg.Auth.Method
 	client, _, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
 	}
+
 	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
 	}
+
 	return &Session{
-		log: logger, method: chosen, client: client, authClient: authClient, closeIdle: closeIdle,
-		rejected: make(chan struct{}, 1), failure: errNoLogin, envNote: envNote, pacer: NewPacer(0, nil),
+		log:        logger,
+		method:     chosen,
+		client:     client,
+		authClient: authClient,
+		closeIdle:  closeIdle,
+		rejected:   make(chan struct{}, 1),
+		failure:    errNoLogin,
+		envNote:    envNote,
+		pacer:      NewPacer(0, nil),
 	}, nil
 }
 
@@ -86,7 +96,7 @@ func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
 func (s *Session) Client() (*api.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.token == nil || s.failure != nil && s.token.expired(time.Now()) {
+	if s.token == nil || (s.failure != nil && s.token.expired(time.Now())) {
 		return nil, s.failure
 	}
 	return s.client, nil
@@ -118,6 +128,7 @@ func (s *Session) Login(ctx context.Context) error {
 	if failure := s.checkLockout(time.Now(), hash); failure != nil {
 		return s.fail(failure)
 	}
+
 	s.closeIdle()
 	var response *api.Secret
 	err := s.pacer.Do(ctx, func() (err error) {
@@ -126,6 +137,7 @@ func (s *Session) Login(ctx context.Context) error {
 		response, err = s.method.Login(ctx, s.authClient)
 		return err
 	})
+
 	now := time.Now()
 	switch {
 	case err != nil:
@@ -136,17 +148,28 @@ func (s *Session) Login(ctx context.Context) error {
 		return s.fail(failure)
 	case response == nil: // Vault never answers a login with an empty body, but a load balancer may
 		return s.fail(&Failure{Reason: Unreachable, Text: NotVault})
-	case response.Auth == nil || response.Auth.ClientToken == "" && !s.method.external:
-		return s.fail(&Failure{Reason: Refused, Text: "Vault answered the login without a token: check that the mount has the auth method " +
-			string(s.method.name) + ", and that it does not require MFA, which the agent does not support"})
+	case response.Auth == nil || (response.Auth.ClientToken == "" && !s.method.external):
+		return s.fail(&Failure{
+			Reason: Refused,
+			Text: "Vault answered the login without a token: check that the mount has the auth method " +
+				string(s.method.name) + ", and that it does not require MFA, which the agent does not support",
+		})
 	}
+
 	if s.method.role != "" {
 		s.saveRefusals(refusals{}) // a successful login also resets Vault's count of failed logins
 	}
-	current := &token{value: secret.New(response.Auth.ClientToken), renewable: response.Auth.Renewable, lifetime: response.Auth.LeaseDuration}
+
+	current := &token{
+		value:     secret.New(response.Auth.ClientToken),
+		renewable: response.Auth.Renewable,
+		lifetime:  response.Auth.LeaseDuration,
+	}
+
 	current.expiry, current.expires = expiryAfter(now, current.lifetime)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.token = current
 	s.failure = nil
 	s.client.SetToken(current.value.Reveal())
@@ -196,11 +219,13 @@ func (s *Session) toFailure(err error) *Failure {
 	if errors.Is(err, ErrTooLarge) {
 		return &Failure{Reason: Unreachable, Text: ErrTooLarge.Error(), cause: err}
 	}
+
 	message := oneLine(err.Error())
 	var response *api.ResponseError
 	if errors.As(err, &response) {
 		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ResponseText(response)))
 	}
+
 	refused := "Vault rejected the login with the method " + string(s.method.name)
 	hint := s.method.hint
 	if s.method.external {

@@ -27,6 +27,7 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	if err != nil {
 		return nil, err
 	}
+
 	found, err := lookUp(ctx, client, token)
 	var response *api.ResponseError
 	switch {
@@ -36,8 +37,11 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
 		return nil, err
 	}
+
 	return &api.Secret{Auth: &api.SecretAuth{
-		ClientToken: token.Reveal(), Renewable: found.Renewable, LeaseDuration: found.TTL,
+		ClientToken:   token.Reveal(),
+		Renewable:     found.Renewable,
+		LeaseDuration: found.TTL,
 	}}, nil
 }
 
@@ -58,8 +62,10 @@ type tokenInfo struct {
 func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenInfo, error) {
 	client.SetToken(token.Reveal())
 	defer client.ClearToken()
+
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	response, err := client.Auth().Token().LookupSelfWithContext(ctx)
 	if err != nil {
 		return tokenInfo{}, scrubbed(err, token)
@@ -67,10 +73,12 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 	if response == nil {
 		return tokenInfo{}, errors.New("vault's token lookup returned no data")
 	}
+
 	raw, err := json.Marshal(map[string]any{"ttl": response.Data["ttl"], "renewable": response.Data["renewable"]})
 	if err != nil {
 		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
 	}
+
 	var info tokenInfo
 	if err := json.Unmarshal(raw, &info); err != nil {
 		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")

@@ -35,9 +35,11 @@ func (s *Session) watch(ctx context.Context) endReason {
 	s.forgetRejection()
 	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
 	defer w.timer.Stop()
+
 	w.plan()
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
+
 	for why := endReason(""); ; {
 		select {
 		case <-ctx.Done():
@@ -49,6 +51,7 @@ func (s *Session) watch(ctx context.Context) endReason {
 		case <-s.rejected:
 			why = w.handleDenial(ctx)
 		}
+
 		if why != "" {
 			return why
 		}
@@ -86,6 +89,7 @@ func (w *watcher) takeStep(ctx context.Context) endReason {
 	case w.step == stepRenew:
 		return w.renew(ctx)
 	}
+
 	return ""
 }
 
@@ -95,6 +99,7 @@ func (w *watcher) renew(ctx context.Context) endReason {
 	current := *w.currentToken()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
 	now := time.Now()
 	switch failure := cmp.Or(Unavailable(err), serverFailure(err)); {
@@ -113,6 +118,7 @@ func (w *watcher) renew(ctx context.Context) endReason {
 		w.failures = 0
 		current = current.renewed(now, response.Auth.LeaseDuration)
 	}
+
 	w.setToken(current)
 	w.plan()
 	if !current.renewable && w.method.external {
@@ -151,10 +157,12 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 	if why := w.replaced(); why != "" {
 		return why
 	}
+
 	now := time.Now()
 	if !w.lastLookup.IsZero() && now.Sub(w.lastLookup) < minLookupInterval {
 		return ""
 	}
+
 	w.lastLookup = now
 	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
 	switch {
@@ -166,6 +174,7 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 		w.logged = true
 		w.log.Info("Vault denied a request although the token is valid: its policies do not allow the request", "seconds_left", found.TTL)
 	}
+
 	return ""
 }
 

@@ -24,11 +24,13 @@ func (k *kubernetesLogin) Login(ctx context.Context, client *api.Client) (*api.S
 	if err != nil {
 		return nil, err
 	}
+
 	login, err := kubernetes.NewKubernetesAuth(k.auth.Role,
 		kubernetes.WithMountPath(k.mount), kubernetes.WithServiceAccountToken(token.Reveal()))
 	if err != nil {
 		return nil, fmt.Errorf("prepare the login: %w", err)
 	}
+
 	response, err := login.Login(ctx, client)
 	return response, scrubbed(err, token)
 }
@@ -67,9 +69,14 @@ var _ api.AuthMethod = (*certLogin)(nil)
 func (c *certLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, error) {
 	// Check the files first. An error during the handshake would look like an unreachable Vault.
 	if _, err := config.ReadKeyPair(c.auth.ClientCert, c.auth.ClientKey); err != nil {
-		return nil, &Failure{Reason: Unready, cause: err, Text: "cannot log in: " + oneLine(err.Error()) + ": put a certificate into " +
-			c.auth.ClientCert + ", and its key into " + c.auth.ClientKey}
+		return nil, &Failure{
+			Reason: Unready,
+			cause:  err,
+			Text: "cannot log in: " + oneLine(err.Error()) + ": put a certificate into " +
+				c.auth.ClientCert + ", and its key into " + c.auth.ClientKey,
+		}
 	}
+
 	data := map[string]any{}
 	if c.auth.CertName != "" {
 		data["name"] = c.auth.CertName // without a name, Vault tries all trusted certificates

@@ -45,7 +45,12 @@ type Version struct {
 // New returns the collector for the daemon's metrics.
 func New(source Source, version Version) prometheus.Collector {
 	// Emit the states in sorted order, so that the registry need not reorder up to 130,000 series.
-	return &collector{source: source, version: version, descs: newDescs(), states: slices.Sorted(slices.Values(account.States()))}
+	return &collector{
+		source:  source,
+		version: version,
+		descs:   newDescs(),
+		states:  slices.Sorted(slices.Values(account.States())),
+	}
 }
 
 type collector struct {
@@ -72,6 +77,7 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 			s.mount(label, mount)
 		}
 	}
+
 	s.notifications(c.source.Notifications())
 	receivers := labels{}
 	waiting := c.source.Waiting()
@@ -81,12 +87,14 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 			s.timestamp(c.descs.pendingSince, &backlog.Since, name)
 		}
 	}
+
 	if len(waiting) > 0 {
 		s.gauge(c.descs.stored, boolValue(c.source.Stored()))
 	}
 	if at, known := c.source.TokenExpiry(); known {
 		s.timestamp(c.descs.tokenExpiry, &at)
 	}
+
 	s.gauge(c.descs.reloaded, boolValue(c.source.ReloadedOK()))
 	s.gauge(c.descs.build, 1, c.version.Version, c.version.Commit, runtime.Version())
 }
@@ -103,6 +111,7 @@ func (s scrape) mount(label string, mount estate.Mount) {
 	if lag, known := sweepLag(mount, s.now); known {
 		s.gauge(s.descs.sweepLag, lag.Seconds(), label)
 	}
+
 	names := labels{}
 	for _, status := range mount.Statuses {
 		if name := status.Name; names.add(name) {
@@ -112,6 +121,7 @@ func (s scrape) mount(label string, mount estate.Mount) {
 			}
 		}
 	}
+
 	directories := labels{}
 	for _, directory := range mount.Directories {
 		if name := directory.Name; directories.add(name) {
@@ -138,6 +148,7 @@ func (s scrape) tokenMigration(label string, mount estate.Mount) {
 			s.gauge(s.descs.access, float64(mount.Access[access]), label, string(access))
 		}
 	}
+
 	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
 	signers := labels{}
 	severities := mount.SignerSeverities(s.now)
@@ -159,21 +170,25 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	for _, state := range s.states {
 		s.gauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))
 	}
+
 	if status.Reason != "" {
 		s.gauge(s.descs.reason, 1, mount, name, string(status.Reason))
 	}
 	if status.Severity != "" {
 		s.gauge(s.descs.severity, 1, mount, name, string(status.Severity))
 	}
+
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
 	if status.OutlivesMaxAge() {
 		s.gauge(s.descs.unenforced, 1, mount, name)
 	}
+
 	s.timestamp(s.descs.lastCheck, status.LastCheck, mount, name)
 	s.timestamp(s.descs.lastSuccess, status.LastSuccess, mount, name)
 	s.timestamp(s.descs.nextCheck, status.NextCheck, mount, name)
 	s.timestamp(s.descs.lastRotation, status.LastRotation, mount, name)
 	s.timestamp(s.descs.rotationDue, status.NextRotation, mount, name)
+
 	if status.RotationError != "" {
 		s.gauge(s.descs.rotationFailed, 1, mount, name)
 	}
@@ -183,6 +198,7 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
+
 	s.gauge(s.descs.held, boolValue(status.HeldAt(s.now)), mount, name)
 	for code, module := range status.Modules {
 		s.gauge(s.descs.module, boolValue(module.Accessible()), mount, name, code)

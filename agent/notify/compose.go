@@ -31,10 +31,12 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	if before.isCritical() && i.Severity != account.SeverityCritical {
 		e = e.markSent(easedFingerprint, p.now)
 	}
+
 	e.Thread = before.openThread()
 	if before.Day != "" && i.State != string(account.StateExpiring) && i.State != string(account.StateExpired) {
 		e.Thread = "" // an expiry reminder stays open for weeks, and has nothing to do with a lockout during that time
 	}
+
 	e.Onset = cmp.Or(i.Onset, p.startOf(i))
 	e.Title = e.titleAfter(before, i.Title, i.Severity)
 	e.Fingerprint = i.fingerprint()
@@ -49,6 +51,7 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
+
 	e.Resolved = false
 	e.Group = ""
 	e.Own = false
@@ -74,10 +77,23 @@ func (p *planner) repeat(i Incident) {
 // resolved returns the message for the end of an incident.
 func (p *planner) resolved(key string, e Entry) receiver.Message {
 	m := receiver.Message{
-		ID: e.ID + "/resolved", Thread: e.thread(), Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
-		Title: e.Title, Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
-		MemberCount: len(e.Members), Was: e.alert(), About: e.About,
+		ID:          e.ID + "/resolved",
+		Thread:      e.thread(),
+		Key:         key,
+		Kind:        receiver.Resolved,
+		Severity:    account.SeverityOK,
+		State:       p.seen.States[key],
+		Title:       e.Title,
+		Time:        p.now,
+		Since:       e.Since,
+		Mount:       e.Mount,
+		Name:        e.Name,
+		ServerURL:   e.URL,
+		MemberCount: len(e.Members),
+		Was:         e.alert(),
+		About:       e.About,
 	}
+
 	m.Outcome, m.Text = p.outcome(key, e)
 	if password, known := p.seen.Passwords[key]; known && m.Outcome == "" {
 		m.Expiry = &password.Expiry
@@ -120,13 +136,30 @@ func (p *planner) baseID(i Incident) string {
 
 func messageOf(i Incident, kind receiver.Kind, id, thread string, now time.Time) receiver.Message {
 	m := receiver.Message{
-		ID: id, Thread: thread, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Action: i.Action,
-		Time: now, Since: i.Since, Mount: i.Mount, Name: i.Name, State: i.State, Reason: i.Reason, ServerURL: i.URL, About: i.About,
-		Expiry: i.Expiry, ExpiryMisleads: i.ExpiryMisleads, MemberCount: len(i.Members),
+		ID:             id,
+		Thread:         thread,
+		Key:            i.Key,
+		Kind:           kind,
+		Severity:       i.Severity,
+		Title:          i.Title,
+		Text:           i.Text,
+		Action:         i.Action,
+		Time:           now,
+		Since:          i.Since,
+		Mount:          i.Mount,
+		Name:           i.Name,
+		State:          i.State,
+		Reason:         i.Reason,
+		ServerURL:      i.URL,
+		About:          i.About,
+		Expiry:         i.Expiry,
+		ExpiryMisleads: i.ExpiryMisleads,
+		MemberCount:    len(i.Members),
 	}
 	if m.Since.IsZero() {
 		m.Since = now
 	}
+
 	for _, member := range i.Members[:min(len(i.Members), receiver.MaxMembers)] {
 		m.Members = append(m.Members, member.Member)
 	}
@@ -162,12 +195,14 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 	for _, i := range p.incidents() {
 		p.current[i.Key] = i
 	}
+
 	var open []receiver.Message
 	for _, key := range sortedKeys(ledger.Entries) {
 		e := ledger.Entries[key]
 		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
 			open = append(open, p.ended(key, e, ending))
 		}
+
 		i, active := p.current[key]
 		switch {
 		case e.Resolved, e.Group != "" && !e.precedes(ledger.Entries[e.Group]):
@@ -181,13 +216,23 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 			i = p.groupIncident(key, e, p.remaining(key, e))
 		case !active:
 			i = Incident{
-				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, About: e.About, URL: e.URL, Since: e.Since,
+				Key:      key,
+				State:    e.State,
+				Severity: e.Severity,
+				Title:    e.Title,
+				Mount:    e.Mount,
+				Name:     e.Name,
+				About:    e.About,
+				URL:      e.URL,
+				Since:    e.Since,
 			}
 		}
+
 		if e.continuedBy(i) {
 			i.Title = e.Title
 		}
 		open = append(open, messageOf(i, receiver.Trouble, e.ID, e.Thread, now))
 	}
+
 	return open
 }

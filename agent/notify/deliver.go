@@ -31,9 +31,11 @@ func (n *Notifier) Run(ctx context.Context) {
 		n.changeDeliveries(ctx, running, g)
 		n.watch(ctx, g)
 	}
+
 	for _, d := range running {
 		<-d.ended
 	}
+
 	stopWriting() // makes writeLoop store the state one last time
 	pause(context.WithoutCancel(ctx), written, storeTimeout)
 }
@@ -53,25 +55,30 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 		name := to.Settings.Name
 		stays[name] = reflect.DeepEqual(running[name].settings, to.Settings)
 	}
+
 	for name, d := range running {
 		if !stays[name] {
 			d.end()
 		}
 	}
+
 	for name, d := range running {
 		if !stays[name] {
 			<-d.ended
 			delete(running, name)
 		}
 	}
+
 	for _, to := range g.to {
 		name := to.Settings.Name
 		if _, runs := running[name]; runs {
 			continue
 		}
+
 		own, end := context.WithCancel(ctx)
 		d := delivery{settings: to.Settings, end: end, ended: make(chan struct{})}
 		running[name] = d
+
 		go func() {
 			defer close(d.ended)
 			defer end()
@@ -84,6 +91,7 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 func (n *Notifier) watch(ctx context.Context, g *generation) {
 	ticker := time.NewTicker(n.options.Every)
 	defer ticker.Stop()
+
 	for {
 		n.Look(time.Now())
 		select {
@@ -127,6 +135,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 			n.refresh(ctx, &resend, pending) // resends only one batch of open incidents, so that new messages need not wait long
 			continue
 		}
+
 		pause(ctx, wake, resend.soonest(test.soonest(wait, now), now))
 	}
 }
@@ -139,6 +148,7 @@ func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 		defer timer.Stop()
 		over = timer.C
 	}
+
 	select {
 	case <-over:
 	case <-wake:
@@ -156,6 +166,7 @@ func (n *Notifier) send(ctx context.Context, to To, m receiver.Message) error {
 func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err error) queue {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	log := n.options.Log.With("receiver", name)
 	if _, partial := errors.AsType[*receiver.PartialError](err); partial {
 		n.count(name, Failed, 1)
@@ -165,6 +176,7 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()} // shown until a message reaches every recipient
 		return q
 	}
+
 	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
 	if err != nil {
 		n.count(name, Failed, 1)
@@ -174,10 +186,12 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 		}
 		return q
 	}
+
 	n.count(name, Delivered, 1)
 	if shouldLog {
 		log.Info("notifications are delivered again")
 	}
+
 	n.dequeue(name, m.ID, q)
 	return q
 }
@@ -205,7 +219,13 @@ func (n *Notifier) pending(name string) []receiver.Message {
 func TestMessage(now time.Time) receiver.Message {
 	id := "test/" + now.UTC().Format(time.RFC3339Nano)
 	return receiver.Message{
-		ID: id, Key: id, Kind: receiver.Test, Severity: account.SeverityUnknown, Title: "notifications of the Oracle Financials agent arrive here",
-		Text: "This is a test. No action is needed.", Time: now, Since: now,
+		ID:       id,
+		Key:      id,
+		Kind:     receiver.Test,
+		Severity: account.SeverityUnknown,
+		Title:    "notifications of the Oracle Financials agent arrive here",
+		Text:     "This is a test. No action is needed.",
+		Time:     now,
+		Since:    now,
 	}
 }

@@ -51,10 +51,12 @@ func (d Dir) Write(data []byte) error {
 	if err != nil {
 		return err
 	}
+
 	err = writeSynced(temp, data)
 	if err == nil {
 		err = os.Rename(temp.Name(), d.path(fileName))
 	}
+
 	if err != nil {
 		return errors.Join(err, os.Remove(temp.Name()))
 	}
@@ -147,6 +149,7 @@ func load(disk Disk) (state State, warning string, mustRename bool) {
 	if errors.Is(err, fs.ErrNotExist) {
 		return State{}, "", false
 	}
+
 	what := "read"
 	if err == nil {
 		what = "used"
@@ -154,6 +157,7 @@ func load(disk Disk) (state State, warning string, mustRename bool) {
 			return state, "", false
 		}
 	}
+
 	name, failed := disk.SetAside()
 	if failed != nil {
 		return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v) or renamed: check state_dir: %v", what, err, failed), true

@@ -8,14 +8,18 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 	for _, mount := range sortedKeys(p.seen.Empty) {
 		if p.ledger.Filled[mount] {
 			incidents = append(incidents, Incident{
-				Key: keyOf("empty", mount), State: StateMountEmpty, Severity: account.SeverityCritical, Mount: mount,
-				Title: mount + ": all integrations are gone",
+				Key:      keyOf("empty", mount),
+				State:    StateMountEmpty,
+				Severity: account.SeverityCritical,
+				Mount:    mount,
+				Title:    mount + ": all integrations are gone",
 				Text: "Applications get no credentials, because the mount had integrations, and has none any more. " +
 					"Disabling a mount deletes all its data, which a snapshot of Vault can restore. " +
 					"If you meant to empty it, remove it from the agent's mounts.",
 			})
 		}
 	}
+
 	return incidents
 }
 
@@ -31,5 +35,6 @@ func (p *planner) filledMounts() (filled map[string]bool) {
 		}
 		filled[mount] = true
 	}
+
 	return filled
 }

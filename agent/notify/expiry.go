@@ -46,6 +46,7 @@ func (p *planner) expiries() {
 			}
 		}
 	}
+
 	similarity := func(e Expiring) string {
 		return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
 	}
@@ -71,6 +72,7 @@ func (p *planner) criticalAlerts() map[string]bool {
 			}
 		}
 	}
+
 	return alerted
 }
 
@@ -101,11 +103,13 @@ func (p *planner) remindExpiry(due Expiring) {
 	if due.repeated { // receivers may drop a message whose ID they have seen
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
+
 	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()
 	if !known || e.Resolved || e.Day != "" || moreSevere {
 		p.openReminder(m, due.day(), nil)
 		return
 	}
+
 	if e.Group != "" && e.Interrupted == nil {
 		e.Own = true
 		p.ledger.Entries[due.Key] = e
@@ -119,12 +123,26 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 	if due.OnlyMaxAge {
 		verb = "reaches its maximum age"
 	}
+
 	m := receiver.Message{
-		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
-		Severity: due.Severity, State: StateExpiry, Title: fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
-		Text: due.Text, Action: due.Action, Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL,
-		Expiry: &due.At, ExpiryMisleads: due.OnlyMaxAge, About: due.About,
+		ID:             fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold),
+		Key:            due.Key,
+		Kind:           receiver.Expiry,
+		Severity:       due.Severity,
+		State:          StateExpiry,
+		Title:          fmt.Sprintf("%s: password %s %s", due.Name, verb, inDays(due.Threshold)),
+		Text:           due.Text,
+		Action:         due.Action,
+		Time:           p.now,
+		Since:          p.now,
+		Mount:          due.Mount,
+		Name:           due.Name,
+		ServerURL:      due.URL,
+		Expiry:         &due.At,
+		ExpiryMisleads: due.OnlyMaxAge,
+		About:          due.About,
 	}
+
 	if i, troubled := p.current[due.Key]; troubled {
 		m.State = i.State
 		m.Reason = i.Reason
@@ -140,10 +158,12 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 	for _, e := range all {
 		keys = append(keys, e.Key)
 	}
+
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
 	if e := p.ledger.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remaining(m.Key, e), isOther) {
 		m.Key += "/" + all[0].Name // other passwords expire at another hour of that day, and keep their own alert
 	}
+
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, all[0].Threshold, p.now.Unix())
 	m.Thread = p.ledger.Entries[m.Key].openThread()
 	p.openReminder(m, all[0].day(), keys)
@@ -222,6 +242,7 @@ func (p *planner) openReminderOf(key string, e Entry) (m receiver.Message, found
 			left = append(left, due)
 		}
 	}
+
 	switch {
 	case len(left) == 0:
 		return m, false
@@ -230,6 +251,7 @@ func (p *planner) openReminderOf(key string, e Entry) (m receiver.Message, found
 	default:
 		m = p.reminderOf(left[0])
 	}
+
 	m.ID = e.ID
 	m.Key = key
 	m.Thread = e.Thread

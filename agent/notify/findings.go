@@ -39,16 +39,25 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 			next[mount.Path] = since
 		}
 	}
+
 	return next
 }
 
 // Look returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
 func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 	seen := Findings{
-		Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}, Pauses: map[string]string{},
-		Empty: map[string]bool{}, Verified: map[string]time.Time{}, Passwords: map[string]Password{}, Namespaces: map[string]string{},
-		Explained: map[string]bool{},
+		Covered:    map[string]string{},
+		Unread:     map[string]bool{},
+		Mounts:     map[string]bool{},
+		States:     map[string]string{},
+		Pauses:     map[string]string{},
+		Empty:      map[string]bool{},
+		Verified:   map[string]time.Time{},
+		Passwords:  map[string]Password{},
+		Namespaces: map[string]string{},
+		Explained:  map[string]bool{},
 	}
+
 	for _, mount := range snapshot.Mounts {
 		seen.Mounts[mount.Path] = true
 		seen.Namespaces[mount.Path] = mount.Namespace
@@ -57,6 +66,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 		} else if len(mount.Statuses) == 0 {
 			seen.Empty[mount.Path] = true
 		}
+
 		seen.addMount(mount, down, now)
 		seen.addStorage(mount)
 		hosts := map[string][]Incident{}
@@ -65,18 +75,22 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 			seen.addIntegration(mount, status, hosts, troubled, now)
 			seen.addRoleChange(status, now)
 		}
+
 		for _, directory := range mount.Directories {
 			seen.addDirectory(directory, hosts, now)
 		}
+
 		for _, host := range slices.Sorted(maps.Keys(hosts)) {
 			seen.addHost(mount.Path, host, hosts[host])
 		}
 	}
+
 	if snapshot.Notifications != nil {
 		for _, r := range snapshot.Notifications.Receivers {
 			seen.addReceiver(r, now)
 		}
 	}
+
 	slices.SortFunc(seen.Incidents, byKey)
 	slices.SortFunc(seen.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
 	return seen
@@ -88,22 +102,33 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	if !mount.Up { // it is unknown whether the checks are still late
 		f.Covered[keyOf("sweep", mount.Path)] = keyOf("source", mount.Path)
 	}
+
 	switch {
 	case !mount.Up && known && now.Sub(since) >= SourceDownAfter:
 		f.Incidents = append(f.Incidents, Incident{
-			Key: keyOf("source", mount.Path), State: StateSourceDown, Severity: account.SeverityCritical, Mount: mount.Path,
-			Title: mount.Path + ": cannot be read", Since: since,
-			Text: "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. " + mount.Fault,
+			Key:      keyOf("source", mount.Path),
+			State:    StateSourceDown,
+			Severity: account.SeverityCritical,
+			Mount:    mount.Path,
+			Title:    mount.Path + ": cannot be read",
+			Since:    since,
+			Text:     "Applications may get no credentials, and a lock would go unnoticed, because the agent cannot read the mount. " + mount.Fault,
 		})
 	case mount.Up && mount.Revision != "" && lag > estate.LateAfter:
 		text := fmt.Sprintf("A problem of applications may go unnoticed, because a check or rotation has been waiting for %s.", lag)
 		if mount.SweepFault != "" {
 			text += " The agent cannot start a sweep: " + mount.SweepFault
 		}
+
 		f.Incidents = append(f.Incidents, Incident{
-			Key: keyOf("sweep", mount.Path), State: StateSweepLate, Severity: account.SeverityWarning, Mount: mount.Path,
-			Title: mount.Path + ": checks are late", Since: now.Add(-lag), Text: text,
-			Action: shell.Mount(mount.Path).Write("sweep"),
+			Key:      keyOf("sweep", mount.Path),
+			State:    StateSweepLate,
+			Severity: account.SeverityWarning,
+			Mount:    mount.Path,
+			Title:    mount.Path + ": checks are late",
+			Since:    now.Add(-lag),
+			Text:     text,
+			Action:   shell.Mount(mount.Path).Write("sweep"),
 		})
 	}
 }
@@ -114,14 +139,22 @@ func (f *Findings) addStorage(mount estate.Mount) {
 	if first < 0 {
 		return
 	}
+
 	status := mount.Statuses[first]
 	incident := Incident{
-		Key: keyOf("storage", mount.Path), State: string(status.State), Reason: string(status.Reason), Severity: status.Severity,
-		Mount: mount.Path, Title: mount.Path + ": results cannot be stored", Text: status.Message, Action: status.Action,
+		Key:      keyOf("storage", mount.Path),
+		State:    string(status.State),
+		Reason:   string(status.Reason),
+		Severity: status.Severity,
+		Mount:    mount.Path,
+		Title:    mount.Path + ": results cannot be stored",
+		Text:     status.Message,
+		Action:   status.Action,
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
 	}
+
 	f.Incidents = append(f.Incidents, incident)
 }
 
@@ -214,6 +247,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 	if status.Reason == account.ReasonNeverChecked && !status.Critical() && status.Held && status.HeldUntil == nil {
 		incident.Severity = account.SeverityWarning // no check verifies this password before a person acts
 	}
+
 	return incident
 }
 
@@ -266,8 +300,13 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	}
 
 	incident := Incident{
-		Key: key, State: string(standing), Severity: directory.Severity(), Title: titleOf(name, string(standing)),
-		Mount: directory.Mount, Name: name, URL: directory.URL,
+		Key:      key,
+		State:    string(standing),
+		Severity: directory.Severity(),
+		Title:    titleOf(name, string(standing)),
+		Mount:    directory.Mount,
+		Name:     name,
+		URL:      directory.URL,
 	}
 	incident.Text, incident.Action = directory.Advice()
 	if directory.HeldSince != nil {
@@ -295,7 +334,16 @@ func (f *Findings) addHost(mount, name string, failing []Incident) {
 }
 
 func memberOf(i Incident) Member {
-	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason, Action: i.Action, About: i.About}}
+	return Member{
+		Key: i.Key,
+		Member: receiver.Member{
+			Name:   i.Name,
+			State:  i.State,
+			Reason: i.Reason,
+			Action: i.Action,
+			About:  i.About,
+		},
+	}
 }
 
 func aboutOf(status estate.Status) receiver.About {

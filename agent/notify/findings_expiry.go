@@ -24,8 +24,16 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 
 	due := Expiring{
-		Key: key, At: *s.Expiry, Threshold: threshold, Severity: account.SeverityWarning, OnlyMaxAge: s.OutlivesMaxAge(),
-		Silent: !s.NeedsReminder(now), Mount: s.Mount, Name: s.Name, URL: s.ServerURL, About: aboutOf(s),
+		Key:        key,
+		At:         *s.Expiry,
+		Threshold:  threshold,
+		Severity:   account.SeverityWarning,
+		OnlyMaxAge: s.OutlivesMaxAge(),
+		Silent:     !s.NeedsReminder(now),
+		Mount:      s.Mount,
+		Name:       s.Name,
+		URL:        s.ServerURL,
+		About:      aboutOf(s),
 	}
 	due.Text, due.Action = expiryAdvice(s, now)
 	critical = s.ExpiryUrgent(now)

@@ -18,9 +18,12 @@ func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 	switch {
 	case r.Down(now):
 		f.Incidents = append(f.Incidents, Incident{
-			Key: key, State: StateReceiverFailing, Severity: account.SeverityCritical, Since: r.FailingSince,
-			Title: "receiver " + r.Name + ": gets no notifications",
-			Text:  fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
+			Key:      key,
+			State:    StateReceiverFailing,
+			Severity: account.SeverityCritical,
+			Since:    r.FailingSince,
+			Title:    "receiver " + r.Name + ": gets no notifications",
+			Text:     fmt.Sprintf("Notifications do not reach the receiver %s. The agent keeps them, and tries again.\n%s", r.Name, r.Fault),
 		})
 	case r.Waiting > 0, r.Untested, r.Failing(): // after a restart, only a delivery or a probe shows whether the receiver works again
 		f.Covered[key] = key

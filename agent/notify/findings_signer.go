@@ -15,12 +15,14 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 	if len(mount.Signers) == 0 {
 		return troubled
 	}
+
 	users := map[string]int{}
 	for _, status := range mount.Statuses {
 		if status.Token != nil {
 			users[status.Token.Signer]++
 		}
 	}
+
 	severities := mount.SignerSeverities(now)
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
@@ -28,16 +30,26 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
+
 		severity := severities[signer.Name]
 		if !estate.Trouble(severity) && !signer.CertificateUrgent(now) {
 			continue
 		}
+
 		troubled[signer.Name] = true
 		incident := Incident{
-			Key: key, State: string(standing), Severity: severity, Title: titleOf(name, string(standing)),
-			Text: signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]), Action: signer.Action,
-			Mount: signer.Mount, Name: name, URL: signer.URL, Since: signer.Since(now),
+			Key:      key,
+			State:    string(standing),
+			Severity: severity,
+			Title:    titleOf(name, string(standing)),
+			Text:     signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]),
+			Action:   signer.Action,
+			Mount:    signer.Mount,
+			Name:     name,
+			URL:      signer.URL,
+			Since:    signer.Since(now),
 		}
+
 		if signer.CertificateUrgent(now) { // like the reminders of a password
 			incident.Severity = account.SeverityCritical
 			if standing != estate.SignerCertificateExpiring {
@@ -45,6 +57,7 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 				incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
 			}
 		}
+
 		if standing == account.SignerUnreachable && incident.Reason == "" { // a host's message would omit the certificate
 			host := hostOf(signer.URL)
 			hosts[host] = append(hosts[host], incident)
@@ -52,5 +65,6 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		}
 		f.Incidents = append(f.Incidents, incident)
 	}
+
 	return troubled
 }

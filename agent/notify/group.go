@@ -196,6 +196,7 @@ func (p *planner) mergeIncidents(all []Incident) Incident {
 		Mount:    first.Mount,
 		URL:      first.URL,
 	}
+
 	for _, i := range all {
 		group.Since = earliest(group.Since, i.Since)
 		group.Onset = clock.Later(group.Onset, p.startOf(i))
@@ -280,7 +281,15 @@ func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 		all = append(all, i)
 	}
 
-	group := Incident{Key: key, State: e.State, Reason: e.Reason, Severity: e.Severity, Mount: e.Mount, URL: e.URL, Since: e.Since}
+	group := Incident{
+		Key:      key,
+		State:    e.State,
+		Reason:   e.Reason,
+		Severity: e.Severity,
+		Mount:    e.Mount,
+		URL:      e.URL,
+		Since:    e.Since,
+	}
 	return group.withMembers(all)
 }
 

@@ -208,7 +208,13 @@ const (
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l Ledger) clone() Ledger {
-	next := Ledger{Entries: maps.Clone(l.Entries), Expiries: maps.Clone(l.Expiries), Roles: maps.Clone(l.Roles), Delayed: l.Delayed}
+	next := Ledger{
+		Entries:  maps.Clone(l.Entries),
+		Expiries: maps.Clone(l.Expiries),
+		Roles:    maps.Clone(l.Roles),
+		Delayed:  l.Delayed,
+	}
+
 	next.Filled = l.Filled // Next replaces this map
 	if next.Entries == nil {
 		next.Entries = map[string]Entry{}
@@ -227,6 +233,7 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 			recent[fact] = at
 		}
 	}
+
 	e.Recent = recent
 	e.At = now
 	e.Changed = now
@@ -283,7 +290,7 @@ func (e Entry) delays(i Incident, now time.Time) bool {
 	case critical && !e.isCritical():
 		return false
 	case !critical && e.isCritical():
-		return e.inCooldown(easedFingerprint, account.SeverityCritical, now) || e.flapping() && repeated
+		return e.inCooldown(easedFingerprint, account.SeverityCritical, now) || (e.flapping() && repeated)
 	}
 	return repeated
 }

@@ -102,16 +102,26 @@ func New(options Options, to []To) (*Notifier, error) {
 	if options.Every == 0 {
 		options.Every = LookEvery
 	}
+
 	n := &Notifier{
-		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{},
-		open: map[string][]receiver.Message{}, full: map[string]bool{}, refreshFailures: map[string]refreshFailures{},
-		failures: map[string]failure{}, passed: map[string]bool{}, down: Outages{}, store: newStore(),
+		options:         options,
+		generation:      newGeneration(to, nil),
+		counts:          map[string]map[Result]int64{},
+		open:            map[string][]receiver.Message{},
+		full:            map[string]bool{},
+		refreshFailures: map[string]refreshFailures{},
+		failures:        map[string]failure{},
+		passed:          map[string]bool{},
+		down:            Outages{},
+		store:           newStore(),
 	}
+
 	state, warning, mustRename := load(options.Disk)
 	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
 	if warning != "" {
 		options.Log.Error("receivers may get notifications twice", "fault", warning)
 	}
+
 	n.state = state
 	if len(to) > 0 {
 		n.requestWrite(true) // write now, so that an unwritable folder is reported before the first incident
@@ -134,11 +144,13 @@ func (n *Notifier) Use(to []To) {
 func (n *Notifier) Counts() []Count {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	var all []Count
 	names := slices.Collect(maps.Keys(n.counts))
 	for _, to := range n.generation.to {
 		names = append(names, to.Settings.Name)
 	}
+
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		for _, result := range Results() {
@@ -168,6 +180,7 @@ type update struct {
 func (n *Notifier) Look(now time.Time) {
 	n.lookMu.Lock()
 	defer n.lookMu.Unlock()
+
 	n.mu.Lock()
 	g := n.generation
 	state := n.state
@@ -179,8 +192,10 @@ func (n *Notifier) Look(now time.Time) {
 	for _, to := range g.to {
 		all = append(all, n.updateFor(to, state, seen, now))
 	}
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	if n.generation == g { // if the receivers changed meanwhile, the updates are dropped and Run computes them again
 		n.enqueue(all, now)
 	}
@@ -208,6 +223,7 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 	for _, s := range all {
 		names = append(names, s.name)
 	}
+
 	next := n.state.only(names)
 	changed := n.store.fault != "" || len(next.Receivers) != len(n.state.Receivers)
 	urgent := false
@@ -222,9 +238,11 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 		changed = changed || s.changed
 		urgent = urgent || len(s.fresh) > 0
 	}
+
 	if !changed && !urgent {
 		return
 	}
+
 	n.state = next
 	n.requestWrite(urgent)
 	for _, s := range all {

@@ -39,6 +39,7 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	case state == string(account.StateUnchecked):
 		return receiver.Unchecked
 	}
+
 	return receiver.Changed
 }
 
@@ -160,6 +161,7 @@ func (p *planner) explain(subjects []string, e Entry) (receiver.Outcome, string)
 			pause = ""
 		}
 	}
+
 	switch {
 	case pause != "":
 		return outcome, pause
@@ -181,6 +183,7 @@ func (p *planner) countStates(subjects []string) string {
 		}
 		counts[state]++
 	}
+
 	var list []string
 	for _, state := range slices.Sorted(maps.Keys(counts)) {
 		list = append(list, fmt.Sprintf("%d %s", counts[state], withSpaces(state)))
@@ -200,5 +203,6 @@ func (p *planner) givesWay(i Incident) string {
 	case provesOver(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)
 	}
+
 	return fmt.Sprintf(" It is not known whether the earlier problem (%s) is over.", problem)
 }

@@ -173,6 +173,7 @@ func partition[T any](items []T, key func(T) string) [][]T {
 		}
 		all[index[k]] = append(all[index[k]], item)
 	}
+
 	return all
 }
 
@@ -227,6 +228,7 @@ func (p *planner) end(key string, e Entry) {
 		e.Gone = p.now
 		p.ledger.Entries[key] = e
 	}
+
 	switch {
 	case p.quiet && e.Severity != account.SeverityCritical, e.inCooldown(resolvedFingerprint, account.SeverityCritical, p.now):
 		return
@@ -235,11 +237,13 @@ func (p *planner) end(key string, e Entry) {
 	case p.awaitsCheck(key, e):
 		return
 	}
+
 	e = p.rearmed(key, e).markSent(resolvedFingerprint, p.now)
 	e.Resolved = true
 	if p.to.SendResolved {
 		e.Ended = e.withEnding(e.alert(), p.now)
 	}
+
 	p.ledger.Entries[key] = e
 	if p.to.SendResolved {
 		p.messages = append(p.messages, p.resolved(key, e))
@@ -269,6 +273,6 @@ func (p *planner) prune() {
 	today := p.now.UTC().Format(time.DateOnly)
 	maps.DeleteFunc(p.ledger.Expiries, func(key string, r Reminded) bool {
 		_, exists := p.seen.States[key]
-		return r.Day < today || !exists && !p.seen.Unread[r.Mount]
+		return r.Day < today || (!exists && !p.seen.Unread[r.Mount])
 	})
 }

@@ -66,12 +66,14 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 		if seen[queued.Key] {
 			continue
 		}
+
 		seen[queued.Key] = true
 		r, tried := q.retries[queued.ID]
 		at := q.nextSend
 		if tried {
 			at = latest(q.nextSend, q.nextRetry, r.until)
 		}
+
 		switch {
 		case at.After(now):
 			if soonest.IsZero() || at.Before(soonest) {
@@ -85,6 +87,7 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 			best = r
 		}
 	}
+
 	if found || soonest.IsZero() {
 		return m, found, 0
 	}
@@ -97,16 +100,19 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 	if err == nil {
 		return q.afterSuccess(id), q.logged || before.logged
 	}
+
 	next = q
 	next.retries = maps.Clone(q.retries)
 	if next.retries == nil {
 		next.retries = map[string]retry{}
 	}
+
 	var refused *receiver.Refused
 	var retryAfter time.Duration
 	if errors.As(err, &refused) {
 		retryAfter = min(refused.RetryAfter, maxRetryAfter)
 	}
+
 	r := before
 	r.keepDelay = before.keepDelay || retryAfter > 0
 	if refused != nil && refused.Permanent {
@@ -119,6 +125,7 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 		shouldLog = !tried && !q.logged
 		next.logged = q.logged || shouldLog
 	}
+
 	r.logged = r.logged || shouldLog
 	next.retries[id] = r
 	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxWait)))
@@ -164,6 +171,7 @@ func (q queue) afterSuccess(id string) queue {
 		}
 		next.retries[other] = r
 	}
+
 	return next
 }
 

@@ -23,7 +23,7 @@ func within(span config.QuietHours, wall time.Time) bool {
 	if span.From <= span.To {
 		return begins(span, today) && at >= span.From && at < span.To
 	}
-	return begins(span, today) && at >= span.From || begins(span, yesterday) && at < span.To
+	return (begins(span, today) && at >= span.From) || (begins(span, yesterday) && at < span.To)
 }
 
 func begins(span config.QuietHours, day config.Day) bool {

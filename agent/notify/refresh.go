@@ -81,24 +81,29 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 			}
 		}
 	}
+
 	if len(r.round) == 0 {
 		n.setRefreshFailures(r.name, 0, nil)
 		return
 	}
+
 	keys := r.take()
 	batch := messagesToRefresh(keys, open, pending)
 	var err error
 	if len(batch) > 0 {
 		err = n.sendRefresh(ctx, r.to, batch)
 	}
+
 	if ctx.Err() != nil {
 		return
 	}
+
 	if err == nil {
 		r.misses = 0
 	} else {
 		r.misses++
 	}
+
 	var refused *receiver.Refused
 	answered := errors.As(err, &refused)
 	if answered && len(keys) > 1 && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
@@ -106,10 +111,12 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 		r.single = len(keys)
 		return
 	}
+
 	failed := 0
 	if err != nil {
 		failed = len(batch)
 	}
+
 	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver seems to be down, so skip the rest of the batch
 		failed += r.single
 		r.round = r.round[r.single:]
@@ -124,9 +131,11 @@ func messagesToRefresh(keys []string, open, pending []receiver.Message) []receiv
 	for _, key := range keys {
 		wanted[key] = true
 	}
+
 	for _, m := range pending {
 		delete(wanted, m.Key)
 	}
+
 	var batch []receiver.Message
 	for _, m := range open {
 		if wanted[m.Key] {
@@ -157,6 +166,7 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 				"the receiver regards a problem as resolved if it is not repeated", "error", err)
 		}
 	}
+
 	if len(r.round) == 0 {
 		n.setRefreshFailures(r.name, r.failed, r.err)
 	}

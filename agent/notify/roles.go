@@ -23,6 +23,7 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	if change == nil || now.Sub(change.Time) > roleChangeMaxAge {
 		return
 	}
+
 	text := "Applications may have gained or lost access, because roles changed in Oracle. If that was not planned, undo it in Fusion's Security Console."
 	if len(change.Added) > 0 {
 		text += "\nAdded: " + strings.Join(change.Added, ", ")
@@ -30,14 +31,23 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	if len(change.Removed) > 0 {
 		text += "\nRemoved: " + strings.Join(change.Removed, ", ")
 	}
+
 	// The hash distinguishes two changes within one second.
 	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed)))
 	about := aboutOf(status)
 	about.Username = change.Account // it may be the standby
+
 	f.RoleChanges = append(f.RoleChanges, Incident{
-		Key: keyOf("roles", status.Mount, status.Name, event), State: StateRolesChanged, Severity: account.SeverityWarning,
-		Title: fmt.Sprintf("%s: roles of %s changed", status.Name, change.Account), Text: text, Since: change.Time,
-		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: about,
+		Key:      keyOf("roles", status.Mount, status.Name, event),
+		State:    StateRolesChanged,
+		Severity: account.SeverityWarning,
+		Title:    fmt.Sprintf("%s: roles of %s changed", status.Name, change.Account),
+		Text:     text,
+		Since:    change.Time,
+		Mount:    status.Mount,
+		Name:     status.Name,
+		URL:      status.ServerURL,
+		About:    about,
 	})
 }
 
@@ -55,6 +65,7 @@ func (p *planner) roleChanges() {
 			fresh = append(fresh, i)
 		}
 	}
+
 	messages := slices.Clone(p.ledger.Delayed)
 	for _, batch := range batches(fresh, func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }) {
 		i := batch[0]
@@ -65,6 +76,7 @@ func (p *planner) roleChanges() {
 		}
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}
+
 	if p.quiet {
 		p.ledger.Delayed = messages
 	} else {

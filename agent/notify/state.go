@@ -35,6 +35,7 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 	if len(messages) == 0 {
 		return b, 0, 0
 	}
+
 	pending := slices.Concat(b.Pending, messages)
 	gone := make([]bool, len(pending))
 	at := map[string][]int{} // indexes into pending, by key
@@ -49,6 +50,7 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 		}
 		at[m.Key] = append(at[m.Key], i)
 	}
+
 	pending = kept(pending, gone)
 	b.Pending = trimPending(pending)
 	return b, replaced, len(pending) - len(b.Pending)
@@ -59,12 +61,14 @@ func trimPending(pending []receiver.Message) []receiver.Message {
 	if excess <= 0 {
 		return pending
 	}
+
 	ended := map[string]bool{}
 	for _, m := range pending {
 		if m.Kind == receiver.Resolved {
 			ended[m.Key] = true
 		}
 	}
+
 	gone := make([]bool, len(pending))
 	for _, droppable := range []func(receiver.Message) bool{
 		func(m receiver.Message) bool { return m.Severity != account.SeverityCritical },
@@ -78,6 +82,7 @@ func trimPending(pending []receiver.Message) []receiver.Message {
 			}
 		}
 	}
+
 	return kept(pending, gone)
 }
 
@@ -97,11 +102,12 @@ func replaces(m, older receiver.Message) bool {
 	if m.Key != older.Key {
 		return false
 	}
+
 	switch m.Kind {
 	case receiver.Trouble:
 		return true
 	case receiver.Reminder, receiver.Expiry, receiver.Resolved:
-		return older.Kind == receiver.Reminder || older.Kind == receiver.Expiry && m.Kind != receiver.Resolved
+		return older.Kind == receiver.Reminder || (older.Kind == receiver.Expiry && m.Kind != receiver.Resolved)
 	case receiver.Roles, receiver.Test:
 	}
 	return false
@@ -144,5 +150,6 @@ func decode(data []byte) (State, error) {
 	if stored.Schema != schema {
 		return State{}, errors.New("another version of the agent, or another program, wrote the file")
 	}
+
 	return stored.State, nil
 }

@@ -40,7 +40,12 @@ type added struct {
 }
 
 func newStore() store {
-	return store{ended: make(chan struct{}), now: make(chan struct{}, 1), soon: make(chan struct{}, 1), unstored: map[string]map[string]added{}}
+	return store{
+		ended:    make(chan struct{}),
+		now:      make(chan struct{}, 1),
+		soon:     make(chan struct{}, 1),
+		unstored: map[string]map[string]added{},
+	}
 }
 
 // requestWrite asks the writer goroutine to store the current state. The caller must hold n.mu.
@@ -78,6 +83,7 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 		n.write()
 		took = time.Since(began)
 	}
+
 	n.write() // store changes that were made during the last write
 }
 
@@ -88,19 +94,24 @@ func (n *Notifier) write() {
 	wanted := n.store.wanted
 	due := n.store.tried < wanted
 	n.mu.Unlock()
+
 	if !due {
 		return
 	}
+
 	data, err := state.encode()
 	if err == nil {
 		err = n.options.Disk.Write(data)
 	}
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	n.store.tried = wanted
 	if err == nil {
 		n.store.markStored(wanted)
 	}
+
 	n.setStoreFault(err)
 	close(n.store.ended)
 	n.store.ended = make(chan struct{})
@@ -139,6 +150,7 @@ func (n *Notifier) setStoreFault(err error) {
 func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	for ctx.Err() == nil {
 		queued, fresh := n.store.unstored[name][id]
 		left := time.Until(latest(queued.at, n.store.last).Add(storeTimeout))
@@ -154,6 +166,7 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 			}
 			return
 		}
+
 		ended := n.store.ended
 		n.mu.Unlock()
 		pause(ctx, ended, left)

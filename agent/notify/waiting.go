@@ -77,6 +77,7 @@ func (n *Notifier) backlog(name string) Waiting {
 	if backlog.Count == 0 {
 		backlog.Since = n.failures[name].since
 	}
+
 	for _, m := range pending {
 		if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
 			backlog.Since = m.Time
@@ -90,6 +91,7 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 	snapshot := n.options.Source()
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	state := estate.Notifications{StateFault: n.store.fault}
 	for _, to := range n.generation.to {
 		name := to.Settings.Name
@@ -97,11 +99,17 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 		if resent := n.refreshFailures[name]; resent.count > 0 && (f.since.IsZero() || resent.since.Before(f.since)) {
 			f = resent.failure
 		}
+
 		_, probes := to.Receiver.(receiver.Prober)
 		state.Receivers = append(state.Receivers, estate.Receiver{
-			Name: name, Waiting: n.backlog(name).Count, FailingSince: f.since, Fault: f.fault, Untested: probes && !n.passed[name],
+			Name:         name,
+			Waiting:      n.backlog(name).Count,
+			FailingSince: f.since,
+			Fault:        f.fault,
+			Untested:     probes && !n.passed[name],
 		})
 	}
+
 	snapshot.Notifications = &state
 	return snapshot
 }

@@ -25,6 +25,7 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Name, err
 			names = append(names, name)
 		}
 	}
+
 	return names, nil
 }
 
@@ -39,16 +40,19 @@ func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string
 		if name.Mount != "" {
 			searched = []string{name.Mount}
 		}
+
 		if err != nil || slices.ContainsFunc(searched, func(mount string) bool {
 			_, err := e.Status(ctx, mount, name.Name)
 			return !engine.IsKind(err, engine.NotFound)
 		}) {
 			continue
 		}
+
 		if found := name.Find(readAll()); len(found) == 1 {
 			texts[i] = found[0].Mount + "/" + found[0].Name
 		}
 	}
+
 	return texts
 }
 
@@ -65,6 +69,7 @@ func (n Name) Find(statuses []estate.Status) []Name {
 			similar = append(similar, Name{s.Mount, s.Name})
 		}
 	}
+
 	if len(exact) > 0 {
 		return exact
 	}
@@ -87,6 +92,7 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name,
 	case len(mounts) == 1:
 		return Name{mounts[0], name.Name}, nil
 	}
+
 	var found []Name
 	for _, mount := range mounts {
 		_, err := e.Status(ctx, mount, name.Name)
@@ -97,6 +103,7 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name,
 			return Name{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s", name.Name, mount, err, mounts[0], name.Name)
 		}
 	}
+
 	switch len(found) {
 	case 0:
 		return Name{}, fmt.Errorf("there is no integration %s in %s: the command status lists all integrations", name.Name, strings.Join(mounts, " or "))
@@ -120,6 +127,7 @@ func split(mounts []string, text string) (Name, error) {
 	case !slices.Contains(mounts, mount):
 		return Name{}, fmt.Errorf("the mount before %s is not configured: use one of %s", name, strings.Join(mounts, ", "))
 	}
+
 	return Name{mount, name}, nil
 }
 

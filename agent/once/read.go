@@ -19,6 +19,7 @@ func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 		}
 		read = append(read, mount.With(pages...))
 	}
+
 	return read
 }
 
@@ -32,11 +33,12 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, er
 		if err != nil {
 			return nil, err
 		}
+
 		read = append(read, page)
 		rows += len(page.Statuses)
 		// Stop when the rows reach the total and the page is not full. The count alone could stop too early, because the total drops if
 		// someone deletes an integration that was already read.
-		if len(page.Statuses) == 0 || engine.IsLast(page) && rows >= total(page) {
+		if len(page.Statuses) == 0 || (engine.IsLast(page) && rows >= total(page)) {
 			return read, nil
 		}
 		after = page.Statuses[len(page.Statuses)-1].Name

@@ -44,13 +44,16 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 	if err != nil {
 		return Rotation{}, err
 	}
+
 	now, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
 	if err != nil {
 		return classifyError(ctx, e, name, report, err)
 	}
+
 	report(Update{now.Phase, warnings})
 	phase := now.Phase
 	waited := now.RotationOpen()
+
 	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
 			phase = s.Phase
@@ -58,6 +61,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		}
 		return !awaitsPerson(s)
 	}
+
 	now, err = AwaitRotation(ctx, e, name, now, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
 	return Rotation{Status: now, Outcome: OutcomeOf(before, now, waited), Changed: now.Version != before.Version}, err
 }
@@ -113,6 +117,7 @@ func OutcomeOf(before, now estate.Status, waited bool) Outcome {
 	case promoted(before, now), verified(before, now), !waited && now.Version > before.Version:
 		return Rotated
 	}
+
 	return NotRotated
 }
 

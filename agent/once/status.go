@@ -55,6 +55,7 @@ func Statuses(ctx context.Context, e Engine, names []Name) []Answer {
 			return nil
 		})
 	}
+
 	_ = group.Wait() // always nil; errors are stored in answers
 	return answers
 }

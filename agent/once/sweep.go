@@ -42,6 +42,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 	if dryRun {
 		request = engine.SweepRequest{DryRun: true}
 	}
+
 	for {
 		begun := time.Now()
 		progress, err := e.Sweep(ctx, mount, request)
@@ -53,6 +54,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 			swept.Progress.Remaining = 0 // our sweep ended between two requests, and this response describes a new sweep
 			return swept
 		}
+
 		swept.Started = true
 		swept.Progress = progress
 		report(progress)
@@ -89,8 +91,10 @@ func Sleep(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil
 	}
+
 	timer := time.NewTimer(d)
 	defer timer.Stop()
+
 	select {
 	case <-ctx.Done():
 		return false

@@ -51,10 +51,12 @@ func (d Deliveries) Write(w io.Writer, f Format) error {
 			Receivers []Delivery `json:"receivers"`
 		}{NotifyTestSchema, stamp(d.Now), d.All})
 	}
+
 	var text strings.Builder
 	if f == Nagios {
 		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", service(d.ExitCode()), d.taken(), len(d.All))
 	}
+
 	for _, delivery := range d.All {
 		result := "delivered"
 		if !delivery.Taken {
@@ -66,6 +68,7 @@ func (d Deliveries) Write(w io.Writer, f Format) error {
 		}
 		fmt.Fprintln(&text, line)
 	}
+
 	_, err := io.WriteString(w, text.String())
 	return err
 }

@@ -62,10 +62,12 @@ func (e Estate) severity() account.Severity {
 	if len(e.Reminders) > 0 {
 		return account.SeverityCritical
 	}
+
 	worst := estate.Worst(e.Statuses)
 	if e.CountServices {
 		worst = estate.Worst(e.Statuses, e.Services...)
 	}
+
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {
 		return account.SeverityUnknown
 	}

@@ -36,8 +36,13 @@ type problemDocument struct {
 
 func (e Estate) json(w io.Writer) error {
 	document := statusDocument{
-		Schema: StatusSchema, Generated: stamp(e.Now), Integrations: []map[string]json.RawMessage{}, Faults: e.Faults, Services: e.Services,
+		Schema:       StatusSchema,
+		Generated:    stamp(e.Now),
+		Integrations: []map[string]json.RawMessage{},
+		Faults:       e.Faults,
+		Services:     e.Services,
 	}
+
 	for _, status := range e.Statuses {
 		integration, err := jsonFields(status)
 		if err != nil {
@@ -45,16 +50,26 @@ func (e Estate) json(w io.Writer) error {
 		}
 		document.Integrations = append(document.Integrations, integration)
 	}
+
 	for _, p := range estate.GroupProblems(e.Statuses) {
 		if len(p) == 1 {
 			continue
 		}
-		problem := problemDocument{Mount: p[0].Mount, Pod: p[0].Pod(), State: p[0].State, Severity: p[0].Severity, Reason: p[0].Reason}
+
+		problem := problemDocument{
+			Mount:    p[0].Mount,
+			Pod:      p[0].Pod(),
+			State:    p[0].State,
+			Severity: p[0].Severity,
+			Reason:   p[0].Reason,
+		}
+
 		for _, s := range p {
 			problem.Names = append(problem.Names, s.Name)
 		}
 		document.Problems = append(document.Problems, problem)
 	}
+
 	return writeJSON(w, document)
 }
 
@@ -64,6 +79,7 @@ func jsonFields(s estate.Status) (map[string]json.RawMessage, error) {
 	if err := json.Unmarshal(s.Raw, &fields); err != nil {
 		return nil, fmt.Errorf("write the status of %s/%s: %w", s.Mount, s.Name, err)
 	}
+
 	for field, value := range map[string]string{"mount": s.Mount, "name": s.Name} {
 		text, err := json.Marshal(value)
 		if err != nil {

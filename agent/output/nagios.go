@@ -38,6 +38,7 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 			long = append(long, nagiosLine(line{text: s.Action, command: true}, s.Mount))
 		}
 	}
+
 	for _, p := range estate.GroupCauses(e.Statuses) {
 		verb := "is"
 		if len(p) > 1 {
@@ -50,16 +51,19 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
 		long = append(long, lines...)
 	}
+
 	for _, fault := range e.Faults {
 		long = append(long, e.fault(fault))
 		if fault.Action != "" {
 			long = append(long, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
 		}
 	}
+
 	long = append(long, more...)
 	for _, note := range e.notes() {
 		long = append(long, note.text)
 	}
+
 	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
 	_, err := io.WriteString(w, first+longText(long, outputBytes-len(first)))
 	return err
@@ -97,6 +101,7 @@ func longText(lines []string, room int) string {
 		}
 		text.WriteString(line)
 	}
+
 	return text.String()
 }
 
@@ -135,12 +140,14 @@ func (e Estate) headline() string {
 	if len(e.Reminders) > 0 {
 		parts = append(parts, fmt.Sprintf("%d expiring within %d days", len(e.Reminders), estate.UrgentDays))
 	}
+
 	counts := e.tally()
 	if problems := counts[account.SeverityCritical] + counts[account.SeverityWarning]; problems > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", problems, len(e.Statuses), e.urgentNames(problems)))
 	} else if unknown := counts[account.SeverityUnknown]; unknown > 0 {
 		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(e.Statuses), e.urgentNames(unknown)))
 	}
+
 	if len(e.Faults) > 0 {
 		what := "cannot be read: "
 		if e.Faults[0].NoResult {
@@ -148,6 +155,7 @@ func (e Estate) headline() string {
 		}
 		parts = append(parts, what+e.fault(e.Faults[0]))
 	}
+
 	switch {
 	case len(e.Faults) > 1:
 		parts = append(parts, fmt.Sprintf("and %d more", len(e.Faults)-1))
@@ -156,6 +164,7 @@ func (e Estate) headline() string {
 	case len(parts) == 0:
 		parts = append(parts, fmt.Sprintf("%d of %d ok", len(e.Statuses), len(e.Statuses)))
 	}
+
 	if len(e.Services) > 0 {
 		parts = append(parts, "in trouble: "+e.serviceNames(maxHeadlineNames))
 	}
@@ -185,10 +194,12 @@ func (e Estate) perfData() string {
 	for _, severity := range estate.Severities() {
 		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(e.Statuses)))
 	}
+
 	whole := strings.Join(data, " ")
 	if len(e.Statuses) > maxPerfSeries {
 		return whole
 	}
+
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
 		critical := "0:"
 		if s.OutlivesMaxAge() {
@@ -198,6 +209,7 @@ func (e Estate) perfData() string {
 			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s), critical))
 		}
 	}
+
 	if each := strings.Join(data, " "); len(each) <= perfDataBytes {
 		return each
 	}

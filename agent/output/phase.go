@@ -18,5 +18,6 @@ func DescribePhase(phase account.Phase) string {
 	case account.PhaseUnresolved:
 		return "it is not known which password is current, and an operator must find out (unresolved)"
 	}
+
 	return plain(string(phase))
 }

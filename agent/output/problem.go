@@ -98,6 +98,7 @@ func (e Estate) notes() []line {
 			changed = append(changed, s)
 		}
 	}
+
 	var notes []line
 	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Action != "" }) {
 		notes = append(notes, line{text: "The commands need VAULT_NAMESPACE=" + e.Namespace + "."})
@@ -106,16 +107,19 @@ func (e Estate) notes() []line {
 		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
 			count(len(failed), "integration"), e.names(failed))})
 	}
+
 	if len(off) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
 			"from this engine:", count(len(off), "integration"), e.names(off))})
 		turnOn := shell.Mount(off[0].Mount).Patch("integrations/"+off[0].Name, "auto_rotate=true")
 		notes = append(notes, line{text: turnOn, command: true})
 	}
+
 	if len(changed) > maxListed {
 		return append(notes, line{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
 			len(changed), e.names(changed))})
 	}
+
 	for _, s := range changed {
 		notes = append(notes, line{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
 			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange)})

@@ -31,6 +31,7 @@ func (s Sweep) Write(w io.Writer, f Format, style Style) error {
 		return s.Estate.nagios(w, lines)
 	case Text:
 	}
+
 	return s.text(w, style)
 }
 
@@ -42,6 +43,7 @@ func (s Sweep) text(w io.Writer, style Style) error {
 		if _, err := fmt.Fprintln(w, s.sentence(progress)); err != nil {
 			return err
 		}
+
 		if t := s.table(progress); len(t.rows) > 0 {
 			fmt.Fprintln(w)
 			if err := t.write(w, style); err != nil {
@@ -49,6 +51,7 @@ func (s Sweep) text(w io.Writer, style Style) error {
 			}
 		}
 	}
+
 	if len(s.Estate.Statuses) == 0 {
 		_, err := io.WriteString(w, s.Estate.serviceParagraphs(style))
 		return err
@@ -62,6 +65,7 @@ func (s Sweep) sentence(p estate.Progress) string {
 		parts = append(parts, fmt.Sprintf("%d skipped", p.Skipped))
 		return plain(p.Mount) + ": " + strings.Join(parts, ", ") + "; nothing was changed"
 	}
+
 	for _, done := range []struct {
 		n    int
 		word string
@@ -76,6 +80,7 @@ func (s Sweep) sentence(p estate.Progress) string {
 			parts = append(parts, fmt.Sprintf("%d %s", done.n, done.word))
 		}
 	}
+
 	return plain(p.Mount) + ": " + strings.Join(parts, ", ")
 }
 
@@ -89,6 +94,7 @@ func (s Sweep) table(p estate.Progress) table {
 	if s.DryRun {
 		slices.SortStableFunc(results, byDue)
 	}
+
 	for _, r := range results {
 		if !s.DryRun && r.Action == string(account.ActionCheck) && r.State == account.StateOK {
 			continue
@@ -136,9 +142,16 @@ type sweptName struct {
 
 func (s Sweep) json(w io.Writer) error {
 	document := sweepDocument{
-		Schema: SweepSchema, Generated: stamp(s.Estate.Now), DryRun: s.DryRun, Mounts: []sweptMount{}, Faults: s.Estate.Faults,
-		Severity: s.Estate.severity(), Integrations: []map[string]json.RawMessage{}, Services: s.Estate.Services,
+		Schema:       SweepSchema,
+		Generated:    stamp(s.Estate.Now),
+		DryRun:       s.DryRun,
+		Mounts:       []sweptMount{},
+		Faults:       s.Estate.Faults,
+		Severity:     s.Estate.severity(),
+		Integrations: []map[string]json.RawMessage{},
+		Services:     s.Estate.Services,
 	}
+
 	for _, status := range s.Estate.Statuses {
 		integration, err := jsonFields(status)
 		if err != nil {
@@ -146,6 +159,7 @@ func (s Sweep) json(w io.Writer) error {
 		}
 		document.Integrations = append(document.Integrations, integration)
 	}
+
 	for _, progress := range s.Progresses {
 		mount := sweptMount{Mount: progress.Mount, Progress: progress, Results: []sweptName{}}
 		for _, r := range progress.Results {
@@ -157,5 +171,6 @@ func (s Sweep) json(w io.Writer) error {
 		}
 		document.Mounts = append(document.Mounts, mount)
 	}
+
 	return writeJSON(w, document)
 }

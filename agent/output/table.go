@@ -38,12 +38,14 @@ func (t table) write(w io.Writer, style Style) error {
 	widths := t.widths()
 	var text strings.Builder
 	t.line(&text, row{cells: t.headings}, kept, widths)
+
 	for _, r := range t.rows {
 		if !style.Colour {
 			r.colour = ""
 		}
 		t.line(&text, r, kept, widths)
 	}
+
 	_, err := io.WriteString(w, text.String())
 	return err
 }
@@ -81,6 +83,7 @@ func (t table) visibleColumns(bound int) []int {
 			kept = append(kept, column)
 		}
 	}
+
 	for i := len(kept) - 1; i > 0 && bound > 0 && total(kept, widths) > bound; i-- {
 		if t.isOptional(kept[i]) {
 			kept = append(kept[:i], kept[i+1:]...)

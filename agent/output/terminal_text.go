@@ -64,6 +64,7 @@ func clip(text string, to int) string {
 	if columns(text) <= to {
 		return text
 	}
+
 	used := 1 // reserve one column for the ellipsis
 	for i, r := range text {
 		used += runeColumns(r)
@@ -82,6 +83,7 @@ func wrap(text, indent string, bound int) string {
 	if bound == 0 {
 		return indent + text
 	}
+
 	var lines []string
 	line := ""
 	for _, word := range unbreakable.FindAllString(text, -1) {
@@ -95,5 +97,6 @@ func wrap(text, indent string, bound int) string {
 			line += " " + word
 		}
 	}
+
 	return strings.Join(append(lines, line), "\n")
 }

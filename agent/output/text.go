@@ -19,6 +19,7 @@ func (e Estate) text(w io.Writer, style Style) error {
 		_, err := io.WriteString(w, e.serviceParagraphs(style))
 		return err
 	}
+
 	if e.Detailed {
 		return e.writeViews(w, style)
 	}
@@ -33,12 +34,14 @@ func (e Estate) empty(w io.Writer) error {
 	if len(e.Faults) > 0 {
 		return nil // the integrations may exist but could not be read
 	}
+
 	where := ""
 	mount := "oracle-financials"
 	if len(e.Mounts) > 0 {
 		where = " in " + plain(strings.Join(e.Mounts, ", "))
 		mount = plain(e.Mounts[0])
 	}
+
 	_, err := fmt.Fprintf(w, "There are no integrations%s yet. Add the first one:\n"+
 		"  vault write %s/integrations/NAME server_url=URL username=USER password=@FILE\n", where, mount)
 	return err
@@ -59,6 +62,7 @@ func (e Estate) table() table {
 			colour: colourOf(s.Severity),
 		})
 	}
+
 	return t
 }
 
@@ -96,16 +100,19 @@ func (e Estate) writeProblems(w io.Writer, style Style) error {
 			fmt.Fprintln(&text, line.format("  ", style))
 		}
 	}
+
 	for _, note := range e.notes() {
 		if !note.command {
 			text.WriteString("\n")
 		}
 		fmt.Fprintln(&text, note.format("", style))
 	}
+
 	fmt.Fprintf(&text, "\n%s.\n", e.summary())
 	if len(e.Services) > 0 {
 		fmt.Fprintf(&text, "In trouble: %s.\n", e.serviceNames(maxListed))
 	}
+
 	_, err := io.WriteString(w, text.String())
 	return err
 }

@@ -20,6 +20,7 @@ func (v Version) Write(w io.Writer, f Format) error {
 	if f == JSON {
 		return writeJSON(w, v)
 	}
+
 	facts := []string{v.Go}
 	if v.BuildTime != "" {
 		facts = append([]string{"built " + v.BuildTime}, facts...)
@@ -27,6 +28,7 @@ func (v Version) Write(w io.Writer, f Format) error {
 	if v.Commit != "" {
 		facts = append([]string{"commit " + v.Commit}, facts...)
 	}
+
 	_, err := fmt.Fprintf(w, "%s %s (%s)\n", v.Name, v.Version, strings.Join(facts, ", "))
 	return err
 }

@@ -31,6 +31,7 @@ func (e Estate) writeViews(w io.Writer, style Style) error {
 		}
 		views = append(views, view.String())
 	}
+
 	if len(views) > 1 {
 		views = append(views, e.summary()+".\n")
 	}
@@ -49,6 +50,7 @@ func (f field) format(style Style) string {
 	case style.Colour && f.colour != "":
 		text = string(f.colour) + text + reset
 	}
+
 	return pad(f.label, labelColumns) + text + "\n"
 }
 
@@ -67,12 +69,14 @@ func (e Estate) fields(s estate.Status) []field {
 		{label: "Next check", text: nextCheckText(s, e.Now)},
 		{label: "Rotation", text: rotationText(s, e.Now)},
 	}
+
 	fields = append(fields, standbyFields(s)...)
 	fields = append(fields, tokenFields(s)...)
 	fields = append(fields, field{label: "Owner", text: s.Owner}, field{label: "Description", text: s.Description})
 	for _, warning := range s.Warnings {
 		fields = append(fields, field{label: "Warning", text: warning})
 	}
+
 	if change := s.RolesChange; change != nil {
 		fields = append(fields, field{label: "Roles", text: fmt.Sprintf("changed in Oracle on %s: %s", date(change.Time), change)})
 	}
@@ -114,6 +118,7 @@ func expiryText(s estate.Status, now time.Time) string {
 	case s.SetSource == account.SetAssumed && s.Expiry != nil && s.Expiry.After(now):
 		return expires("the password", s.Expiry, now) + ", or earlier if it was not new when it was stored"
 	}
+
 	return expires("the password", s.Expiry, now)
 }
 
@@ -134,6 +139,7 @@ func lastCheckText(s estate.Status, now time.Time) string {
 	case s.LastCheck == nil:
 		return "none yet"
 	}
+
 	text := minute(*s.LastCheck) + ", " + ago(s.LastCheck, now)
 	if s.Failures > 0 {
 		text += ", without a result"
@@ -150,6 +156,7 @@ func nextCheckText(s estate.Status, now time.Time) string {
 	case s.NextCheck == nil:
 		return "none until a person acts"
 	}
+
 	text := scheduled(*s.NextCheck, now)
 	if s.HeldAt(now) && s.HeldAt(*s.NextCheck) {
 		text += "; the lockout guard holds logins with this password"
@@ -173,6 +180,7 @@ func rotationText(s estate.Status, now time.Time) string {
 	case s.NextRotation != nil && onSchedule:
 		return scheduled(*s.NextRotation, now)
 	}
+
 	return ""
 }
 
@@ -196,6 +204,7 @@ func tokenFields(s estate.Status) []field {
 	if token == nil {
 		return nil
 	}
+
 	text := "from the signer " + token.Signer
 	switch {
 	case s.Access == account.AccessToken:
@@ -203,6 +212,7 @@ func tokenFields(s estate.Status) []field {
 	case s.State == account.StateLocked, s.State == account.StateDisabled:
 		return []field{{label: "Tokens", text: text}}
 	}
+
 	fields := []field{{label: "Tokens", text: text + ": " + verdictText(token.State, token.Severity, token.Reason)}}
 	if token.Severity == account.SeverityOK || token.Reason == s.Reason {
 		return fields
@@ -219,6 +229,7 @@ func furtherAdvice(s estate.Status, message, action string, warnings []string) [
 	if action != s.Action {
 		fields = append(fields, field{text: action, command: true})
 	}
+
 	for _, warning := range warnings {
 		if !slices.Contains(s.Warnings, warning) {
 			fields = append(fields, field{text: warning})

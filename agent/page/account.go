@@ -41,10 +41,17 @@ type moduleLine struct {
 
 func accountOf(r row, s details, now time.Time) accountCard {
 	a := accountCard{
-		diagnosis: diagnosisOf(r.Message, r.Action, r.Warnings),
-		Mark:      badgeOf(r), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r),
-		Reason: string(r.Reason), Confidence: confidenceWords(r.Confidence), Since: momentOf(badgeSince(r), now),
-		Checklist: s.items(loginWorks(r)), Modules: moduleLines(r), View: s.observations(now),
+		diagnosis:  diagnosisOf(r.Message, r.Action, r.Warnings),
+		Mark:       badgeOf(r),
+		Username:   r.Username,
+		Host:       hostOf(r.ServerURL),
+		Verdict:    verdictWords(r),
+		Reason:     string(r.Reason),
+		Confidence: confidenceWords(r.Confidence),
+		Since:      momentOf(badgeSince(r), now),
+		Checklist:  s.items(loginWorks(r)),
+		Modules:    moduleLines(r),
+		View:       s.observations(now),
 	}
 	if viewOutdated(r, s) {
 		outdate(a.View)
@@ -53,6 +60,7 @@ func accountOf(r row, s details, now time.Time) accountCard {
 		a.Excess = *s.Excess
 		a.ExcessRead = true
 	}
+
 	return a
 }
 
@@ -70,10 +78,14 @@ func outdate(facts []fact) {
 // an item that only a login can pass is shown as a past result.
 func (s details) items(loginWorks bool) []checkItem {
 	words := map[string]string{
-		"account_active": "The account is usable", "role_assigned": "A role is assigned",
-		"rest_privilege": "The user can use the REST API", "api_tested": "A REST call succeeds",
-		"modules_accessible": "Every selected module is available", "base_url_confirmed": "The server address is correct",
+		"account_active":     "The account is usable",
+		"role_assigned":      "A role is assigned",
+		"rest_privilege":     "The user can use the REST API",
+		"api_tested":         "A REST call succeeds",
+		"modules_accessible": "Every selected module is available",
+		"base_url_confirmed": "The server address is correct",
 	}
+
 	order := []string{"account_active", "role_assigned", "rest_privilege", "api_tested", "modules_accessible", "base_url_confirmed"}
 	for _, name := range slices.Sorted(maps.Keys(s.Checklist)) {
 		if _, known := words[name]; !known {
@@ -81,12 +93,14 @@ func (s details) items(loginWorks bool) []checkItem {
 			words[name] = humanize(name)
 		}
 	}
+
 	var items []checkItem
 	for _, name := range order {
 		result, found := s.Checklist[name]
 		if !found {
 			continue
 		}
+
 		item := checkItem{Word: words[name], Result: result, Tone: toneUnknown}
 		needsLogin := name == "rest_privilege" || name == "api_tested" || name == "modules_accessible"
 		switch {
@@ -98,8 +112,10 @@ func (s details) items(loginWorks bool) []checkItem {
 		case result == "fail":
 			item.Tone = toneCritical
 		}
+
 		items = append(items, item)
 	}
+
 	return items
 }
 
@@ -111,6 +127,7 @@ func moduleLines(r row) []moduleLine {
 			codes = append(codes, code)
 		}
 	}
+
 	var lines []moduleLine
 	for _, code := range codes {
 		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not known", Tone: toneUnknown}
@@ -129,8 +146,10 @@ func moduleLines(r row) []moduleLine {
 				l.Tone = toneQuiet
 			}
 		}
+
 		lines = append(lines, l)
 	}
+
 	return lines
 }
 
@@ -149,6 +168,7 @@ func moduleTitle(code string) string {
 	case "PA":
 		return "Project Accounting"
 	}
+
 	return code
 }
 
@@ -165,5 +185,6 @@ func resultWords(result string) string {
 	case "error":
 		return "could not be checked"
 	}
+
 	return strings.ReplaceAll(result, "_", " ")
 }

@@ -34,6 +34,7 @@ func loadAssets() assets {
 	for _, name := range styles {
 		style = append(style, mustRead("assets/"+name)...)
 	}
+
 	icon := mustRead("assets/icon.svg")
 	loaded := assets{style: "page." + digest(style) + ".css", icon: "icon." + digest(icon) + ".svg"}
 	loaded.byName = map[string]asset{
@@ -64,6 +65,13 @@ func (p *pages) asset(w http.ResponseWriter, r *http.Request) {
 }
 
 func parseTemplates() *template.Template {
-	functions := template.FuncMap{"join": strings.Join, "number": formatInt, "count": count, "phrases": splitMessage, "clip": clip, "quote": shell.Quote}
+	functions := template.FuncMap{
+		"join":    strings.Join,
+		"number":  formatInt,
+		"count":   count,
+		"phrases": splitMessage,
+		"clip":    clip,
+		"quote":   shell.Quote,
+	}
 	return template.Must(template.New("page").Funcs(functions).ParseFS(files, "templates/*.html"))
 }

@@ -38,6 +38,7 @@ func separate(groups []estate.Problem) []estate.Problem {
 			problems = slices.AppendSeq(problems, slices.Chunk(group, 1))
 		}
 	}
+
 	slices.SortStableFunc(problems, func(a, z estate.Problem) int {
 		first := &a[0]
 		other := &z[0]
@@ -55,6 +56,7 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 	for _, signer := range signers {
 		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble
 	}
+
 	var statuses []estate.Status
 	for _, r := range rows {
 		switch signer := [2]string{r.mount.Path, r.FaultySigner()}; {
@@ -65,6 +67,7 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 			statuses = append(statuses, *r.Status)
 		}
 	}
+
 	return separate(estate.GroupCauses(statuses)), blamed
 }
 
@@ -74,16 +77,26 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	first := row{&p[0], mount}
 	owners := p.Owners()
 	oldest := slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) })
+
 	it := item{
-		line: lineOf(first, now), diagnosis: diagnosisOf(advice.Message, advice.Action, rowWarnings(first, advice.Warnings)),
-		Example: !forAll,
-		Since:   momentOf(badgeSince(row{&oldest, mount}), now),
-		Owners:  owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
+		line:       lineOf(first, now),
+		diagnosis:  diagnosisOf(advice.Message, advice.Action, rowWarnings(first, advice.Warnings)),
+		Example:    !forAll,
+		Since:      momentOf(badgeSince(row{&oldest, mount}), now),
+		Owners:     owners[:min(len(owners), maxNamed)],
+		MoreOwners: max(0, len(owners)-maxNamed),
+		OthersMore: max(0, len(p)-1-maxNamed),
 		OthersLink: query{
-			State: string(first.State), Severity: string(severityOf(first)), Step: q.Step,
-			Text: strings.TrimSpace(q.Text + " " + first.Pod() + " " + string(first.Reason)), Mount: mount.Path, Size: q.Size, Refresh: q.Refresh,
+			State:    string(first.State),
+			Severity: string(severityOf(first)),
+			Step:     q.Step,
+			Text:     strings.TrimSpace(q.Text + " " + first.Pod() + " " + string(first.Reason)),
+			Mount:    mount.Path,
+			Size:     q.Size,
+			Refresh:  q.Refresh,
 		}.link(),
 	}
+
 	for i := 1; i < len(p) && i <= maxNamed; i++ {
 		it.Others = append(it.Others, lineOf(row{&p[i], mount}, now))
 	}
@@ -128,15 +141,17 @@ func (t trouble) tone() tone {
 func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Time) (all []trouble, more int) {
 	problems, blamed := problemsOf(q.filter(rows, now), v.Signers)
 	for _, l := range v.Signers {
-		if blamed[[2]string{l.Mount, l.Name}] || l.Trouble && q.matchesSigner(l) {
+		if blamed[[2]string{l.Mount, l.Name}] || (l.Trouble && q.matchesSigner(l)) {
 			all = append(all, trouble{Signer: &l})
 		}
 	}
+
 	for _, l := range v.Directories {
 		if l.Trouble && q.matchesDirectory(l) {
 			all = append(all, trouble{Directory: &l})
 		}
 	}
+
 	for i, p := range problems {
 		if i < maxItems {
 			all = append(all, trouble{Item: new(itemOf(s, p, q, now))})
@@ -144,6 +159,7 @@ func troublesOf(s estate.Snapshot, v indexView, rows []row, q query, now time.Ti
 			more += len(p)
 		}
 	}
+
 	slices.SortStableFunc(all, func(a, z trouble) int { return toneRank(a.tone()) - toneRank(z.tone()) })
 	return all, more
 }

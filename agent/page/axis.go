@@ -57,6 +57,7 @@ func (a axis) placePins(pins []pin) []pin {
 	for i := range last {
 		last[i] = -pinGap
 	}
+
 	for i := range pins {
 		p := &pins[i]
 		p.Number = i + 1
@@ -70,6 +71,7 @@ func (a axis) placePins(pins []pin) []pin {
 		}
 		last[p.Lane] = p.X
 	}
+
 	return pins
 }
 
@@ -103,12 +105,14 @@ func (a axis) ticks() []tick {
 			return a.marks(a.from.UTC().Truncate(step), next, func(t time.Time) string { return t.Format(layout) })
 		}
 	}
+
 	months := 1
 	for _, months = range []int{1, 2, 3, 6, 12, 24, 60, 120} {
 		if int(a.to.Sub(a.from)/(30*account.Day)) <= maxTicks*months {
 			break
 		}
 	}
+
 	year := a.from.UTC().Year()
 	first := time.Date(year-year%max(1, months/12), 1, 1, 0, 0, 0, 0, time.UTC)
 	return a.marks(first, func(t time.Time) time.Time { return t.AddDate(0, months, 0) }, func(t time.Time) string {
@@ -156,6 +160,7 @@ func toneHeight(t tone) int {
 		return 7
 	case toneOK, toneQuiet:
 	}
+
 	return 4
 }
 
@@ -176,6 +181,7 @@ func (a axis) states(events []estate.Event, now time.Time) []segment {
 		part.Title = stateWord(e.ToState) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
 		parts = append(parts, part)
 	}
+
 	return widenLast(parts)
 }
 
@@ -187,6 +193,7 @@ func widenLast(parts []segment) []segment {
 	if len(parts) == 0 || parts[len(parts)-1].Width >= minLastWidth {
 		return parts
 	}
+
 	now := &parts[len(parts)-1]
 	end := now.X + now.Width
 	now.X = max(0, end-minLastWidth)
@@ -196,5 +203,6 @@ func widenLast(parts []segment) []segment {
 		part.X = min(part.X, now.X)
 		part.Width = min(part.Width, now.X-part.X)
 	}
+
 	return parts
 }

@@ -37,19 +37,23 @@ func (c chart) layout() *chart {
 	for _, p := range c.Pins {
 		used = max(used, p.Lane+1)
 	}
+
 	for lane := range used {
 		c.PinY = append(c.PinY, (used-1-lane)*laneHeight+laneHeight/2+2)
 	}
+
 	y := used*laneHeight + 10
 	if len(c.Bars) > 0 {
 		c.BarTop = y
 		y += barHeight + 6
 	}
+
 	if len(c.States) > 0 {
 		y += ribbonHeight - 6
 		c.StatesFoot = y
 		y += 6
 	}
+
 	c.AxisY = y + 2
 	c.Total = c.AxisY + axisHeight
 	return &c
@@ -71,10 +75,12 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 	if r.PasswordFault(now) != estate.NoPasswordFault {
 		expires = nil
 	}
+
 	last := pinAt("Expiry date", expires, now, toneCritical)
 	if r.OutlivesMaxAge() {
 		last = pinAt("Maximum age", expires, now, toneWarning)
 	}
+
 	pins := []pin{
 		pinAt("Password set", r.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", distinct(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
@@ -82,34 +88,46 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
 		last,
 	}
+
 	for _, p := range pins {
 		if p.At.Known {
 			times = append(times, p.time)
 		}
 	}
+
 	if len(times) == 1 {
 		return nil
 	}
+
 	a := newAxis(times...)
 	c := chart{
-		ID: "life-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now), States: a.states(events, now),
-		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)), Caption: lifeWords(r, now),
+		ID:      "life-points",
+		Pins:    a.placePins(pins),
+		Ticks:   a.ticks(),
+		Now:     a.at(now),
+		States:  a.states(events, now),
+		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)),
+		Caption: lifeWords(r, now),
 	}
+
 	if r.PasswordSet != nil && r.PasswordFault(now) == estate.NoPasswordFault {
 		end := a.to
 		if r.Expiry != nil {
 			end = *r.Expiry
 		}
+
 		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, end, toneQuiet))
 		if warn := warnFrom(r, r.Expiry); warn != nil && warn.Before(end) {
 			c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
 		}
+
 		spent := end
 		if now.Before(end) {
 			spent = now
 		}
 		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, spent, toneOK))
 	}
+
 	return c.layout()
 }
 
@@ -133,6 +151,7 @@ func lifeWords(r row, now time.Time) string {
 		return "The expiry date depends on which password is current."
 	case estate.NoPasswordFault:
 	}
+
 	switch {
 	case r.Access == account.AccessToken:
 		return "The integration has no password."
@@ -149,6 +168,7 @@ func lifeWords(r row, now time.Time) string {
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Word + "."
 	}
+
 	whole := int(r.Expiry.Sub(*r.PasswordSet) / account.Day)
 	left := account.DaysUntil(*r.Expiry, now)
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
@@ -164,20 +184,28 @@ func checksOf(r row, now time.Time) *chart {
 	if g := guardRank(r, now); g == guardHolds {
 		pins = append(pins, pinAt("Logins resume", r.HeldUntil, now, toneWarning))
 	}
+
 	times := []time.Time{now}
 	for _, p := range pins {
 		if p.At.Known {
 			times = append(times, p.time)
 		}
 	}
+
 	if len(times) == 1 {
 		return nil
 	}
+
 	a := newAxis(times...)
 	c := chart{
-		ID: "check-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now),
-		Summary: fmt.Sprintf("Time axis of the checks from %s to %s", hour(a.from), hour(a.to)), Caption: checkWords(r, now),
+		ID:      "check-points",
+		Pins:    a.placePins(pins),
+		Ticks:   a.ticks(),
+		Now:     a.at(now),
+		Summary: fmt.Sprintf("Time axis of the checks from %s to %s", hour(a.from), hour(a.to)),
+		Caption: checkWords(r, now),
 	}
+
 	return c.layout()
 }
 

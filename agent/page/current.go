@@ -29,6 +29,7 @@ func faultWords(fault estate.PasswordFault) string {
 		return "current password unknown"
 	case estate.NoPasswordFault:
 	}
+
 	return ""
 }
 
@@ -78,7 +79,7 @@ func needsWorkingToken(step estate.Step) bool {
 // applications may be unable to log in. A password that Oracle no longer accepts needs no repair, because the move is the repair.
 func stepOf(r row, now time.Time) estate.Step {
 	step := r.NextStep(now)
-	failing := r.Critical() || needsAttention(r) && !loginWorks(r)
+	failing := r.Critical() || (needsAttention(r) && !loginWorks(r))
 	if needsWorkingToken(step) && failing && r.Reason != account.ReasonPasswordsEnded {
 		return stepRepair
 	}

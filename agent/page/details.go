@@ -66,6 +66,7 @@ func (s details) observations(now time.Time) []fact {
 			order = append(order, name)
 		}
 	}
+
 	var facts []fact
 	for _, name := range order {
 		if value, known := s.View[name]; known {
@@ -105,6 +106,7 @@ func observation(name string, value any, now time.Time) fact {
 	default:
 		f.Text = plain(v)
 	}
+
 	return f
 }
 

@@ -16,10 +16,20 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 			severity := d.Severity()
 			message, action := d.Advice()
 			view := directoryLine{
-				Mark: mark{Tone: toneOf("", severity), Word: directoryWord(d.Standing()), Says: string(severity)}, Name: d.Name, Mount: m.Path,
-				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), diagnosis: diagnosisOf(message, action, d.Warnings),
-				LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
-				Stale: m.Stale, Trouble: estate.Trouble(severity),
+				Mark: mark{
+					Tone: toneOf("", severity),
+					Word: directoryWord(d.Standing()),
+					Says: string(severity),
+				},
+				Name:        d.Name,
+				Mount:       m.Path,
+				Type:        directoryTypeWords(d.Type),
+				Host:        hostOf(d.URL),
+				diagnosis:   diagnosisOf(message, action, d.Warnings),
+				LastSuccess: momentOf(d.LastSuccess, now),
+				HeldSince:   momentOf(d.HeldSince, now),
+				Stale:       m.Stale,
+				Trouble:     estate.Trouble(severity),
 			}
 			if d.Standing() != estate.DirectoryRotationFailed { // otherwise the message has the error
 				_, failure := estate.ParseRotationError(d.RotationError)
@@ -31,9 +41,11 @@ func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, in
 			if view.Trouble {
 				inTrouble++
 			}
+
 			lines = append(lines, view)
 		}
 	}
+
 	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
 	return lines, inTrouble
 }

@@ -19,6 +19,7 @@ func credentialFacts(r row, now time.Time) panel {
 	if r.Access == account.AccessToken {
 		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
+
 	e := expiryOf(r, now)
 	expires := fact{Term: "Expiry", At: e.At, Tone: e.Tone, Note: agedWords(r.Rules)}
 	if !e.At.Known {
@@ -28,10 +29,12 @@ func credentialFacts(r row, now time.Time) panel {
 		expires.Term = "Maximum age"
 		expires.Note = "Oracle does not expire this password."
 	}
+
 	version := ""
 	if r.Version > 0 {
 		version = fmt.Sprint(r.Version)
 	}
+
 	return newPanel("Password",
 		expires,
 		fact{Term: "Set", At: momentOf(r.PasswordSet, now), Note: sourceWords(r.SetSource)},
@@ -60,6 +63,7 @@ func sourceWords(source string) string {
 	case "assumed":
 		return "assumed, because no date was given"
 	}
+
 	return source
 }
 
@@ -68,10 +72,12 @@ func checkFacts(r row, now time.Time) panel {
 	if !next.At.Known {
 		next.Text = "none is scheduled"
 	}
+
 	last := fact{Term: "Last check", At: momentOf(r.LastCheck, now)}
 	if !last.At.Known {
 		last.Text = "never"
 	}
+
 	failures := ""
 	if r.Failures > 0 {
 		failures = count(r.Failures, "check in a row", "checks in a row")
@@ -89,12 +95,19 @@ func guardFacts(r row, s details, now time.Time) panel {
 			{Term: "Until", At: g.Until},
 		}
 	}
+
 	if r.Refused > 0 || loginWorks(r) { // beside a refusal, a count of 0 would read as a denial of it
 		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.Refused, "login", "logins")})
 	}
+
 	if r.Foreign != nil && (*r.Foreign > 0 || loginWorks(r)) {
-		facts = append(facts, fact{Term: "Failed from other clients", Text: count(*r.Foreign, "login", "logins"), Tone: toneOfCount(*r.Foreign)})
+		facts = append(facts, fact{
+			Term: "Failed from other clients",
+			Text: count(*r.Foreign, "login", "logins"),
+			Tone: toneOfCount(*r.Foreign),
+		})
 	}
+
 	if left := attemptsLeft(r); left != nil {
 		facts = append(facts, fact{Term: "Left before lockout", Text: count(*left, "failed login", "failed logins")})
 	}
@@ -113,20 +126,24 @@ func rotationFacts(r row, now time.Time) panel {
 	if r.Access == account.AccessToken && r.RotationError == "" && !rotating(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
 	}
+
 	t := rotationOf(r, now)
 	next := fact{Term: "Next rotation", At: t.Next}
 	if !t.Next.Known {
 		next.Text = "none is scheduled"
 	}
+
 	if r.RotationOff() {
 		next.Text = "not rotating yet"
 		next.Note = "Once applications read the password from this engine, run:"
 		next.Command = command{Line: r.vault().Patch("integrations/"+r.Name, "auto_rotate=true"), Plain: true}
 	}
+
 	phase := fact{Term: "Now", Text: phaseWords(r.Phase)}
 	if rotating(r) {
 		phase.Tone = t.Tone
 	}
+
 	code, words := estate.ParseRotationError(r.RotationError)
 	failed := fact{Term: "Last rotation failed", Text: r.RotationError, Tone: toneWarning}
 	if words != "" {
@@ -141,11 +158,19 @@ func tokenFacts(r row, now time.Time) panel {
 	if r.Token == nil {
 		return panel{}
 	}
+
 	ends := fact{Term: "Certificate expiry", At: momentOf(r.Token.CertificateEnd, now)}
 	if r.Token.Reason == account.ReasonCertificateExpiring || r.Token.Reason == account.ReasonCertificateExpired {
 		ends.Tone = toneWarning
 	}
-	state := fact{Term: "State", Text: stateWord(r.Token.State), Note: humanize(string(r.Token.Reason)), Tone: toneOf(r.Token.State, r.Token.Severity)}
+
+	state := fact{
+		Term: "State",
+		Text: stateWord(r.Token.State),
+		Note: humanize(string(r.Token.Reason)),
+		Tone: toneOf(r.Token.State, r.Token.Severity),
+	}
+
 	switch {
 	case tokenInDoubt(r):
 		state = fact{Term: "State", Text: "not known", Note: "The problem above may stop tokens too."}
@@ -160,11 +185,13 @@ func usageFacts(s details, now time.Time) panel {
 	if s.Usage == nil {
 		return panel{}
 	}
+
 	const asOf = "as of the last check" // a read alone does not always update the engine's report
 	read := fact{Term: "Last read", At: momentOf(s.Usage.LastRead, now), Note: asOf}
 	if !read.At.Known {
 		read.Text = "not since the engine started"
 	}
+
 	reads := fmt.Sprintf("%s by %s", count(s.Usage.Reads, "read", "reads"), count(s.Usage.Readers, "reader", "readers"))
 	return newPanel("Use", read, fact{Term: "In 24 hours", Text: reads, Note: asOf},
 		fact{Term: "Counted since", At: momentOf(s.Usage.Since, now)})

@@ -27,19 +27,26 @@ func (p *pages) frame(r *http.Request, refresh bool) frame {
 	if up > 0 {
 		root = strings.Repeat("../", up)
 	}
+
 	toggled := url.Values{}
 	for key, values := range r.URL.Query() {
 		if key != keyRefresh && len(values) > 0 {
 			toggled.Set(key, values[0])
 		}
 	}
+
 	if !refresh {
 		toggled.Set(keyRefresh, refreshOn)
 	}
+
 	return frame{
-		Root: root, Style: p.assets.style, Icon: p.assets.icon,
-		Refresh: refresh, RefreshLink: "?" + toggled.Encode(), RefreshSeconds: refreshSeconds,
-		Namespace: p.source.Snapshot().Namespace(),
+		Root:           root,
+		Style:          p.assets.style,
+		Icon:           p.assets.icon,
+		Refresh:        refresh,
+		RefreshLink:    "?" + toggled.Encode(),
+		RefreshSeconds: refreshSeconds,
+		Namespace:      p.source.Snapshot().Namespace(),
 	}
 }
 

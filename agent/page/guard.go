@@ -29,7 +29,7 @@ func guardRank(r row, now time.Time) int {
 		return guardWaits
 	case r.HeldAt(now):
 		return guardHolds
-	case r.Refused > 0 || r.Foreign != nil && *r.Foreign > 0:
+	case r.Refused > 0 || (r.Foreign != nil && *r.Foreign > 0):
 		return guardCounts
 	}
 	return guardFree
@@ -56,6 +56,7 @@ func guardOf(r row, now time.Time) guard {
 	default:
 		g.Tone = toneQuiet
 	}
+
 	return g
 }
 
@@ -70,6 +71,7 @@ func failureCounts(r row) []string {
 	if left := attemptsLeft(r); left != nil && len(parts) > 0 {
 		parts = append(parts, fmt.Sprintf("%d left before lockout", *left))
 	}
+
 	return parts
 }
 

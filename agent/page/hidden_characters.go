@@ -22,7 +22,7 @@ func replaceHidden(page []byte) []byte {
 // containsHidden reports whether page contains a rune that replaceHidden must replace. It has a fast path for printable ASCII.
 func containsHidden(page []byte) bool {
 	for i := 0; i < len(page); {
-		if plain := page[i]; plain >= ' ' && plain < 0x7f || plain == '\n' {
+		if plain := page[i]; (plain >= ' ' && plain < 0x7f) || plain == '\n' {
 			i++
 			continue
 		}
@@ -32,6 +32,7 @@ func containsHidden(page []byte) bool {
 		}
 		i += width
 	}
+
 	return false
 }
 
@@ -47,5 +48,6 @@ func hidden(r rune) bool {
 	case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069: // embeddings, overrides, isolates
 		return true
 	}
+
 	return r == 0x2028 || r == 0x2029 || r == 0xfeff
 }

@@ -57,8 +57,16 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 	var lines []mountLine
 	for _, m := range s.Mounts {
 		l := mountLine{
-			mount: m, Path: m.Path, Up: m.Up, Read: m.Revision != "", Fault: m.Fault, AsOf: momentOf(&m.Generated, now),
-			Count: len(m.Statuses), Version: m.Version, Finished: momentOf(m.Sweep.Finished, now), Due: m.Sweep.Due,
+			mount:    m,
+			Path:     m.Path,
+			Up:       m.Up,
+			Read:     m.Revision != "",
+			Fault:    m.Fault,
+			AsOf:     momentOf(&m.Generated, now),
+			Count:    len(m.Statuses),
+			Version:  m.Version,
+			Finished: momentOf(m.Sweep.Finished, now),
+			Due:      m.Sweep.Due,
 		}
 		if lag := time.Duration(m.Sweep.Lag) * time.Second; lag > 0 {
 			l.Lag = span(lag)
@@ -67,19 +75,28 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 		if !l.Up && l.Read {
 			l.Stale = "as of " + relative(m.Generated, now)
 		}
+
 		lines = append(lines, l)
 	}
+
 	return lines
 }
 
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
-	v := indexView{Frame: f, Mounts: mountLines(s, now), Now: momentAt(now, now), Notifications: notificationsOf(s.Notifications, now)}
+	v := indexView{
+		Frame:         f,
+		Mounts:        mountLines(s, now),
+		Now:           momentAt(now, now),
+		Notifications: notificationsOf(s.Notifications, now),
+	}
+
 	for _, m := range v.Mounts {
 		if !m.Up {
 			v.Unread = append(v.Unread, m)
 		}
 	}
+
 	directories := 0
 	signers := 0
 	v.Directories, directories = directoriesOf(v.Mounts, now)
@@ -96,6 +113,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		v.Expiries = expiriesOf(all, q, now)
 		v.Move = moveOf(v.Mounts, all, q, now)
 	}
+
 	v.List = listOf(s, all, q, now)
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
 	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), signers, directories)
@@ -103,10 +121,12 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	if v.Headline == "" {
 		v.Headline = allClear(all)
 	}
+
 	v.Next = nextExpiry(all, now)
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
 	}
+
 	v.Frame.Title = v.Headline
 	return v
 }
@@ -119,6 +139,7 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 			down++
 		}
 	}
+
 	switch {
 	case len(s.Mounts) == 0:
 		return "No mount is configured.", "Add the mounts of the engine under mounts in the agent's configuration, and reload it."
@@ -129,6 +150,7 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 	case len(all) == 0:
 		return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
 	}
+
 	switch {
 	case affected > 0 && affected == len(all) && affected > 1:
 		first = "All " + formatInt(affected) + " integrations have problems."
@@ -145,6 +167,7 @@ func headline(s estate.Snapshot, all []row, affected, signers, directories int) 
 	case down > 0:
 		first = count(down, "mount cannot", "mounts cannot") + " be read."
 	}
+
 	return first, ""
 }
 
@@ -178,9 +201,11 @@ func nextExpiry(all []row, now time.Time) *line {
 			next = &all[i]
 		}
 	}
+
 	if next == nil {
 		return nil
 	}
+
 	l := lineOf(*next, now)
 	return &l
 }

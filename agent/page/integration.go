@@ -58,13 +58,19 @@ type eventLine struct {
 func integrationOf(r row, p historyResult, now time.Time, f frame) integrationView {
 	s := parseDetails(r.Status)
 	v := integrationView{
-		Frame: f, Line: lineOf(r, now), Account: accountOf(r, s, now), Now: momentAt(now, now),
-		Mount: mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
-		Life:  lifeOf(r, p.events, now), Checks: checksOf(r, now),
-		Facts:   []panel{credentialFacts(r, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
-		History: eventLines(p.events, now), NoPassword: r.Access == account.AccessToken,
-		Read: r.vault().Read("status/" + r.Name),
+		Frame:      f,
+		Line:       lineOf(r, now),
+		Account:    accountOf(r, s, now),
+		Now:        momentAt(now, now),
+		Mount:      mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
+		Life:       lifeOf(r, p.events, now),
+		Checks:     checksOf(r, now),
+		Facts:      []panel{credentialFacts(r, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
+		History:    eventLines(p.events, now),
+		NoPassword: r.Access == account.AccessToken,
+		Read:       r.vault().Read("status/" + r.Name),
 	}
+
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
 	if r.Access != "" {
 		step := adviceOf(r, now, len(r.Usage.Readers))
@@ -74,6 +80,7 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 		}
 		v.Step = &step
 	}
+
 	if c := r.RolesChange; c != nil {
 		v.Roles = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
 	}
@@ -86,6 +93,7 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
 		v.Step.Action.Plain = true
 	}
+
 	v.Frame.Title = r.Name + ": " + v.Line.Mark.Word
 	return v
 }
@@ -122,6 +130,7 @@ func standbyOf(r row, s details, now time.Time) *accountCard {
 	if err != nil {
 		return nil
 	}
+
 	status.ServerURL = cmp.Or(status.ServerURL, r.ServerURL)
 	status.Selected = r.Selected
 	other := row{Status: &status, mount: r.mount}
@@ -151,10 +160,19 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 	for _, e := range events {
 		to := markOf(e.ToState, usualSeverity(e.ToState))
 		o := eventLine{
-			Seq: e.Seq, At: momentOf(&e.Time, now), Kind: kindWords(e.Kind), To: &to, Reason: string(e.Reason), Version: e.CredentialVersion,
-			Actor: actorWords(e.Actor), SameState: e.FromState == e.ToState,
-			Account: e.Account, Roles: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(), Tone: to.Tone,
+			Seq:       e.Seq,
+			At:        momentOf(&e.Time, now),
+			Kind:      kindWords(e.Kind),
+			To:        &to,
+			Reason:    string(e.Reason),
+			Version:   e.CredentialVersion,
+			Actor:     actorWords(e.Actor),
+			SameState: e.FromState == e.ToState,
+			Account:   e.Account,
+			Roles:     estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(),
+			Tone:      to.Tone,
 		}
+
 		if e.Result != "" {
 			o.Result = &mark{Word: e.Result, Tone: toneOK}
 			if e.Result != string(account.ResultRotated) {
@@ -164,12 +182,14 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 				o.Tone = o.Result.Tone
 			}
 		}
+
 		if e.FromState != "" && !o.SameState {
 			from := markOf(e.FromState, usualSeverity(e.FromState))
 			o.From = &from
 		}
 		shown = append(shown, o)
 	}
+
 	return shown
 }
 

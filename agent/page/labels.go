@@ -31,6 +31,7 @@ func toneOf(state account.State, severity account.Severity) tone {
 	if state == account.StatePaused {
 		return tonePaused
 	}
+
 	switch severity {
 	case account.SeverityCritical:
 		return toneCritical
@@ -40,6 +41,7 @@ func toneOf(state account.State, severity account.Severity) tone {
 		return toneOK
 	case account.SeverityUnknown:
 	}
+
 	return toneUnknown
 }
 
@@ -91,6 +93,7 @@ func reasonWord(reason account.Reason) string {
 	case account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
 		return humanize(string(reason))
 	}
+
 	return ""
 }
 
@@ -140,6 +143,7 @@ func phaseWords(p account.Phase) string {
 	case account.PhaseIdle, "":
 		return "No rotation is in progress"
 	}
+
 	return humanize(string(p))
 }
 
@@ -162,6 +166,7 @@ func kindWords(k account.EventKind) string {
 	case account.EventPause:
 		return "Pause"
 	}
+
 	return humanize(string(k))
 }
 
@@ -179,6 +184,7 @@ func stateTone(s account.State) tone {
 		return tonePaused
 	case account.StateUnchecked:
 	}
+
 	return toneUnknown
 }
 

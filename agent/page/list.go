@@ -55,10 +55,24 @@ type pageLink struct {
 func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	chosen := choose(all, q, now)
 	l := list{
-		Steps: q.Step != "", Headings: headings(q), StepNames: stepOptions(all, q), Text: q.Text, Sort: q.sortText(),
-		Refresh: q.Refresh, Filtered: q.filtered(), MenuChosen: q.menuChosen(), Everything: q.unfiltered().top(),
-		Total: formatInt(chosen.total), All: formatInt(len(all)), Page: chosen.page, Last: chosen.pages,
-		From: "0", To: "0", States: stateOptions(q), Severities: severityOptions(q), MountNames: mountOptions(s, q),
+		Steps:      q.Step != "",
+		Headings:   headings(q),
+		StepNames:  stepOptions(all, q),
+		Text:       q.Text,
+		Sort:       q.sortText(),
+		Refresh:    q.Refresh,
+		Filtered:   q.filtered(),
+		MenuChosen: q.menuChosen(),
+		Everything: q.unfiltered().top(),
+		Total:      formatInt(chosen.total),
+		All:        formatInt(len(all)),
+		Page:       chosen.page,
+		Last:       chosen.pages,
+		From:       "0",
+		To:         "0",
+		States:     stateOptions(q),
+		Severities: severityOptions(q),
+		MountNames: mountOptions(s, q),
 	}
 	if q.Size != defaultSize {
 		l.Size = q.Size
@@ -69,6 +83,7 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	if q.Sort != byUrgency {
 		l.Urgent = q.sorted(byUrgency).link()
 	}
+
 	for _, r := range chosen.rows {
 		shown := lineOf(r, now)
 		if l.Steps {
@@ -76,6 +91,7 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 		}
 		l.Lines = append(l.Lines, shown)
 	}
+
 	if first := (chosen.page - 1) * q.Size; len(l.Lines) > 0 {
 		l.From = formatInt(first + 1)
 		l.To = formatInt(first + len(l.Lines))
@@ -86,6 +102,7 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	if chosen.page < chosen.pages {
 		l.Next = q.at(chosen.page + 1).link()
 	}
+
 	l.Pages = pageLinks(q, chosen.page, chosen.pages)
 	return l
 }
@@ -101,13 +118,16 @@ func pageLinks(q query, here, pages int) []pageLink {
 		if n != before+1 {
 			links = append(links, pageLink{})
 		}
+
 		link := pageLink{Number: formatInt(n), Here: n == here}
 		if !link.Here {
 			link.Link = q.at(n).link()
 		}
+
 		links = append(links, link)
 		before = n
 	}
+
 	return links
 }
 
@@ -119,6 +139,7 @@ func headings(q query) []heading {
 		word string
 		by   column
 	}
+
 	all := []named{
 		{"State", byState},
 		{"Integration", byName},
@@ -131,12 +152,14 @@ func headings(q query) []heading {
 	if q.Step != "" {
 		all = append(all[:3:3], named{"Access", ""}, named{"Password read by", ""}, named{"Next step", ""})
 	}
+
 	var heads []heading
 	for _, h := range all {
 		head := heading{Word: h.word}
 		if h.by != byUrgency {
 			head.Link = q.sorted(h.by).link()
 		}
+
 		switch {
 		case h.by == byUrgency || h.by != q.Sort:
 		case q.Down:
@@ -146,6 +169,7 @@ func headings(q query) []heading {
 		}
 		heads = append(heads, head)
 	}
+
 	return heads
 }
 
@@ -176,12 +200,14 @@ func mountOptions(s estate.Snapshot, q query) []option {
 	if len(s.Mounts) < 2 && q.Mount == "" {
 		return nil
 	}
+
 	options := []option{{Word: "any mount", Chosen: q.Mount == ""}}
 	known := q.Mount == ""
 	for _, m := range s.Mounts {
 		options = append(options, option{Value: m.Path, Word: m.Path, Chosen: q.Mount == m.Path})
 		known = known || q.Mount == m.Path
 	}
+
 	if !known {
 		options = append(options, option{Value: q.Mount, Word: q.Mount, Chosen: true})
 	}

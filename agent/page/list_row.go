@@ -34,12 +34,21 @@ const overdueAfter = 10 * time.Minute
 
 func lineOf(r row, now time.Time) line {
 	return line{
-		Mark: badgeOf(r), Name: r.Name, Link: pathOf(r.mount.Path, r.Name), Mount: r.mount.Path,
-		Username: r.Username, Host: hostOf(r.ServerURL),
-		Owner: r.Owner, Description: r.Description, RolesChanged: r.RolesChange != nil,
-		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now),
-		Overdue: r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
-		Guard:   guardOf(r, now), Rotation: rotationOf(r, now), Stale: staleness(r, now),
+		Mark:         badgeOf(r),
+		Name:         r.Name,
+		Link:         pathOf(r.mount.Path, r.Name),
+		Mount:        r.mount.Path,
+		Username:     r.Username,
+		Host:         hostOf(r.ServerURL),
+		Owner:        r.Owner,
+		Description:  r.Description,
+		RolesChanged: r.RolesChange != nil,
+		Expiry:       expiryOf(r, now),
+		LastCheck:    momentOf(r.LastCheck, now),
+		Overdue:      r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
+		Guard:        guardOf(r, now),
+		Rotation:     rotationOf(r, now),
+		Stale:        staleness(r, now),
 	}
 }
 
@@ -74,6 +83,7 @@ func rotationOf(r row, now time.Time) rotationView {
 	case r.Access == account.AccessToken:
 		t.Word = "not needed"
 	}
+
 	return t
 }
 

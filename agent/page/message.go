@@ -47,5 +47,6 @@ func splitMessage(message string) []phrase {
 		phrases = append(phrases, phrase{Text: message[from:place[0]]}, p)
 		from = place[1]
 	}
+
 	return append(phrases, phrase{Text: message[from:]})
 }

@@ -77,15 +77,18 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		if r.Access == "" {
 			continue
 		}
+
 		known++
 		step := stepOf(r, now)
 		counts[step]++
-		if needsWorkingToken(step) || step == stepRepair && aboutPassword(r.Reason) {
+		if needsWorkingToken(step) || (step == stepRepair && aboutPassword(r.Reason)) {
 			withToken++
 		}
+
 		if r.Access == account.AccessToken {
 			continue
 		}
+
 		passwords++
 		recent := r.Usage.RecentReaders(now)
 		for _, each := range recent {
@@ -93,9 +96,11 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		}
 		read += min(len(recent), 1)
 	}
+
 	if known == 0 {
 		return nil
 	}
+
 	done := counts[estate.StepDone]
 	m := move{
 		Figures: []figure{
@@ -106,6 +111,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		Parts:    partsOf(known, done, withToken-done),
 		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
 	}
+
 	m.Steps = stepLines(counts, q)
 	lines := readerLines(readers, q)
 	shown := min(len(lines), openReaders)
@@ -130,6 +136,7 @@ func partsOf(all, done, both int) []part {
 			x += width
 		}
 	}
+
 	return parts
 }
 
@@ -145,15 +152,20 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",
 		estate.StepDone:    "The token works, and Vault stores no password.",
 	}
+
 	var lines []stepLine
 	for _, step := range steps() {
 		if n := counts[step]; n > 0 && step != estate.StepUnknown {
 			lines = append(lines, stepLine{
-				Tone: stepTone(step), Count: formatInt(n), Word: stepWord(step), Text: words[step],
-				Link: query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.link(),
+				Tone:  stepTone(step),
+				Count: formatInt(n),
+				Word:  stepWord(step),
+				Text:  words[step],
+				Link:  query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.link(),
 			})
 		}
 	}
+
 	return lines
 }
 
@@ -166,17 +178,26 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	for _, id := range ids {
 		sameName[id.name]++
 	}
+
 	var lines []readerLine
 	for _, id := range ids[:min(len(ids), maxReaders)] {
 		l := readerLine{
-			Name: cmp.Or(id.name, "unnamed"), Count: count(counts[id], "password", "passwords"),
-			Link: query{Step: stepOpen, Text: strings.TrimSpace(id.name + " " + id.entity), Size: q.Size, Refresh: q.Refresh}.link(),
+			Name:  cmp.Or(id.name, "unnamed"),
+			Count: count(counts[id], "password", "passwords"),
+			Link: query{
+				Step:    stepOpen,
+				Text:    strings.TrimSpace(id.name + " " + id.entity),
+				Size:    q.Size,
+				Refresh: q.Refresh,
+			}.link(),
 		}
 		if sameName[id.name] > 1 {
 			l.Entity = id.entity
 		}
+
 		lines = append(lines, l)
 	}
+
 	return lines
 }
 
@@ -188,12 +209,14 @@ func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 			end = *at
 		}
 	}
+
 	if end.IsZero() {
 		m.End = "No deadline for password logins is set."
 		m.NoEnd = true
 		m.EndTone = toneQuiet
 		return
 	}
+
 	date := end.UTC().Format("2 January 2006")
 	days := account.DaysUntil(end, now)
 	switch {
@@ -210,6 +233,7 @@ func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 			m.EndTone = toneWarning
 		}
 	}
+
 	switch {
 	case done:
 		m.EndTone = toneOK

@@ -25,14 +25,21 @@ func notificationsOf(n *estate.Notifications, now time.Time) notifications {
 	if n == nil {
 		return notifications{}
 	}
+
 	v := notifications{StateFault: n.StateFault, NoReceiver: len(n.Receivers) == 0}
 	for _, r := range n.Receivers {
 		if r.Failing() {
-			v.Failing = append(v.Failing, receiverLine{Name: r.Name, Fault: r.Fault, Since: momentAt(r.FailingSince, now), Waiting: r.Waiting})
+			v.Failing = append(v.Failing, receiverLine{
+				Name:    r.Name,
+				Fault:   r.Fault,
+				Since:   momentAt(r.FailingSince, now),
+				Waiting: r.Waiting,
+			})
 		} else if r.Fault != "" {
 			v.Incomplete = append(v.Incomplete, receiverLine{Name: r.Name, Fault: r.Fault})
 		}
 	}
+
 	return v
 }
 

@@ -76,12 +76,15 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 		p.notFound(w, r)
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), historyTimeout)
 	defer cancel()
+
 	events, err := p.history.History(ctx, found.mount.Path, found.Name)
 	if err != nil {
 		p.log.Debug("the history of an integration cannot be shown", "mount", found.mount.Path, "integration", found.Name, "error", err)
 	}
+
 	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
 	p.render(w, r, http.StatusOK, "integration", view)
 }

@@ -77,16 +77,23 @@ type query struct {
 // readQuery parses the query parameters. It ignores invalid values, so that old bookmarks keep working.
 func readQuery(values url.Values) query {
 	q := query{
-		Text: firstRunes(strings.TrimSpace(values.Get(keyText)), maxText), State: values.Get(keyState), Mount: values.Get(keyMount),
-		Page: 1, Size: defaultSize, Refresh: values.Get(keyRefresh) == refreshOn,
+		Text:    firstRunes(strings.TrimSpace(values.Get(keyText)), maxText),
+		State:   values.Get(keyState),
+		Mount:   values.Get(keyMount),
+		Page:    1,
+		Size:    defaultSize,
+		Refresh: values.Get(keyRefresh) == refreshOn,
 	}
+
 	switch severity := values.Get(keySeverity); severity {
 	case severityAttention, string(account.SeverityCritical), string(account.SeverityWarning), string(account.SeverityUnknown), string(account.SeverityOK):
 		q.Severity = severity
 	}
+
 	if step := values.Get(keyStep); step == stepOpen || slices.Contains(steps(), estate.Step(step)) {
 		q.Step = step
 	}
+
 	name, down := strings.CutPrefix(values.Get(keySort), descendingTag)
 	for _, known := range columns() {
 		if name != "" && column(name) == known {
@@ -94,9 +101,11 @@ func readQuery(values url.Values) query {
 			q.Down = down
 		}
 	}
+
 	if n, err := strconv.Atoi(values.Get(keyPage)); err == nil && n > 1 {
 		q.Page = n
 	}
+
 	for _, size := range sizes() {
 		if values.Get(keySize) == strconv.Itoa(size) {
 			q.Size = size
@@ -123,12 +132,14 @@ func (q query) top() string {
 			values.Set(key, value)
 		}
 	}
+
 	set(keyText, q.Text)
 	set(keyState, q.State)
 	set(keySeverity, q.Severity)
 	set(keyMount, q.Mount)
 	set(keyStep, q.Step)
 	set(keySort, q.sortText())
+
 	if q.Page > 1 {
 		set(keyPage, strconv.Itoa(q.Page))
 	}
@@ -138,6 +149,7 @@ func (q query) top() string {
 	if q.Refresh {
 		set(keyRefresh, refreshOn)
 	}
+
 	return "?" + values.Encode()
 }
 

@@ -49,6 +49,7 @@ func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body [
 			return
 		}
 	}
+
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	w.WriteHeader(status)
 	if _, err := w.Write(body); err != nil {

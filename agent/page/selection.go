@@ -25,6 +25,7 @@ func rowsOf(s estate.Snapshot) []row {
 	for i := range s.Mounts {
 		n += len(s.Mounts[i].Statuses)
 	}
+
 	rows := make([]row, 0, n)
 	for i := range s.Mounts {
 		for k := range s.Mounts[i].Statuses {
@@ -47,6 +48,7 @@ func find(s estate.Snapshot, path string) (row, bool) {
 			}
 		}
 	}
+
 	return row{}, false
 }
 
@@ -100,16 +102,19 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	case len(words) == 0:
 		return true
 	}
+
 	fields := []string{r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason), r.Owner, r.Description, r.Directory}
 	fields = append(fields, reasonWord(r.Reason))
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
+
 	if q.Step != "" { // search the password's readers only in the migration view, because other views do not show them
 		for _, reader := range r.Usage.RecentReaders(now) {
 			fields = append(fields, reader.Name, reader.Entity)
 		}
 	}
+
 	text := strings.ToLower(strings.Join(fields, "\n"))
 	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
 }
@@ -144,7 +149,7 @@ const (
 )
 
 func (r row) hasKeyword(word string) bool {
-	return word == keywordRotationOff && r.RotationOff() || word == keywordRoles && r.RolesChange != nil
+	return (word == keywordRotationOff && r.RotationOff()) || (word == keywordRoles && r.RolesChange != nil)
 }
 
 func (q query) matchesStep(r row, now time.Time) bool {
@@ -152,7 +157,7 @@ func (q query) matchesStep(r row, now time.Time) bool {
 		return true
 	}
 	step := stepOf(r, now)
-	return string(step) == q.Step || q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown
+	return string(step) == q.Step || (q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown)
 }
 
 // needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
@@ -203,6 +208,7 @@ func (q query) column(now time.Time) func(a, z row) int {
 		}
 	case byUrgency:
 	}
+
 	return urgency
 }
 

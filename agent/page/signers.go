@@ -25,21 +25,30 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		if len(m.mount.Signers) == 0 {
 			continue
 		}
+
 		users := map[string]int{}
 		for _, status := range m.mount.Statuses {
 			if status.Token != nil {
 				users[status.Token.Signer]++
 			}
 		}
+
 		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
 			standing := s.Standing(now)
 			severity := severities[s.Name]
 			view := signerLine{
-				Mark: mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)}, Name: s.Name, Mount: m.Path,
-				Host: hostOf(s.URL), LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),
-				EndsTone: toneQuiet, Users: users[s.Name], Stale: m.Stale, diagnosis: diagnosisOf(s.Message, s.Action, s.Warnings),
-				Trouble: estate.Trouble(severity),
+				Mark:        mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)},
+				Name:        s.Name,
+				Mount:       m.Path,
+				Host:        hostOf(s.URL),
+				LastSuccess: momentOf(s.LastSuccess, now),
+				Ends:        momentOf(s.CertificateEnds(), now),
+				EndsTone:    toneQuiet,
+				Users:       users[s.Name],
+				Stale:       m.Stale,
+				diagnosis:   diagnosisOf(s.Message, s.Action, s.Warnings),
+				Trouble:     estate.Trouble(severity),
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				view.EndsTone = view.Mark.Tone
@@ -47,9 +56,11 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			if view.Trouble {
 				inTrouble++
 			}
+
 			lines = append(lines, view)
 		}
 	}
+
 	slices.SortStableFunc(lines, func(a, z signerLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
 	return lines, inTrouble
 }

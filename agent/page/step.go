@@ -41,6 +41,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		}
 		n.More = len(still) - len(n.Readers)
 	}
+
 	n.Message, n.Action = stepAdvice(r, n.Step)
 	if n.aboutToken() {
 		n.Warnings = r.Token.Warnings
@@ -60,6 +61,7 @@ func stepAdvice(r row, step estate.Step) (string, command) {
 		removal = "remove it. The directory sets a password that nobody knows, so old copies stop working:"
 		retire.Line = vault.Write("retire/"+r.Name, "invalidate=true")
 	}
+
 	switch step {
 	case stepRepair:
 		return "The move to tokens can continue when the integration's problem is repaired.", command{}
@@ -91,6 +93,7 @@ func stepAdvice(r row, step estate.Step) (string, command) {
 		return done + "An old password works in Oracle until it expires or you reset it in Fusion.", command{}
 	case estate.StepUnknown:
 	}
+
 	return "The engine of this mount is too old to support tokens.", command{}
 }
 
@@ -107,16 +110,20 @@ func signerStep(r row) (string, command) {
 		if signer.Name == "null" { // "vault patch signer=null" would clear the field
 			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", command{}
 		}
+
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
 			command{Line: r.vault().Patch("integrations/"+r.Name, "signer="+shell.Quote(signer.Name))}
 	}
+
 	if slices.ContainsFunc(r.mount.Signers, func(s estate.Signer) bool { return s.Permits(*r.Status) }) {
 		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", command{}
 	}
+
 	text := "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
 	if !shell.Literal(r.Username) || !shell.Literal(hostName(r.ServerURL)) {
 		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", command{}
 	}
+
 	create := r.vault().Write("signers/NAME", "url=https://DOMAIN.identity.oraclecloud.com",
 		"allowed_usernames="+shell.Quote(r.Username), "allowed_server_hosts="+shell.Quote(hostName(r.ServerURL)))
 	return text + ". Replace NAME and DOMAIN in this command:", command{Line: create, Plain: true}
@@ -153,6 +160,7 @@ func stepWord(s estate.Step) string {
 		return "Done"
 	case estate.StepUnknown:
 	}
+
 	return "Unknown"
 }
 
@@ -178,5 +186,6 @@ func accessWords(a account.Access) string {
 	case "":
 		return "unknown"
 	}
+
 	return humanize(string(a))
 }

@@ -26,10 +26,12 @@ func talliesOf(all []row, q query) []tally {
 		{tonePaused, "paused", query{State: "paused"}},
 		{toneOK, "OK", query{State: "ok", Severity: "ok"}},
 	}
+
 	counts := map[tone]int{}
 	for _, r := range all {
 		counts[toneOf(r.State, severityOf(r))]++
 	}
+
 	var tallies []tally
 	wide := 0.0
 	for _, kind := range kinds {
@@ -37,12 +39,22 @@ func talliesOf(all []row, q query) []tally {
 		if n == 0 {
 			continue
 		}
+
 		kind.q.Size = q.Size
 		kind.q.Refresh = q.Refresh
 		width := max(minTallyWidth, 100*float64(n)/float64(len(all)))
-		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: formatInt(n), Link: kind.q.top(), Width: width})
+
+		tallies = append(tallies, tally{
+			Tone:  kind.tone,
+			Word:  kind.word,
+			Count: formatInt(n),
+			Link:  kind.q.top(),
+			Width: width,
+		})
+
 		wide += width
 	}
+
 	x := 0.0
 	for i := range tallies {
 		tallies[i].X = x
@@ -69,5 +81,6 @@ func notesOf(all []row, q query) []note {
 			notes = append(notes, note{formatInt(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.top()})
 		}
 	}
+
 	return notes
 }

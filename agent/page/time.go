@@ -24,10 +24,16 @@ func momentOf(at *time.Time, now time.Time) moment {
 	if at == nil || at.IsZero() {
 		return moment{}
 	}
+
 	utc := at.UTC()
 	return moment{
-		Known: true, Machine: utc.Format(time.RFC3339), Text: utc.Format(clock.Layout), Short: short(utc, now.UTC()),
-		Relative: relative(utc, now), Span: span(utc.Sub(now).Abs()), Past: !utc.After(now),
+		Known:    true,
+		Machine:  utc.Format(time.RFC3339),
+		Text:     utc.Format(clock.Layout),
+		Short:    short(utc, now.UTC()),
+		Relative: relative(utc, now),
+		Span:     span(utc.Sub(now).Abs()),
+		Past:     !utc.After(now),
 	}
 }
 
@@ -58,6 +64,7 @@ func relative(at, now time.Time) string {
 	case away < 0:
 		return words + " ago"
 	}
+
 	return "in " + words
 }
 
@@ -74,6 +81,7 @@ func span(d time.Duration) string {
 		{time.Hour, "hour", "hours", 2},
 		{time.Minute, "minute", "minutes", 1},
 	}
+
 	for _, unit := range units {
 		if n := int(d / unit.length); n >= unit.from {
 			return count(n, unit.one, unit.many)
@@ -102,6 +110,7 @@ func expiryOf(r row, now time.Time) expiry {
 	if r.Expiry == nil || r.Expiry.IsZero() {
 		return expiry{Word: "date unknown", Tone: toneQuiet}
 	}
+
 	e := expiry{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
 	e.Word = e.At.Relative
 	switch {
@@ -115,6 +124,7 @@ func expiryOf(r row, now time.Time) expiry {
 	case e.Days >= 0 && e.Days < 2*365 && e.Days > 1:
 		e.Word = "in " + count(e.Days, "day", "days")
 	}
+
 	if e.Days >= 0 && e.Days <= soonDays {
 		e.Tone = toneWarning
 	}

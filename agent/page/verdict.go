@@ -7,6 +7,7 @@ func verdictWords(r row) string {
 	if words := reasonWords(r.Reason); words != "" {
 		return words
 	}
+
 	switch r.State {
 	case account.StateUnresolved:
 		return "It is not known which password is current."
@@ -47,6 +48,7 @@ func verdictWords(r row) string {
 	case account.StatePaused:
 		return "The integration is paused."
 	}
+
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
@@ -102,5 +104,6 @@ func reasonWords(reason account.Reason) string {
 	case account.ReasonCertificateExpired:
 		return "The certificate of its signer has expired."
 	}
+
 	return ""
 }

@@ -32,10 +32,12 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 	if b.whole {
 		return nil
 	}
+
 	classes := []bufferClass{t.queue.memory.normal, t.queue.memory.large}
 	if b.upload.length > normalBuffer && service.NeedsWholeBody(header) {
 		classes = classes[1:] // it would only hold a normal buffer while it waits for a large one
 	}
+
 	for _, class := range classes {
 		if err := b.fill(ctx, t, class); err != nil || !service.MayBeSOAP(header) {
 			return err
@@ -43,6 +45,7 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 		if err := t.acquire(ctx, class.inspecting, 1); err != nil {
 			return err
 		}
+
 		err := func() error {
 			defer class.inspecting.Release(1)
 			return b.inspect(service, header, class.limit)
@@ -51,6 +54,7 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 			return err
 		}
 	}
+
 	return errTooLarge
 }
 
@@ -69,6 +73,7 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 			return err
 		}
 	}
+
 	b.reserved.shrink(cap(b.head))
 	return ctx.Err()
 }
@@ -79,12 +84,14 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	if b.upload.length >= 0 {
 		final = int(min(b.upload.length, int64(class.limit))) + 1
 	}
+
 	size := min(max(2*len(b.head)-1, smallBody+1), len(b.head)+normalBuffer, final)
 	if size > smallBody+1 {
 		if err := b.reserved.grow(ctx, t, class.reserve, size, final); err != nil {
 			return err
 		}
 	}
+
 	switch {
 	case b.pages != nil:
 		b.head = b.pages[:len(b.head):size]
@@ -96,6 +103,7 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	default:
 		b.head = append(make([]byte, 0, size), b.head...)
 	}
+
 	return nil
 }
 
@@ -123,6 +131,7 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 	if !known {
 		return errUnknownCoding
 	}
+
 	head := b.head
 	whole := b.whole
 	err := error(nil)
@@ -138,6 +147,7 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 			return errDamaged
 		}
 	}
+
 	if b.soap, err = message.Inspect(service, header, head, whole); b.soap != nil {
 		b.coding = coding
 	}
@@ -153,12 +163,14 @@ func decodeInto(text []byte, coding message.Coding, raw []byte) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
+
 	filled := 0
 	for err == nil && filled < len(text) { // io.ReadFull would report a short content like one that is cut off
 		var n int
 		n, err = r.Read(text[filled:])
 		filled += n
 	}
+
 	if errors.Is(err, io.EOF) {
 		err = nil
 	}
@@ -194,6 +206,7 @@ func (b *body) edit(r io.Reader, length int64, login message.Login) (_ io.Reader
 	if b.soap == nil {
 		return r, length, nil
 	}
+
 	edits := b.soap.Edits(login)
 	switch {
 	case len(edits) == 0:
@@ -201,10 +214,12 @@ func (b *body) edit(r io.Reader, length int64, login message.Login) (_ io.Reader
 	case b.coding == "" && length >= 0:
 		return message.Splice(r, edits), length + int64(message.Growth(edits)), nil
 	}
+
 	raw := r // kept to forward any trailing bytes that the decompressor leaves unread
 	if r, err = b.coding.Decode(raw); err != nil {
 		return nil, 0, errDamaged
 	}
+
 	r = b.coding.Encode(message.Splice(b.checked(r), edits))
 	if !b.whole {
 		return io.MultiReader(r, raw), -1, nil
@@ -212,6 +227,7 @@ func (b *body) edit(r io.Reader, length int64, login message.Login) (_ io.Reader
 	if length > normalBuffer {
 		return r, -1, nil
 	}
+
 	packed, err := io.ReadAll(io.LimitReader(r, normalBuffer))
 	if len(packed) == normalBuffer {
 		return io.MultiReader(bytes.NewReader(packed), r), -1, err

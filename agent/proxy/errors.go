@@ -69,6 +69,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 	case errors.Is(err, client.ErrRefused):
 		return errWithheld, 0
 	}
+
 	return &statusError{http.StatusBadGateway, Failed, err.Error()}, 0
 }
 
@@ -81,9 +82,11 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}
+
 	if client.IsWithdrawn(err) {
 		p.sessions.clear()
 	}
+
 	answer, retryAfter := classify(err)
 	p.count(answer.result)
 	if answer.result == Denied {
@@ -91,6 +94,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	} else {
 		p.log.Warn("a request was not forwarded", "method", r.Method, "path", r.URL.EscapedPath(), "error", answer)
 	}
+
 	if answer.status == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", allowedMethods)
 	}
@@ -100,19 +104,23 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	if retryAfter > 0 {
 		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(retryAfter.Seconds()))))
 	}
+
 	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Name, answer)
 	contentType := "text/plain; charset=utf-8"
 	text := sentence + "\n"
 	if x.body.soap != nil || x.service.DeclaresSOAP(r.Header) {
 		contentType, text = message.Fault(r.Header.Get("Content-Type"), sentence, answer.status < http.StatusInternalServerError)
 	}
+
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if !x.body.upload.complete() {
 		w.Header().Set("Connection", "close") // otherwise net/http waits for the rest of the body before it responds
 	}
+
 	w.WriteHeader(answer.status)
 	defer x.body.upload.discard(nil)()
+
 	fmt.Fprint(w, text)
 }

@@ -38,22 +38,26 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 	if form == nil || b.soap != nil || len(b.head) == 0 {
 		return nil
 	}
+
 	search := func(piece []byte) error {
 		if form.HasLogin(piece) {
 			return errLoginParameter
 		}
 		return nil
 	}
+
 	coding, known := message.CodingOf(header)
 	if coding == "" {
 		b.upload.search = search
 		return search(b.head)
 	}
+
 	// The rest of a compressed form cannot be searched on the way, because a decompressor reads ahead of its output.
 	decoded, err := coding.Decode(bytes.NewReader(b.head))
 	if err == nil {
 		_, err = io.Copy(searchWriter(search), decoded)
 	}
+
 	switch {
 	case errors.Is(err, errLoginParameter):
 		return err
@@ -66,6 +70,7 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 	case err != nil:
 		return errDamaged
 	}
+
 	return nil
 }
 

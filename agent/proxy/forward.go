@@ -39,22 +39,26 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		// Continue, and some programs fail on a second 100 Continue from the pod.
 		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.sender()), exchangeKey{}, x)))
 	})
+
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
 	var awaitUpload func()
 	reverse.ModifyResponse = func(response *http.Response) error {
 		if response.StatusCode == http.StatusSwitchingProtocols {
 			return errSwitched
 		}
+
 		x.body.finish()
 		x.ticket.leave()
 		x.trackSession(response)
 		x.warnOfSecureCookie(response)
+
 		if err := x.replaceLinks(response); err != nil {
 			return err
 		}
 		if x.buffered {
 			reverse.FlushInterval = 0 // there is nothing to wait for, and setting a timer often wakes another thread
 		}
+
 		// Keep net/http from adding headers that the pod did not send.
 		w.Header()["Content-Type"] = nil
 		w.Header()["Date"] = nil
@@ -65,9 +69,11 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 				reverse.FlushInterval = 0 // awaitUpload flushes
 			}
 		}
+
 		x.proxy.count(Answered)
 		return nil
 	}
+
 	brokeOff := true // ReverseProxy panics if the response breaks off
 	defer func() {
 		if brokeOff {
@@ -78,6 +84,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 			awaitUpload()
 		}
 	}()
+
 	reverse.ServeHTTP(w, x.request)
 	brokeOff = false
 	return err
@@ -89,10 +96,12 @@ func (x *exchange) answerEarly(response *http.Response) (wait func()) {
 	if x.body.replay == nil {
 		return x.body.upload.discard(nil)
 	}
+
 	sending := x.body.replay.latest
 	if response.StatusCode < http.StatusMultipleChoices {
 		return x.body.upload.discard(sending.done)
 	}
+
 	// A program may stop its upload at such a status and wait for the end of the response. It needs a Content-Length for that, because
 	// net/http sends the last chunk only after the proxy has stopped waiting for the upload.
 	text, err := peek(response, faultBuffer)
@@ -101,6 +110,7 @@ func (x *exchange) answerEarly(response *http.Response) (wait func()) {
 		response.ContentLength = int64(len(text))
 		response.Header.Set("Content-Length", strconv.Itoa(len(text)))
 	}
+
 	sending.paused.Store(true) // RFC 9112, section 9.5
 	return x.body.upload.discard(nil)
 }
@@ -115,19 +125,23 @@ func rewrite(r *httputil.ProxyRequest) {
 	if path := rawPath(r.In); !strings.HasPrefix(path, "//") {
 		r.Out.URL.Opaque = path
 	}
+
 	for _, name := range []string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto"} {
 		if values, sent := r.In.Header[name]; sent && !httpguts.HeaderValuesContainsToken(r.In.Header["Connection"], name) {
 			r.Out.Header[name] = values
 		}
 	}
+
 	// Drop Upgrade, because Java asks for HTTP/2 (h2c) in every request and ReverseProxy would forward that. Drop Expect, because the
 	// proxy's own HTTP server has already answered it.
 	for _, name := range []string{"Upgrade", "Connection", "Expect"} {
 		delete(r.Out.Header, name)
 	}
+
 	if r.Out.Header.Get("Te") != "" { // ReverseProxy keeps only "TE: trailers"
 		r.Out.Header.Set("Connection", "TE") // RFC 9110, section 10.1.4
 	}
+
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
 	r.Out.Host = ""
 	r.Out.Body = nil // set later by package client and by upstream.RoundTrip
@@ -141,10 +155,12 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 		transport = upstream{x.proxy.options.Transport}
 		r.URL.Scheme, r.URL.Host, _ = strings.Cut(x.serverURL, "://")
 	}
+
 	response, err := transport.RoundTrip(r)
-	if err != nil || response.StatusCode != http.StatusUnauthorized && !x.echoed && !x.lostTo417 {
+	if err != nil || (response.StatusCode != http.StatusUnauthorized && !x.echoed && !x.lostTo417) {
 		return response, err
 	}
+
 	_ = response.Body.Close()
 	if x.lostTo417 {
 		return nil, errExpectRefused
@@ -158,6 +174,7 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	if until, held := x.proxy.client.HeldPaths()[r.URL.Path]; held {
 		return nil, &client.PathHeldError{Path: r.URL.Path, Until: until}
 	}
+
 	return nil, errRefused
 }
 

@@ -51,6 +51,7 @@ func (c *lingeringConn) Close() error {
 	if c.closed.Swap(true) {
 		return net.ErrClosed
 	}
+
 	_ = c.SetDeadline(time.Now()) // interrupts Read and Write
 	go func() {
 		c.reading.Lock()
@@ -61,6 +62,7 @@ func (c *lingeringConn) Close() error {
 		}))
 		_ = c.halfCloser.Close()
 	}()
+
 	_ = c.CloseWrite() // fails only if the program has closed the connection
 	return nil
 }

@@ -52,6 +52,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	if p.connector == nil {
 		return x.checkTestedNames(ctx)
 	}
+
 	var sent []message.Login
 	if username, password, ok := r.BasicAuth(); ok {
 		sent = append(sent, message.Login{Username: username, Password: secret.New(password)})
@@ -59,6 +60,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	if x.body.soap != nil {
 		sent = append(sent, x.body.soap.Logins...)
 	}
+
 	if len(sent) == 0 && r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery) {
 		// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
 		credential, err := p.client.Credential(ctx)
@@ -66,6 +68,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		x.serverURL = credential.ServerURL
 		return cmp.Or(err, x.hidePassword(p.connector.recent(ctx)))
 	}
+
 	arrived := time.Now()
 	var known *connectorLogin
 	if len(sent) > 0 {
@@ -74,12 +77,14 @@ func (x *exchange) authenticate(ctx context.Context) error {
 			return x.admit(ctx, known, who)
 		}
 	}
+
 	if resumed, err := x.resumeSession(ctx); resumed || err != nil {
 		return err
 	}
 	if known == nil {
 		return p.errDenied()
 	}
+
 	if !known.unreachable || known.err != nil {
 		stale := known
 		known = p.connector.get(ctx, arrived) // read Vault again, because the login may have changed since it was cached
@@ -89,6 +94,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 			}
 		}
 	}
+
 	return cmp.Or(known.err, p.errDenied())
 }
 
@@ -125,6 +131,7 @@ func (x *exchange) hidePassword(known *connectorLogin) error {
 	if known.err != nil {
 		return nil //nolint:nilerr // there is no password to hide
 	}
+
 	password := known.Password.Reveal()
 	basic := base64.StdEncoding.EncodeToString([]byte(known.Username + ":" + password))
 	hasPassword := func(text string) bool {
@@ -133,6 +140,7 @@ func (x *exchange) hidePassword(known *connectorLogin) error {
 	if hasPassword(x.request.RequestURI) {
 		return errPasswordInURL
 	}
+
 	maps.DeleteFunc(x.request.Header, func(_ string, values []string) bool { return slices.ContainsFunc(values, hasPassword) })
 	return nil
 }
@@ -143,13 +151,15 @@ func (x *exchange) checkTestedNames(ctx context.Context) error {
 	if x.body.soap == nil || len(x.body.soap.Tested) == 0 {
 		return nil
 	}
+
 	credential, err := x.proxy.client.Credential(ctx)
 	if err != nil || credential.Password.Reveal() == "" { // with a token, the operation is refused for every name
 		return err
 	}
+
 	for _, login := range x.body.soap.Tested {
 		name := login.Username
-		if name == "" || !strings.EqualFold(name, credential.Username) && !strings.EqualFold(name, credential.StandbyUsername) {
+		if name == "" || (!strings.EqualFold(name, credential.Username) && !strings.EqualFold(name, credential.StandbyUsername)) {
 			return &statusError{http.StatusForbidden, Denied, "it tests the login of another user than the integration's, " +
 				"and the proxy cannot do that: use the name " + credential.Username + ", or send such tests to Oracle directly"}
 		}
@@ -193,13 +203,16 @@ func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 		if last != nil && !last.readAt.Before(since) {
 			return last
 		}
+
 		done := c.reads.DoChan("", func() (any, error) {
 			c.last.Store(c.read(context.WithoutCancel(ctx)))
 			return nil, nil
 		})
+
 		if last != nil && last.unreachable && last.err == nil && time.Since(last.readAt) < 2*connectorAge {
 			return last
 		}
+
 		select {
 		case <-done:
 		case <-ctx.Done():
@@ -213,8 +226,10 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 	if last != nil && time.Since(last.readAt) < connectorGap {
 		<-time.After(connectorGap - time.Since(last.readAt))
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, connectorLimit)
 	defer cancel()
+
 	next := &connectorLogin{readAt: time.Now()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
 	var refusal *api.ResponseError
@@ -223,6 +238,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 		<-time.After(connectorGap)
 		answer, err = c.vault.ReadWithContext(ctx, c.path)
 	}
+
 	next.unreachable = err != nil && !client.IsWithdrawn(err)
 	switch {
 	case next.unreachable && last != nil && last.err == nil:
@@ -240,6 +256,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 			next.err = errors.New("connector/ has no user name or no password: set proxy_url for the integration")
 		}
 	}
+
 	if last != nil {
 		next.generation = last.generation
 		if next.err == nil && !last.accepts(next.Login) {

@@ -57,7 +57,10 @@ func newMemory() *memory {
 	}
 	// The large reserve has room for two buffers, so that one slow upload cannot occupy it.
 	return &memory{
-		shared: semaphore.NewWeighted(sharedMemory), normal: class(normalBuffer, 16), large: class(largeBuffer, 2), spare: map[*replay]bool{},
+		shared: semaphore.NewWeighted(sharedMemory),
+		normal: class(normalBuffer, 16),
+		large:  class(largeBuffer, 2),
+		spare:  map[*replay]bool{},
 	}
 }
 
@@ -93,9 +96,11 @@ func (m *memory) reclaim() (done func()) {
 	m.short++
 	spare := slices.Collect(maps.Keys(m.spare))
 	m.mu.Unlock()
+
 	for _, r := range spare {
 		r.giveUp()
 	}
+
 	return func() {
 		m.mu.Lock()
 		defer m.mu.Unlock()
@@ -117,12 +122,14 @@ func (r *reservation) grow(ctx context.Context, t *ticket, reserve *semaphore.We
 		return nil
 	}
 	defer m.reclaim()()
+
 	if r.growShared(m, size) {
 		return nil
 	}
 	if err := t.acquire(ctx, reserve, final); err != nil {
 		return err
 	}
+
 	r.shrink(0)
 	r.from = reserve
 	r.size = final
@@ -134,9 +141,11 @@ func (r *reservation) growShared(m *memory, size int) bool {
 	if r.from == m.shared {
 		held = r.size
 	}
+
 	if !m.shared.TryAcquire(int64(size - held)) {
 		return false
 	}
+
 	r.shrink(held)
 	r.from = m.shared
 	r.size = size

@@ -73,11 +73,18 @@ func New(o Options) (*Proxy, error) {
 		p.connector = &connector{vault: o.Vault, path: path("connector")}
 		p.users = web.NewUsers(o.Config.WebConfigFile)
 	}
+
 	var err error
 	p.client, err = client.New(client.Options{
-		Vault: o.Vault, Path: path("token"), Fallback: path("creds"), Base: upstream{o.Transport},
-		MaxInFlight: o.Config.MaxInFlight, NoTimeout: true, Watch: true,
+		Vault:       o.Vault,
+		Path:        path("token"),
+		Fallback:    path("creds"),
+		Base:        upstream{o.Transport},
+		MaxInFlight: o.Config.MaxInFlight,
+		NoTimeout:   true,
+		Watch:       true,
 	})
+
 	return p, err
 }
 
@@ -116,13 +123,16 @@ func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error)
 	if err := x.checkTarget(); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
+
 	if x.ticket, err = x.proxy.queue.admit(cancel); err != nil {
 		return err
 	}
 	defer x.ticket.leave()
 	defer x.body.close()
+
 	err = x.body.read(ctx, x.ticket, x.service, x.request.Header)
 	if err == nil {
 		err = x.body.checkForm(x.service, x.request.Header)
@@ -134,6 +144,7 @@ func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error)
 	if err == nil {
 		err = x.forward(ctx, w)
 	}
+
 	if err != nil {
 		return cmp.Or(x.body.failure(), context.Cause(ctx), err)
 	}
@@ -157,6 +168,7 @@ func (x *exchange) checkTarget() error {
 		return invalid(http.StatusForbidden,
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)
 	}
+
 	return x.checkLoginPage()
 }
 

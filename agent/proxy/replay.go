@@ -47,6 +47,7 @@ func newReplay(b *body, m *memory) *replay {
 		r.kept = r.reserved.size
 		r.reserved.shrink(0)
 	}
+
 	b.head = nil
 	b.pages = nil
 	b.reserved = reservation{}
@@ -61,13 +62,16 @@ func (r *replay) start() *attempt {
 		r.turn <- struct{}{}
 		<-r.turn
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if r.pieces == nil {
 		return nil
 	}
+
 	r.latest = &attempt{replay: r, done: make(chan struct{})}
-	r.latest.mayBeLost = !r.whole || r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer
+	r.latest.mayBeLost = !r.whole || (r.reserved.size > 0 && len(r.pieces[0]) > normalBuffer)
 	return r.latest
 }
 
@@ -118,10 +122,12 @@ type attempt struct {
 func (a *attempt) Read(p []byte) (int, error) {
 	a.turn <- struct{}{}
 	defer func() { <-a.turn }()
+
 	n, err := a.read(p)
 	if a.paused.Load() {
 		<-a.done
 	}
+
 	select {
 	case <-a.done: // the upload is being discarded, so its end is not the end of what was sent
 		return 0, net.ErrClosed
@@ -134,11 +140,13 @@ func (a *attempt) read(p []byte) (int, error) {
 	if n, err := a.readPiece(p); n > 0 || err != nil || len(p) == 0 {
 		return n, err
 	}
+
 	if room := a.makeRoom(); room != nil {
 		n, err := a.upload.Read(room[:min(len(room), len(p))])
 		a.extend(n)
 		return copy(p, room[:n]), err
 	}
+
 	a.awaitVerdict()
 	if !a.giveUpPieces() {
 		return 0, net.ErrClosed
@@ -150,6 +158,7 @@ func (a *attempt) read(p []byte) (int, error) {
 func (a *attempt) readPiece(p []byte) (int, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	switch {
 	case a.ended:
 		return 0, net.ErrClosed
@@ -164,21 +173,24 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 	case a.whole:
 		return 0, io.EOF
 	}
+
 	return 0, nil
 }
 
 // atEnd reports whether the attempt has read all pieces. The lock is held.
 func (a *attempt) atEnd() bool {
-	return a.pieces == nil || a.piece == len(a.pieces)-1 && a.offset == len(a.pieces[a.piece])
+	return a.pieces == nil || (a.piece == len(a.pieces)-1 && a.offset == len(a.pieces[a.piece]))
 }
 
 // makeRoom returns the unused end of the last piece, after adding a piece if necessary. It returns nil if no more can be kept.
 func (a *attempt) makeRoom() []byte {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	if a.pieces == nil || a.final || a.reserved.size > 0 {
 		return nil
 	}
+
 	if a.offset == cap(a.pieces[a.piece]) {
 		if !a.memory.keep(pieceSize, keptLongMemory) {
 			return nil
@@ -188,6 +200,7 @@ func (a *attempt) makeRoom() []byte {
 		a.piece = a.piece + 1
 		a.offset = 0
 	}
+
 	return a.pieces[a.piece][a.offset:cap(a.pieces[a.piece])]
 }
 
@@ -206,11 +219,13 @@ func (a *attempt) awaitVerdict() {
 	if a.verdict == nil {
 		return
 	}
+
 	wait := verdictWait
 	a.mu.Lock()
 	if a.kept >= socketBuffers {
 		wait = shortVerdictWait
 	}
+
 	a.mu.Unlock()
 	select {
 	case <-a.verdict:
@@ -234,7 +249,7 @@ func (a *attempt) giveUpPieces() bool {
 func (a *attempt) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.ended && (a.final || a.whole && a.reserved.size > 0 && a.atEnd() && !a.memory.offer(a.replay)) {
+	if !a.ended && (a.final || (a.whole && a.reserved.size > 0 && a.atEnd() && !a.memory.offer(a.replay))) {
 		a.forget()
 	}
 	a.end()

@@ -25,17 +25,20 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	links := message.Links{Pod: strings.TrimSuffix(response.Request.URL.Host, ":443"), Proxy: x.publicURL()}
 	links.Header(response.Header)
 	format := x.service.FormatOf(x.request.URL.RawQuery, response)
+
 	coding, known := message.CodingOf(response.Header)
 	if format == message.Opaque || !known || response.ContentLength == 0 || x.request.Method == http.MethodHead {
 		return nil
 	}
+
 	limit := normalBuffer
 	if format == message.XML {
 		limit = largeBuffer
 	}
+
 	// Edit a short body in memory, so that it can be sent with a Content-Length. A body without links is not recompressed.
 	worthWaiting := response.ContentLength > 0 || coding != "" || noTransform(x.request.Header, response.Header)
-	if format == message.XML || response.ContentLength <= normalBuffer && worthWaiting {
+	if format == message.XML || (response.ContentLength <= normalBuffer && worthWaiting) {
 		text, complete, err := readShort(response, coding, limit)
 		switch {
 		case err != nil:
@@ -52,10 +55,12 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 			return errDescriptionTooLarge
 		}
 	}
+
 	decoded, err := coding.Decode(response.Body)
 	if err != nil {
 		return fmt.Errorf("the answer cannot be decompressed (%w): check whether Oracle processed the request, and send it without Accept-Encoding", err)
 	}
+
 	// Read response.Body to its end to receive the trailers. The decompressor may stop earlier.
 	setContent(response, io.MultiReader(coding.Encode(links.JSON(x.service, decoded)), response.Body), -1)
 	return nil
@@ -95,6 +100,7 @@ func setContent(response *http.Response, content io.Reader, length int64) {
 	if length >= 0 && len(response.Trailer) == 0 {
 		response.Header.Set("Content-Length", strconv.FormatInt(length, 10))
 	}
+
 	original := response.Body
 	response.ContentLength = length
 	response.Body = readCloser{content, closerFunc(func() error {
@@ -126,11 +132,13 @@ func (x *exchange) publicURL() string {
 	if configured := x.proxy.options.Config.PublicURL; configured != "" {
 		return strings.TrimSuffix(configured, "/")
 	}
+
 	r := x.request
 	host := r.Host
 	if local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && host == "" { // HTTP/1.0
 		host = local.String()
 	}
+
 	// A forged X-Forwarded-Proto is harmless, because it changes only the links in the sender's own response.
 	if r.TLS != nil || strings.HasPrefix(strings.ToLower(r.Header.Get("X-Forwarded-Proto")), "https") {
 		return "https://" + host

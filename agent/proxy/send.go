@@ -28,6 +28,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		x.ticket.queue.sent.Add(1)
 		defer x.ticket.queue.sent.Add(-1)
 	}
+
 	refusedAt := x.proxy.expectRefused.Load()
 	response, err := x.sendOnce(transport, r, login, refusedAt == nil || time.Since(*refusedAt) >= expectPause)
 	if err == nil && refusesExpect(response) { // RFC 9110, section 10.1.1
@@ -41,6 +42,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 			return refusal, nil
 		}
 	}
+
 	if err == nil && response.StatusCode == http.StatusUnauthorized {
 		x.ticket.rejoin()
 	}
@@ -56,25 +58,30 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	if x.body.soap != nil && x.body.soap.NeedsPassword && login.Username == "" {
 		return nil, errNeedsPassword
 	}
+
 	original, length, err := x.body.rewind(x.proxy.queue.memory)
 	if err != nil {
 		return nil, err
 	}
+
 	a, _ := original.(*attempt)
 	if a != nil && a.mayBeLost && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, a)
 		defer reacted()
 	}
+
 	content, length, err := x.body.edit(original, length, login)
 	if err != nil {
 		return nil, err
 	}
+
 	// Forward any trailers, which requires chunked encoding (length -1). net/http fills in their values once the body is read.
 	r.Trailer = x.request.Trailer
 	if r.Trailer != nil {
 		length = -1
 	}
+
 	r.ContentLength = length
 	r.TransferEncoding = nil
 	switch {
@@ -86,11 +93,13 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		r.Body = http.NoBody
 		r.TransferEncoding = []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
+
 	x.attempts = 0
 	response, err := transport.RoundTrip(r)
 	if err != nil {
 		return nil, describe(r.URL.Host, err)
 	}
+
 	if a != nil && (response.StatusCode == http.StatusUnauthorized || refusesExpect(response)) {
 		a.close() // sending more could only rule out the next attempt
 	}
@@ -156,6 +165,7 @@ func withoutWriteErrors(transport *http.Transport) *http.Transport {
 			return &quietConn{Conn: conn}, nil
 		}
 	}
+
 	transport = transport.Clone()
 	transport.DialContext = wrap(transport.DialContext)
 	transport.DialTLSContext = wrap(transport.DialTLSContext)

@@ -28,16 +28,19 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Server{config: c}
 	if s.listener, err = web.Listen(ctx, c.Listen, c.WebConfigFile); err != nil {
 		return nil, err
 	}
+
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	local := isTCP && tcp.IP.IsLoopback() && c.Login == config.LoginNone && c.WebConfigFile == ""
 	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), Local: local, Log: log, Count: count}); err != nil {
 		s.Close()
 		return nil, err
 	}
+
 	if warning := c.Warning(); warning != "" {
 		log.Warn(warning)
 	}
@@ -55,15 +58,18 @@ func (s *Server) Ready(ctx context.Context) error {
 		s.log.Warn("the proxy cannot forward requests yet", "error", errWithheld)
 		err = nil
 	}
+
 	if err == nil && s.connector != nil {
 		login := s.connector.get(ctx, time.Now())
 		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
 			s.log.Warn("the login to the proxy is the Oracle password, which each rotation changes: set proxy_url for the integration")
 		}
 	}
+
 	if err != nil {
 		return fmt.Errorf("start the proxy of %s: %w", s.config.Name, err)
 	}
+
 	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(),
 		"server", credential.ServerURL, "user", credential.Username, "for", s.audience())
 	return nil
@@ -84,9 +90,11 @@ func (s *Server) audience() string {
 	case tcp.IP.IsLoopback():
 		who = "every user of this machine"
 	}
+
 	if s.connector != nil {
 		who += ", with the user name and password from connector/" + s.config.Name
 	}
+
 	switch {
 	case s.config.WebConfigFile == "":
 	case s.connector != nil:
@@ -102,14 +110,17 @@ func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
 		return nil, nil
 	}
+
 	text, err := config.ReadPEM(file)
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate authorities of the server: %w", err)
 	}
+
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
+
 	if !roots.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the authority of the server's certificate", file)
 	}

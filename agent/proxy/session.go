@@ -33,6 +33,7 @@ func (x *exchange) findSession() *session {
 	if application == "" {
 		return nil
 	}
+
 	if soap := x.body.soap; soap != nil && len(soap.Sessions) > 0 {
 		first := sessions.find(application, soap.Sessions[0])
 		if slices.ContainsFunc(soap.Sessions, func(id secret.Value) bool { return sessions.find(application, id) != first }) {
@@ -40,6 +41,7 @@ func (x *exchange) findSession() *session {
 		}
 		return first
 	}
+
 	for _, id := range message.SessionCookies(x.request.Cookies()) {
 		if s := sessions.find(application, id); s != nil {
 			return s
@@ -53,13 +55,15 @@ func (x *exchange) findSession() *session {
 func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	p := x.proxy
 	s := x.findSession()
-	if s == nil || x.body.soap != nil && x.body.soap.BodyLogin {
+	if s == nil || (x.body.soap != nil && x.body.soap.BodyLogin) {
 		return false, nil
 	}
+
 	known := p.connector.recent(ctx)
 	if known.err != nil {
 		return false, known.err
 	}
+
 	server := s.serverURL
 	switch credential, err := p.client.Credential(ctx); {
 	case err == nil:
@@ -67,6 +71,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	case !errors.Is(err, client.ErrRefused): // a session does not need the password
 		return false, err
 	}
+
 	userChanged := s.caller.hash != "" && p.users.Hash(s.caller.user) != s.caller.hash
 	if userChanged || s.caller.generation != known.generation || s.serverURL != server {
 		p.sessions.end(s)
@@ -75,6 +80,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	if !x.ticket.leave() { // a report may take longer than a request may wait in the queue
 		return false, x.proxy.queue.waitedTooLong()
 	}
+
 	p.sessions.use(s)
 	x.anonymous = true
 	x.serverURL = server
@@ -88,6 +94,7 @@ func (x *exchange) trackSession(response *http.Response) {
 	if x.proxy.connector == nil || application == "" || response.StatusCode >= http.StatusBadRequest {
 		return
 	}
+
 	var ids []secret.Value
 	switch {
 	case soap != nil && soap.EndsSession:
@@ -109,14 +116,17 @@ func (x *exchange) trackSession(response *http.Response) {
 	case application != message.ContentServer: // the content server opens a session with any request that logs in
 		return
 	}
+
 	ids = append(ids, message.SessionCookies(response.Cookies())...)
 	if len(ids) == 0 {
 		return
 	}
+
 	host, _, _ := net.SplitHostPort(x.request.RemoteAddr)
 	x.proxy.sessions.add(&session{
-		caller: x.caller, serverURL: response.Request.URL.Scheme + "://" + response.Request.URL.Host,
-		group: sessionGroup{host: host, user: x.caller.user, application: application},
+		caller:    x.caller,
+		serverURL: response.Request.URL.Scheme + "://" + response.Request.URL.Host,
+		group:     sessionGroup{host: host, user: x.caller.user, application: application},
 	}, ids[:min(len(ids), maxSessionIDs)])
 }
 
@@ -177,10 +187,12 @@ func (t *sessionTable) find(application message.Application, id secret.Value) *s
 func (t *sessionTable) add(s *session, ids []secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	if t.byKey == nil {
 		t.byKey = map[sessionKey]*session{}
 		t.groups = map[sessionGroup]*list.List{}
 	}
+
 	if t.count >= maxSessions {
 		largest := list.New()
 		for _, group := range t.groups {
@@ -190,6 +202,7 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 		}
 		t.remove(largest.Front().Value.(*session))
 	}
+
 	for _, id := range ids {
 		key := keyOf(s.group.application, id)
 		s.keys = append(s.keys, key)

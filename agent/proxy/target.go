@@ -21,16 +21,19 @@ func (p *Proxy) isOwnURL(r *http.Request) bool {
 	if name == "" || target.User != nil {
 		return false
 	}
+
 	public, err := url.Parse(p.options.Config.PublicURL)
 	if err == nil && target.Scheme == public.Scheme && strings.EqualFold(name, public.Hostname()) && portOf(target) == portOf(public) {
 		return true
 	}
+
 	scheme := "http"
 	serverName := ""
 	if r.TLS != nil {
 		scheme = "https"
 		serverName = r.TLS.ServerName
 	}
+
 	address, _ := netip.ParseAddr(name)
 	loopback := address.IsLoopback() || strings.EqualFold(name, "localhost")
 	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
@@ -40,8 +43,9 @@ func (p *Proxy) isOwnURL(r *http.Request) bool {
 	case !isTCP: // a Unix socket has no port
 		return loopback || strings.EqualFold(name, serverName)
 	}
+
 	return portOf(target) == strconv.Itoa(local.Port) &&
-		(loopback && local.IP.IsLoopback() || local.IP.Equal(address.AsSlice()) || strings.EqualFold(name, serverName))
+		((loopback && local.IP.IsLoopback()) || local.IP.Equal(address.AsSlice()) || strings.EqualFold(name, serverName))
 }
 
 func portOf(u *url.URL) string {
@@ -57,6 +61,7 @@ func rawPath(r *http.Request) string {
 	if !r.URL.IsAbs() {
 		return path
 	}
+
 	_, path, _ = strings.Cut(path, "://")
 	if start := strings.IndexByte(path, '/'); start >= 0 {
 		return path[start:]

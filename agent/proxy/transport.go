@@ -50,9 +50,13 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 		IdleConnTimeout:     4 * time.Second,
 		MaxIdleConnsPerHost: maxWaiting, // with the default of 2, most parallel requests would need a new TLS handshake
 		// There is no ResponseHeaderTimeout, because a report may take any time. The dialer's TCP keep-alives detect a dead peer.
-		DialContext:            (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
-		TLSHandshakeTimeout:    10 * time.Second,
-		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(1)},
+		DialContext:         (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
+		TLSHandshakeTimeout: 10 * time.Second,
+		TLSClientConfig: &tls.Config{
+			MinVersion:         tls.VersionTLS12,
+			RootCAs:            roots,
+			ClientSessionCache: tls.NewLRUClientSessionCache(1),
+		},
 		ExpectContinueTimeout:  time.Second,
 		DisableCompression:     true,    // otherwise the transport adds Accept-Encoding and decompresses the response
 		MaxResponseHeaderBytes: 1 << 20, // the default is 10 MiB
@@ -69,6 +73,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x == nil {
 		return u.transport.RoundTrip(r)
 	}
+
 	username, password, _ := r.BasicAuth()
 	login := message.Login{Username: username, Password: secret.New(password)}
 	response, err := x.send(u.transport, r, login)
@@ -81,6 +86,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 		text, _ := decode(coding, raw, faultBuffer) // after an error, use the part that was decompressed
 		x.echoed = strings.Contains(html.UnescapeString(string(text)), password)
 	}
+
 	return response, nil
 }
 
@@ -105,6 +111,7 @@ func describe(server string, err error) error {
 		operation   *net.OpError
 		certificate *tls.CertificateVerificationError
 	)
+
 	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return err // the program closed its connection
@@ -120,6 +127,7 @@ func describe(server string, err error) error {
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return fmt.Errorf("%s cannot be reached (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
 	}
+
 	return fmt.Errorf("the connection to %s ended before a response arrived (%w): "+
 		"Oracle may have processed the request, so check that before you send it again", server, err)
 }

@@ -38,7 +38,13 @@ type upload struct {
 }
 
 func newUpload(w http.ResponseWriter, r *http.Request) *upload {
-	u := &upload{body: r.Body, length: r.ContentLength, controller: http.NewResponseController(w), http2: r.ProtoMajor == 2}
+	u := &upload{
+		body:       r.Body,
+		length:     r.ContentLength,
+		controller: http.NewResponseController(w),
+		http2:      r.ProtoMajor == 2,
+	}
+
 	if u.length == 0 {
 		u.err = io.EOF
 	} else {
@@ -73,6 +79,7 @@ func (u *upload) readStep(p []byte) (int, error) {
 	if err := u.update(nil, time.Now().Add(stallLimit)); err != nil {
 		return 0, err
 	}
+
 	n, err := u.body.Read(p)
 	switch {
 	case errors.Is(err, os.ErrDeadlineExceeded):
@@ -80,6 +87,7 @@ func (u *upload) readStep(p []byte) (int, error) {
 	case err != nil && !errors.Is(err, io.EOF):
 		err = errCutOff
 	}
+
 	if u.search != nil {
 		if found := u.search(p[:n]); found != nil {
 			n = 0
@@ -136,6 +144,7 @@ func (u *upload) discard(unused <-chan struct{}) (wait func()) {
 	if u.complete() {
 		return func() {}
 	}
+
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -144,6 +153,7 @@ func (u *upload) discard(unused <-chan struct{}) (wait func()) {
 		}
 		u.drain()
 	}()
+
 	return func() {
 		_ = u.controller.Flush() // fails only if the connection is closed
 		<-done
@@ -157,11 +167,14 @@ func (u *upload) drain() {
 		limit = streamStallLimit
 		_ = u.controller.SetReadDeadline(time.Now().Add(limit)) // for a running Read
 	}
+
 	u.turn <- struct{}{}
 	defer func() { <-u.turn }()
+
 	if u.complete() {
 		return
 	}
+
 	_, err := io.Copy(io.Discard, readerFunc(func(p []byte) (int, error) {
 		_ = u.controller.SetReadDeadline(time.Now().Add(limit))
 		return u.body.Read(u.step(p))

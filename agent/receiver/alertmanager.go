@@ -67,14 +67,17 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	a.mu.Lock()
 	before := a.firing[m.Key]
 	a.mu.Unlock()
+
 	err := a.sendWith(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
 		return encodeAlerts(alerts(m, before, now))
 	})
 	if err != nil {
 		return err
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	switch m.Kind {
 	case Trouble, Reminder:
 		a.firing[m.Key] = m.Severity
@@ -92,6 +95,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	for _, m := range messages {
 		before[m.Key] = a.firing[m.Key]
 	}
+
 	a.mu.Unlock()
 	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
@@ -103,8 +107,10 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	if err != nil {
 		return err
 	}
+
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	for _, m := range messages {
 		if m.Kind == Trouble {
 			a.firing[m.Key] = m.Severity
@@ -134,6 +140,7 @@ func alerts(m Message, before account.Severity, now time.Time) []alert {
 		return ended
 	case Trouble, Reminder:
 	}
+
 	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(firesFor))}
 	if before != "" && before != m.Severity {
 		out = append(out, newAlert(m, AlertClass{Trouble, before}, now, endOf(m, now)))
@@ -159,6 +166,7 @@ func alertsToEnd(m Message, before account.Severity) []AlertClass {
 	case before != "":
 		return []AlertClass{{Trouble, before}}
 	}
+
 	var all []AlertClass
 	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown} {
 		if severity == m.Severity {
@@ -180,15 +188,26 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	if starts.After(ends) {
 		starts = ends // Alertmanager rejects an alert that starts after its end
 	}
+
 	out := alert{
 		// The "trouble" label distinguishes problems with the same mount and name. The key is hashed to keep markup out of the label.
 		Labels: map[string]string{
-			"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name,
-			"trouble": dedupKey(m.Key)[:16],
+			"alertname": alertName(as.Kind),
+			"severity":  string(as.Severity),
+			"mount":     m.Mount,
+			"name":      m.Name,
+			"trouble":   dedupKey(m.Key)[:16],
 		},
-		Annotations: map[string]string{"summary": m.heading(), "description": m.text(), "integrations": strings.Join(m.memberLines(MaxMembers), "\n")},
-		StartsAt:    rfc3339(starts), EndsAt: rfc3339(ends), GeneratorURL: m.Link,
+		Annotations: map[string]string{
+			"summary":      m.heading(),
+			"description":  m.text(),
+			"integrations": strings.Join(m.memberLines(MaxMembers), "\n"),
+		},
+		StartsAt:     rfc3339(starts),
+		EndsAt:       rfc3339(ends),
+		GeneratorURL: m.Link,
 	}
+
 	maps.Copy(out.Annotations, m.details())
 	delete(out.Annotations, "severity") // the severity is already a label
 	dropEmpty(out.Labels)

@@ -38,6 +38,7 @@ func (m Message) facts() []fact {
 			facts = append(facts, fact{label, value})
 		}
 	}
+
 	add("Severity", m.severityText())
 	add("State", m.stateText())
 	add(labelUser, m.Username)
@@ -45,6 +46,7 @@ func (m Message) facts() []fact {
 	add("Vault path", m.vaultPath())
 	add("Server", m.ServerURL)
 	add("Since", displayTime(m.Since))
+
 	if m.Expiry != nil && !m.ExpiryMisleads {
 		label := "Password expires"
 		if m.Reason == string(account.ReasonPastMaxAge) {
@@ -52,6 +54,7 @@ func (m Message) facts() []fact {
 		}
 		add(label, displayTime(*m.Expiry))
 	}
+
 	add(labelOwner, m.Owner)
 	add(labelDescription, m.Description)
 	return facts
@@ -79,6 +82,7 @@ func (m Message) icon() string {
 	case m.Severity == account.SeverityWarning:
 		return "🟠"
 	}
+
 	return "⚪"
 }
 
@@ -94,6 +98,7 @@ func (m Message) heading() string {
 		return m.icon() + " Test: " + m.Title
 	case Trouble, Expiry, Roles:
 	}
+
 	return m.icon() + " " + m.Title
 }
 
@@ -110,6 +115,7 @@ func (m Message) vaultPath() string {
 	if m.MemberCount == 1 && len(m.Members) == 1 {
 		name = m.Members[0].Name
 	}
+
 	switch {
 	case m.Mount == "", m.State == StateSourceDown, m.Kind == Resolved && m.State == "":
 		return ""
@@ -180,6 +186,7 @@ func (m Message) memberLines(limit int) []string {
 		}
 		named = append(named, line)
 	}
+
 	switch more := m.MemberCount - len(named); {
 	case more > 0 && len(named) > 0:
 		named = append(named, fmt.Sprintf("and %d more", more))

@@ -53,6 +53,7 @@ func newEmail(cfg config.Receiver, client *http.Client) (Receiver, error) {
 	if err != nil {
 		return nil, errors.New("from is not an e-mail address: correct it")
 	}
+
 	e := &email{cfg: cfg, from: from, server: newSMTPServer(cfg), client: client, unfinished: map[string]progress{}}
 	for _, text := range cfg.To {
 		to, err := mail.ParseAddress(text)
@@ -126,13 +127,19 @@ func (e *email) send(ctx context.Context, m Message) error {
 	// A message that a newer one has replaced is never retried, so nothing else would delete its record.
 	maps.DeleteFunc(e.unfinished, func(id string, p progress) bool { return id != m.ID && time.Since(p.since) > account.Day })
 	done := e.unfinished[m.ID]
-	reached, refused, err := e.deliver(ctx, envelope{from: e.from.Address, to: e.recipientsExcept(done.reached), content: e.compose(m)})
+	reached, refused, err := e.deliver(ctx, envelope{
+		from:    e.from.Address,
+		to:      e.recipientsExcept(done.reached),
+		content: e.compose(m),
+	})
 	if err != nil {
 		return err
 	}
+
 	if len(done.reached) == 0 {
 		done.since = time.Now()
 	}
+
 	done.reached = append(done.reached, reached...)
 	err = recipientsError(len(done.reached), refused, time.Since(done.since))
 	delete(e.unfinished, m.ID)

@@ -18,19 +18,23 @@ func (e *email) compose(m Message) *mail.Msg {
 	out.FromMailAddress(e.from)
 	out.ToMailAddress(e.to...)
 	out.SetDateWithValue(cmp.Or(m.Time, time.Now()).UTC())
+
 	// The tag in the subject changes within a thread. Exchange still groups the messages if each subject ends with Thread-Topic.
 	topic := m.Title + " (Oracle Financials)"
 	if m.Username != "" {
 		topic = m.Title + " (Oracle user " + m.Username + ")"
 	}
+
 	out.Subject(headerText("[" + m.emailTag() + "] " + topic))
 	out.SetGenHeader("Thread-Topic", headerText(topic))
 	out.SetGenHeader("Thread-Index", e.threadIndex(m))
 	out.SetGenHeader(mail.HeaderMessageID, e.messageID(m.ID))
+
 	if m.Thread != "" {
 		out.SetGenHeader(mail.HeaderInReplyTo, e.messageID(m.Thread))
 		out.SetGenHeader(mail.HeaderReferences, e.messageID(m.Thread))
 	}
+
 	out.SetGenHeader("Auto-Submitted", "auto-generated")           // RFC 3834: no out-of-office replies
 	out.SetGenHeader("X-Auto-Response-Suppress", "OOF, AutoReply") // the same for Exchange
 	out.SetGenHeader(mail.HeaderUserAgent, "oracle-financials-agent")
@@ -69,6 +73,7 @@ func headerText(text string) string {
 	if !strings.Contains(text, "=?") {
 		return text
 	}
+
 	var words []string
 	for text != "" {
 		end := min(wordBytes, len(text))
@@ -78,6 +83,7 @@ func headerText(text string) string {
 		words = append(words, "=?UTF-8?b?"+base64.StdEncoding.EncodeToString([]byte(text[:end]))+"?=")
 		text = text[end:]
 	}
+
 	return strings.Join(words, " ")
 }
 

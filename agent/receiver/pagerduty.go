@@ -49,6 +49,7 @@ func (p pagerDuty) Send(ctx context.Context, m Message) error {
 		return p.resolve(ctx, m, alertKey(m.Key, AlertClass{Trouble, account.SeverityCritical}),
 			alertKey(m.Key, AlertClass{Expiry, account.SeverityCritical}), alertKey(m.Key, AlertClass{Trouble, account.SeverityWarning}))
 	}
+
 	own := alertKey(m.Key, AlertClass{m.Kind, m.Severity})
 	if err := p.sendEvent(ctx, m, own); err != nil {
 		return err
@@ -99,6 +100,7 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 	if err := checkRoutingKey(key); err != nil {
 		return payload{}, err
 	}
+
 	out := pagerDutyEvent{RoutingKey: key.Reveal(), Action: "resolve", DedupKey: alert}
 	if m.Kind != Resolved {
 		out.Action = "trigger"
@@ -106,6 +108,7 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 		out.ClientURL = m.Link
 		out.Payload = newPagerDutyPayload(m)
 	}
+
 	body, err := json.Marshal(out)
 	if err != nil {
 		return payload{}, fmt.Errorf("write the event: %w", err)
@@ -115,15 +118,23 @@ func encodePagerDuty(m Message, key secret.Value, alert string) (payload, error)
 
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
 	p := pagerDutyPayload{
-		Summary: m.heading(), Source: m.subject(), Severity: m.pagerDutySeverity(), Timestamp: rfc3339(m.Time),
-		Component: m.Name, Group: m.Mount, Class: m.Reason, Details: map[string]any{"message": m.text()},
+		Summary:   m.heading(),
+		Source:    m.subject(),
+		Severity:  m.pagerDutySeverity(),
+		Timestamp: rfc3339(m.Time),
+		Component: m.Name,
+		Group:     m.Mount,
+		Class:     m.Reason,
+		Details:   map[string]any{"message": m.text()},
 	}
 	if p.Source == "" {
 		p.Source = "oracle-financials-agent"
 	}
+
 	for name, value := range m.details() {
 		p.Details[name] = value
 	}
+
 	if named := m.memberLines(MaxMembers); len(named) > 0 {
 		p.Details["integrations"] = named
 	}

@@ -23,10 +23,12 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	if err != nil {
 		return err
 	}
+
 	request, err := newRequest(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return err
 	}
+
 	request.Close = true // net/http would log what a server sends on an idle connection, which may repeat the address
 	response, err := do(restrictClient(client), request)
 	if errors.Is(err, errEnded) {
@@ -36,10 +38,12 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	advice := fmt.Sprintf("check the address in %s, and that its monitor exists, is not paused and accepts GET", urlFile)
 	if err := responseError(response.StatusCode, nil, "", advice, time.Time{}); err != nil {
 		return err
 	}
+
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	switch {
 	case bytes.HasPrefix(answer, []byte("OK (not found)")): // hosted Healthchecks answers so, with 200
@@ -49,5 +53,6 @@ func Ping(ctx context.Context, client *http.Client, urlFile string) error {
 	case isWebPage(answer):
 		return ErrWebPage
 	}
+
 	return nil
 }

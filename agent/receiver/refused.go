@@ -43,6 +43,7 @@ func responseError(status int, header http.Header, message, advice string, now t
 	if message != "" {
 		text += ": " + message
 	}
+
 	switch {
 	case status >= 200 && status < 300:
 		return nil
@@ -56,6 +57,7 @@ func responseError(status int, header http.Header, message, advice string, now t
 	case isTransient(status):
 		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", text)}
 	}
+
 	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
 }
 
@@ -73,8 +75,11 @@ func webPageError(status int, header http.Header, now time.Time) error {
 	if status == http.StatusProxyAuthRequired {
 		return responseError(status, header, "", "", now)
 	}
-	return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("a web page answered in its place (%d), and the agent tries again by itself: "+
-		"check its address, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass", status)}
+	return &Refused{
+		RetryAfter: retryAfter(header, now),
+		text: fmt.Sprintf("a web page answered in its place (%d), and the agent tries again by itself: "+
+			"check its address, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass", status),
+	}
 }
 
 // isTransient reports whether a retry of the same message may succeed.

@@ -30,6 +30,7 @@ func oneLine(text string, limit int) string {
 			space = len(line) > 0
 			continue
 		}
+
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
 			r = unicode.ReplacementChar
 		}
@@ -37,11 +38,13 @@ func oneLine(text string, limit int) string {
 			line = append(line, ' ')
 			space = false
 		}
+
 		line = append(line, r)
 		if len(line) > limit {
 			return string(line[:limit-1]) + "…"
 		}
 	}
+
 	return string(line)
 }
 
@@ -60,6 +63,7 @@ func cleanLines(text string, limit int) string {
 			break
 		}
 	}
+
 	return truncate(strings.Join(kept, "\n"), limit)
 }
 
@@ -91,20 +95,29 @@ func (m Message) sanitized() Message {
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
+
 	members := make([]Member, 0, min(len(m.Members), MaxMembers))
 	for _, member := range m.Members[:min(len(m.Members), MaxMembers)] {
 		members = append(members, Member{
-			Name: oneLine(member.Name, maxName), State: oneLine(member.State, maxName), Reason: oneLine(member.Reason, maxName),
-			Action: pasteable(member.Action), About: member.sanitized(),
+			Name:   oneLine(member.Name, maxName),
+			State:  oneLine(member.State, maxName),
+			Reason: oneLine(member.Reason, maxName),
+			Action: pasteable(member.Action),
+			About:  member.sanitized(),
 		})
 	}
+
 	m.Members = members
 	m.MemberCount = max(m.MemberCount, len(m.Members))
 	return m
 }
 
 func (a About) sanitized() About {
-	return About{Username: oneLine(a.Username, maxName), Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxDescription)}
+	return About{
+		Username:    oneLine(a.Username, maxName),
+		Owner:       oneLine(a.Owner, maxName),
+		Description: oneLine(a.Description, maxDescription),
+	}
 }
 
 // webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.

@@ -28,10 +28,12 @@ func (s *sender) address() (secret.Value, error) {
 		}
 		given = read
 	}
+
 	address, err := config.ParseURL(given, "url")
 	if err != nil {
 		return secret.Value{}, err
 	}
+
 	if s.format.path != "" && !strings.HasSuffix(address.Path, s.format.path) {
 		address = address.JoinPath(s.format.path)
 	}
@@ -64,6 +66,7 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 	for _, line := range strings.Fields(key.Reveal()) {
 		add(strings.TrimPrefix(line, secretPrefix))
 	}
+
 	at, err := url.Parse(address.Reveal())
 	if err != nil || s.cfg.URL != "" {
 		return secrets
@@ -73,15 +76,18 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 			add(part)
 		}
 	}
+
 	for _, values := range at.Query() {
 		for _, value := range values {
 			add(value)
 		}
 	}
+
 	for _, pair := range strings.Split(at.RawQuery, "&") {
 		_, value, _ := strings.Cut(pair, "=")
 		add(value)
 	}
+
 	if password, set := at.User.Password(); set {
 		add(password)
 	}

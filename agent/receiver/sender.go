@@ -34,8 +34,10 @@ func formatOf(cfg config.Receiver) (format, error) {
 	switch cfg.Type {
 	case config.ReceiverWebhook:
 		return format{
-			keyFile: cfg.SecretFile, checkKey: CheckSigningSecrets, encode: encodeWebhook,
-			advice: "check its address, and check that it verifies signatures with the secret in secret_file",
+			keyFile:  cfg.SecretFile,
+			checkKey: CheckSigningSecrets,
+			encode:   encodeWebhook,
+			advice:   "check its address, and check that it verifies signatures with the secret in secret_file",
 		}, nil
 	case config.ReceiverSlack:
 		return format{encode: encodeSlack, advice: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
@@ -43,8 +45,9 @@ func formatOf(cfg config.Receiver) (format, error) {
 		return format{encode: encodeTeams, advice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
 	case config.ReceiverPagerDuty:
 		return format{
-			keyFile: cfg.RoutingKeyFile, checkKey: checkRoutingKey,
-			advice: "check that routing_key_file has the integration key of an Events API v2 integration",
+			keyFile:  cfg.RoutingKeyFile,
+			checkKey: checkRoutingKey,
+			advice:   "check that routing_key_file has the integration key of an Events API v2 integration",
 		}, nil
 	case config.ReceiverAlertmanager:
 		return format{
@@ -146,16 +149,19 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 	for name, value := range p.header {
 		request.Header.Set(name, value)
 	}
+
 	response, err := do(s.client, request)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	// The other types never answer with a page, but a webhook can be any program.
 	if s.cfg.Type != config.ReceiverWebhook && isWebPage(answer) {
 		return webPageError(response.StatusCode, response.Header, time.Now())
 	}
+
 	message := ""
 	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
 		message = quotable(string(answer), s.secretParts(address, key))

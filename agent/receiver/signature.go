@@ -33,6 +33,7 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 		if line == "" {
 			continue
 		}
+
 		key := []byte(line)
 		if text, coded := strings.CutPrefix(line, secretPrefix); coded {
 			var err error
@@ -41,14 +42,17 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again")
 			}
 		}
+
 		if len(key) < minSecret {
 			return nil, fmt.Errorf("a secret in secret_file is shorter than %d bytes: create one with echo whsec_$(openssl rand -base64 32)", minSecret)
 		}
+
 		secrets = append(secrets, secret.New(string(key)))
 		if decoded, err := base64.StdEncoding.DecodeString(line); err == nil {
 			secrets = append(secrets, secret.New(string(decoded)))
 		}
 	}
+
 	if len(secrets) == 0 {
 		return nil, errors.New("there is no secret in secret_file: create one with echo whsec_$(openssl rand -base64 32)")
 	}

@@ -48,10 +48,12 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	if m.Text != "" {
 		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.text(), slackText)))
 	}
+
 	out.Blocks = append(out.Blocks, slackCommand(m.command())...)
 	for named := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
 		out.Blocks = append(out.Blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(named, "\n• "), slackText)})
 	}
+
 	table := slackBlock{Type: "section"}
 	for _, fact := range m.facts() {
 		if fact.label == labelUser || fact.label == labelOwner || fact.label == labelDescription {
@@ -59,14 +61,17 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 			continue
 		}
 		table.Fields = append(table.Fields, slackTextObject{
-			Type: "mrkdwn", Verbatim: true,
-			Text: "*" + fact.label + "*\n" + slackEscaped(fact.value, slackField-len(fact.label)-3),
+			Type:     "mrkdwn",
+			Verbatim: true,
+			Text:     "*" + fact.label + "*\n" + slackEscaped(fact.value, slackField-len(fact.label)-3),
 		})
 	}
+
 	out.Blocks = append(out.Blocks, table)
 	if m.Link != "" {
 		out.Blocks = append(out.Blocks, slackSection(slackLink(m.Link, "Open the status page")))
 	}
+
 	body, err := json.Marshal(out)
 	if err != nil {
 		return payload{}, fmt.Errorf("write the message: %w", err)
@@ -81,10 +86,12 @@ func slackCommand(label, command string) []slackBlock {
 	if command == "" || html.UnescapeString(escaped) != command {
 		return nil
 	}
+
 	code := slackSection(fence + escaped + fence)
 	if strings.Contains(command, "`") { // it could end the code block
 		code.Text = slackPlain(command, slackText)
 	}
+
 	if label == "" {
 		return []slackBlock{code}
 	}
@@ -123,11 +130,13 @@ func slackEscaped(text string, limit int) string {
 			out = "&gt;"
 			size = 4
 		}
+
 		left -= size
 		if left < 0 {
 			return escaped.String() + "…"
 		}
 		escaped.WriteString(out)
 	}
+
 	return escaped.String()
 }

@@ -33,8 +33,11 @@ type smtpServer struct {
 func newSMTPServer(cfg config.Receiver) smtpServer {
 	host, _, _ := net.SplitHostPort(cfg.SMTPServer) // an invalid address fails when it is dialled
 	return smtpServer{
-		address: cfg.SMTPServer, mode: cfg.TLS, username: cfg.Username, dial: new(net.Dialer).DialContext,
-		tls: &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12},
+		address:  cfg.SMTPServer,
+		mode:     cfg.TLS,
+		username: cfg.Username,
+		dial:     new(net.Dialer).DialContext,
+		tls:      &tls.Config{ServerName: host, MinVersion: tls.VersionTLS12},
 	}
 }
 
@@ -94,25 +97,32 @@ func (d *dialogue) open(ctx context.Context, conn net.Conn) (err error) {
 		}
 		conn = encrypted
 	}
+
 	d.step = stepGreeting
 	if d.client, err = smtp.NewClient(conn, d.tls.ServerName); err != nil {
 		return err
 	}
+
 	d.client.SkipSMTPUTF8(true) // the message is ASCII, and a server further on may not support the extension
 	host, _ := os.Hostname()    // without a name, the greeting has the address
 	if err := d.client.Hello(greetingName(host, conn.LocalAddr())); err != nil {
 		return err
 	}
+
 	if d.mode != config.TLSImplicit && d.mode != config.TLSNone {
 		d.step = stepTLS
 		if offered, _ := d.client.Extension("STARTTLS"); !offered {
-			return &Refused{Permanent: true, text: "the mail server does not offer STARTTLS, so nothing was sent: " +
-				"check the port in smtp_server, or set tls to none if this is a relay that needs no login"}
+			return &Refused{
+				Permanent: true,
+				text: "the mail server does not offer STARTTLS, so nothing was sent: " +
+					"check the port in smtp_server, or set tls to none if this is a relay that needs no login",
+			}
 		}
 		if err := d.client.StartTLS(d.tls); err != nil {
 			return err
 		}
 	}
+
 	return d.login()
 }
 
@@ -124,6 +134,7 @@ func greetingName(host string, local net.Addr) string {
 	if fullName.MatchString(host) && !strings.HasPrefix(strings.ToLower(host), "localhost.") {
 		return host
 	}
+
 	at, err := netip.ParseAddrPort(local.String())
 	switch {
 	case err != nil:
@@ -140,6 +151,7 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 	if err := d.client.Mail("<" + m.from + ">"); err != nil {
 		return nil, nil, err
 	}
+
 	d.step = stepRecipient
 	for _, to := range m.to {
 		err := d.recipient(to)
@@ -154,9 +166,11 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 			return nil, nil, err
 		}
 	}
+
 	if len(reached) == 0 || m.content == nil {
 		return reached, refused, nil
 	}
+
 	d.step = stepMessage
 	body, err := d.client.Data()
 	if err != nil {

@@ -29,6 +29,7 @@ func (e *replyError) statusAdvice() string {
 	case !e.withToken && e.status == "5.7.30":
 		return "the server no longer accepts passwords, so " + useOAuth
 	}
+
 	return ""
 }
 

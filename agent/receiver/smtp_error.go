@@ -76,6 +76,7 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 		notTLS  tls.RecordHeaderError
 		invalid *tls.CertificateVerificationError
 	)
+
 	switch {
 	case errors.As(err, &refused):
 		return refused
@@ -97,5 +98,6 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 	case d.step != stepMessage:
 		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", d.step)
 	}
+
 	return transportError(err)
 }

@@ -45,8 +45,11 @@ func (d *dialogue) mechanism() (smtp.Auth, error) {
 	case !d.token.IsZero() && takesToken:
 		return smtp.XOAuth2Auth(d.username, d.token.Reveal()), nil
 	case !d.token.IsZero():
-		return nil, &Refused{Permanent: true, text: "the mail server offers no login with a token (AUTH XOAUTH2): " +
-			"check the host and port in smtp_server, or use password_file in place of " + oauthKeys}
+		return nil, &Refused{
+			Permanent: true,
+			text: "the mail server offers no login with a token (AUTH XOAUTH2): " +
+				"check the host and port in smtp_server, or use password_file in place of " + oauthKeys,
+		}
 	case slices.Contains(offered, "PLAIN"):
 		return smtp.PlainAuth("", d.username, d.password.Reveal(), d.tls.ServerName, false), nil
 	case slices.Contains(offered, "LOGIN"):
@@ -54,8 +57,11 @@ func (d *dialogue) mechanism() (smtp.Auth, error) {
 	case takesToken:
 		return nil, &Refused{Permanent: true, text: "the mail server offers a login with a token, but none with a password: " + useOAuth}
 	}
-	return nil, &Refused{Permanent: true, text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
-		"check the port in smtp_server, or remove username and password_file if the server needs no login"}
+	return nil, &Refused{
+		Permanent: true,
+		text: "the mail server offers no login with a password (AUTH PLAIN or LOGIN): " +
+			"check the port in smtp_server, or remove username and password_file if the server needs no login",
+	}
 }
 
 // tokenPart is the length of the pieces in which replies are searched for a token. A token is so long that a server would repeat only

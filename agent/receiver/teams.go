@@ -77,18 +77,28 @@ func encodeTeams(m Message, _ secret.Value, _ time.Time) (payload, error) {
 			text /= 2
 		}
 	}
+
 	return payload{}, errors.New("the message is too large for Teams, even without its text")
 }
 
 func newTeamsMessage(m Message, named int) teamsMessage {
 	card := teamsCard{
-		Schema: "http://adaptivecards.io/schemas/adaptive-card.json", Type: "AdaptiveCard", Version: "1.2",
-		FallbackText: m.heading(), MSTeams: map[string]string{"width": "Full"},
-		Body: []teamsBlock{teamsText(teamsRun{Text: m.heading(), Size: "Large", Weight: "Bolder", Color: m.teamsColor()})},
+		Schema:       "http://adaptivecards.io/schemas/adaptive-card.json",
+		Type:         "AdaptiveCard",
+		Version:      "1.2",
+		FallbackText: m.heading(),
+		MSTeams:      map[string]string{"width": "Full"},
+		Body: []teamsBlock{teamsText(teamsRun{
+			Text:   m.heading(),
+			Size:   "Large",
+			Weight: "Bolder",
+			Color:  m.teamsColor(),
+		})},
 	}
 	if m.Text != "" {
 		card.Body = append(card.Body, teamsText(teamsRun{Text: m.text()}))
 	}
+
 	label, command := m.command()
 	if label != "" {
 		card.Body = append(card.Body, teamsText(teamsRun{Text: label, Subtle: true}))
@@ -96,18 +106,26 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 	if command != "" {
 		card.Body = append(card.Body, teamsText(teamsRun{Text: command, Font: "Monospace"}))
 	}
+
 	for _, line := range m.memberLines(named) {
 		card.Body = append(card.Body, teamsLine(teamsRun{Text: "• " + line}))
 	}
+
 	for _, fact := range m.facts() {
 		card.Body = append(card.Body, teamsLine(teamsRun{Text: fact.label + ": ", Subtle: true}, teamsRun{Text: fact.value}))
 	}
+
 	if m.Link != "" {
 		card.Actions = []teamsAction{{Type: "Action.OpenUrl", Title: "Open the status page", URL: m.Link}}
 	}
-	return teamsMessage{Type: "message", Summary: m.heading(), Attachments: []teamsAttachment{
-		{ContentType: "application/vnd.microsoft.card.adaptive", Content: card},
-	}}
+
+	return teamsMessage{
+		Type:    "message",
+		Summary: m.heading(),
+		Attachments: []teamsAttachment{
+			{ContentType: "application/vnd.microsoft.card.adaptive", Content: card},
+		},
+	}
 }
 
 func teamsText(runs ...teamsRun) teamsBlock {
@@ -135,5 +153,6 @@ func (m Message) teamsColor() string {
 	case m.Severity == account.SeverityWarning:
 		return "Warning"
 	}
+
 	return "Default"
 }

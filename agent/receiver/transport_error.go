@@ -54,6 +54,7 @@ func transportError(err error) error {
 		operation   *net.OpError
 		certificate *tls.CertificateVerificationError
 	)
+
 	switch proxy := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return fmt.Errorf("the request was cancelled before a response arrived: %w", context.Canceled)
@@ -70,6 +71,7 @@ func transportError(err error) error {
 	case errors.Is(err, http.ErrSchemeMismatch):
 		return errors.New("it uses http, but its address begins with https: correct the address")
 	}
+
 	return fmt.Errorf("%w, so the receiver may get this notification twice", errEnded)
 }
 
@@ -88,6 +90,7 @@ func certificateError(err *tls.CertificateVerificationError, setting string) err
 	case isInvalid:
 		return errors.New("its certificate or that of its authority is not valid for this use: ask the server's administrator for a new one")
 	}
+
 	return errors.New("its certificate is not trusted: " +
 		"add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
 }

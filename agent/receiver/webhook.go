@@ -25,6 +25,7 @@ func eventType(kind Kind) string {
 		return "com.oracle-financials.roles"
 	case Test:
 	}
+
 	return "com.oracle-financials.test"
 }
 
@@ -68,28 +69,52 @@ func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) 
 	if err != nil {
 		return payload{}, err
 	}
+
 	body, err := json.Marshal(newEvent(m))
 	if err != nil {
 		return payload{}, fmt.Errorf("write the event: %w", err)
 	}
+
 	id := quotedID(m.ID)
 	seconds := strconv.FormatInt(now.Unix(), 10)
-	return payload{body: body, header: map[string]string{
-		"Content-Type":      "application/cloudevents+json; charset=utf-8",
-		"webhook-id":        id,
-		"webhook-timestamp": seconds,
-		"webhook-signature": signatures(id, seconds, body, secrets),
-	}}, nil
+	return payload{
+		body: body,
+		header: map[string]string{
+			"Content-Type":      "application/cloudevents+json; charset=utf-8",
+			"webhook-id":        id,
+			"webhook-timestamp": seconds,
+			"webhook-signature": signatures(id, seconds, body, secrets),
+		},
+	}, nil
 }
 
 func newEvent(m Message) event {
 	out := event{
-		SpecVersion: "1.0", ID: quotedID(m.ID), Source: "urn:oracle-financials:agent", Type: eventType(m.Kind),
-		Subject: m.subject(), Time: rfc3339(m.Time), DataContentType: "application/json",
+		SpecVersion:     "1.0",
+		ID:              quotedID(m.ID),
+		Source:          "urn:oracle-financials:agent",
+		Type:            eventType(m.Kind),
+		Subject:         m.subject(),
+		Time:            rfc3339(m.Time),
+		DataContentType: "application/json",
 		Data: eventData{
-			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Action: m.Action,
-			Mount: m.Mount, Name: m.Name, State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
-			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link, About: m.About, Namespace: m.Namespace,
+			Kind:        m.Kind,
+			Key:         quotedID(m.Key),
+			Severity:    string(m.Severity),
+			Title:       m.Title,
+			Message:     m.Text,
+			Action:      m.Action,
+			Mount:       m.Mount,
+			Name:        m.Name,
+			State:       m.State,
+			Reason:      m.Reason,
+			Since:       rfc3339(m.Since),
+			ServerURL:   m.ServerURL,
+			Members:     m.Members,
+			MemberCount: m.MemberCount,
+			Link:        m.Link,
+			About:       m.About,
+			Namespace:   m.Namespace,
 		},
 	}
 	if m.Mount != "" {
@@ -98,6 +123,7 @@ func newEvent(m Message) event {
 	if m.Expiry != nil {
 		out.Data.Expiry = rfc3339(*m.Expiry)
 	}
+
 	return out
 }
 
@@ -109,7 +135,7 @@ const maxID = 255
 func quotedID(id string) string {
 	var quoted strings.Builder
 	for _, b := range []byte(id) {
-		if b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z' || b >= '0' && b <= '9' || strings.IndexByte("_-/", b) >= 0 {
+		if (b >= 'a' && b <= 'z') || (b >= 'A' && b <= 'Z') || (b >= '0' && b <= '9') || strings.IndexByte("_-/", b) >= 0 {
 			quoted.WriteByte(b)
 		} else {
 			fmt.Fprintf(&quoted, "%%%02X", b)
@@ -118,5 +144,6 @@ func quotedID(id string) string {
 			return dedupKey(id)
 		}
 	}
+
 	return quoted.String()
 }

@@ -27,18 +27,22 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 	for _, path := range []string{"/{$}", "/integrations/", "/assets/"} {
 		mux.Handle("GET "+path, page)
 	}
+
 	mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{
 		ErrorLog: log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Error}),
 		// One bad series must not hide all the others.
 		ErrorHandling:       promhttp.ContinueOnError,
 		MaxRequestsInFlight: maxConcurrentScrapes,
 	}))
+
 	for _, path := range []string{"/-/healthy", "/healthz"} {
 		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { healthy(w, agent) })
 	}
+
 	for _, path := range []string{"/-/ready", "/readyz"} {
 		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { ready(w, agent) })
 	}
+
 	mux.HandleFunc("GET /api/v1/report", func(w http.ResponseWriter, _ *http.Request) { report(w, agent.Snapshot(), log) })
 	mux.HandleFunc("POST /-/reload", func(w http.ResponseWriter, r *http.Request) { reload(w, r, agent) })
 	return withSecurityHeaders(mux)

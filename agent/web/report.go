@@ -60,18 +60,32 @@ func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 
 func encode(snapshot estate.Snapshot) ([]byte, error) {
 	body := reportBody{
-		Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}, Integrations: []row{},
+		Schema:        Schema,
+		Generated:     snapshot.Taken.UTC().Truncate(time.Second),
+		Mounts:        []reportedMount{},
+		Integrations:  []row{},
 		Notifications: reportedNotifications(snapshot.Notifications),
 	}
+
 	for _, mount := range snapshot.Mounts {
 		m := reportedMount{
-			Mount: mount.Path, Up: mount.Up, Fault: mount.Fault, SweepFault: mount.SweepFault, Directories: []row{}, Signers: []row{},
-			Revision: mount.Revision, Version: mount.Version, Counts: mount.Counts, Access: mount.Access, PasswordEnd: mount.PasswordEnd,
+			Mount:       mount.Path,
+			Up:          mount.Up,
+			Fault:       mount.Fault,
+			SweepFault:  mount.SweepFault,
+			Directories: []row{},
+			Signers:     []row{},
+			Revision:    mount.Revision,
+			Version:     mount.Version,
+			Counts:      mount.Counts,
+			Access:      mount.Access,
+			PasswordEnd: mount.PasswordEnd,
 		}
 		if mount.Revision != "" {
 			m.Generated = &mount.Generated
 			m.Sweep = &mount.Sweep
 		}
+
 		for _, directory := range mount.Directories {
 			fields, err := newRow(mount.Path, directory.Name, directory.Raw)
 			if err != nil {
@@ -80,6 +94,7 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
 			m.Directories = append(m.Directories, fields)
 		}
+
 		severities := mount.SignerSeverities(snapshot.Taken)
 		for _, signer := range mount.Signers {
 			fields, err := newRow(mount.Path, signer.Name, signer.Raw)
@@ -89,6 +104,7 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
 			m.Signers = append(m.Signers, fields)
 		}
+
 		for _, status := range mount.Statuses {
 			fields, err := newRow(mount.Path, status.Name, status.Raw)
 			if err != nil {
@@ -102,8 +118,10 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			}
 			body.Integrations = append(body.Integrations, fields)
 		}
+
 		body.Mounts = append(body.Mounts, m)
 	}
+
 	return json.Marshal(body)
 }
 
@@ -127,6 +145,7 @@ func newRow(mount, name string, fields json.RawMessage) (row, error) {
 	if err := json.Unmarshal(fields, &r); err != nil {
 		return nil, fmt.Errorf("show what the engine said of %s/%s: %w", mount, name, err)
 	}
+
 	for key, value := range map[string]string{"mount": mount, "name": name} {
 		text, err := json.Marshal(value)
 		if err != nil {

@@ -37,6 +37,7 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 	if err := web.Validate(webConfigFile); err != nil {
 		return nil, fmt.Errorf("read the web config file: %w", err)
 	}
+
 	network := "tcp"
 	if path, is := strings.CutPrefix(address, socketPrefix); is {
 		network = "unix"
@@ -45,6 +46,7 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 			_ = os.Remove(path) // a killed process may have left the socket behind
 		}
 	}
+
 	listener, err := new(net.ListenConfig).Listen(ctx, network, address)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
@@ -57,7 +59,12 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 
 // Serve serves HTTP until ctx ends, then shuts down gracefully. The optional webConfigFile configures TLS and users.
 func Serve(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
-	server := &http.Server{Handler: handler, MaxHeaderBytes: maxHeaderSize, ReadTimeout: readTimeout, WriteTimeout: writeTimeout}
+	server := &http.Server{
+		Handler:        handler,
+		MaxHeaderBytes: maxHeaderSize,
+		ReadTimeout:    readTimeout,
+		WriteTimeout:   writeTimeout,
+	}
 	return serve(ctx, listener, webConfigFile, server, shutdownTimeout, log)
 }
 
@@ -70,32 +77,43 @@ func ServeStreams(
 	// read instead. MaxHeaderBytes keeps its default of 1 MiB, to allow long query filters. The settings below pass "OPTIONS *" to the
 	// handler, and shrink the buffer of each HTTP/2 upload from its default of 1 MiB.
 	server := &http.Server{ //nolint:gosec // G112: serve limits the header's time
-		Handler: handler, DisableGeneralOptionsHandler: true,
-		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: 32, MaxReceiveBufferPerStream: 64 << 10, MaxReceiveBufferPerConnection: 32 * 64 << 10},
+		Handler:                      handler,
+		DisableGeneralOptionsHandler: true,
+		HTTP2: &http.HTTP2Config{
+			MaxConcurrentStreams:          32,
+			MaxReceiveBufferPerStream:     64 << 10,
+			MaxReceiveBufferPerConnection: 32 * 64 << 10,
+		},
 	}
 	if ownLogins && webConfigFile != "" {
 		skipUserCheck(ctx, server)
 	}
+
 	return serve(ctx, listener, webConfigFile, server, streamShutdownTimeout, log)
 }
 
 func serve(ctx context.Context, listener net.Listener, webConfigFile string, server *http.Server, grace time.Duration, log hclog.Logger) error {
 	defer listener.Close() //nolint:errcheck // the server has usually closed it already
+
 	server.ReadHeaderTimeout = headerTimeout
 	server.IdleTimeout = idleTimeout
+
 	// Failed TLS handshakes are common, so log them only at debug level.
 	server.ErrorLog = log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})
 	ended := make(chan error, 1)
 	go func() {
 		ended <- web.Serve(listener, server, &web.FlagConfig{WebConfigFile: &webConfigFile}, slogger(log))
 	}()
+
 	select {
 	case err := <-ended:
 		return fmt.Errorf("serve HTTP on %s: %w", listener.Addr(), err)
 	case <-ctx.Done():
 	}
+
 	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 	defer cancel()
+
 	if err := server.Shutdown(shutdownCtx); err != nil {
 		_ = server.Close() // abort the remaining requests
 	}

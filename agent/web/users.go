@@ -27,9 +27,11 @@ func (u *Users) Hash(name string) string {
 	if u.file == "" {
 		return ""
 	}
+
 	var content struct {
 		Users map[string]string `yaml:"basic_auth_users"`
 	}
+
 	text, err := os.ReadFile(u.file)
 	if err != nil || yaml.Unmarshal(text, &content) != nil {
 		return ""
@@ -43,19 +45,23 @@ func (u *Users) Verify(ctx context.Context, name, password string) (hash string,
 	if hash == "" {
 		return "", false
 	}
+
 	sum := sha256.Sum256([]byte(hash + "\x00" + password))
 	if last, _ := u.verified.Load(name); last == sum {
 		return hash, true
 	}
+
 	select {
 	case u.turn <- struct{}{}:
 		defer func() { <-u.turn }()
 	case <-ctx.Done():
 		return "", false
 	}
+
 	if last, _ := u.verified.Load(name); last != sum && bcrypt.CompareHashAndPassword([]byte(hash), []byte(password)) != nil {
 		return "", false
 	}
+
 	u.verified.Store(name, sum)
 	return hash, true
 }

@@ -61,15 +61,18 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 	if s.output == string(output.Nagios) {
 		return errors.New("a bulk command has no output for Nagios: use --output text or json")
 	}
+
 	c, ctx, cancel, err := s.connect(cmd.Context(), bulkTime)
 	if err != nil {
 		return err
 	}
 	defer cancel()
+
 	report, err := work(ctx, c)
 	if err != nil {
 		return err
 	}
+
 	report.Command = cmd.Name()
 	report.DryRun = s.dryRun
 	return finish(s.proc.out, func(w io.Writer) error {

@@ -25,6 +25,7 @@ func checkCommand(s *settings) *cobra.Command {
 			return fleet.Resultf(fleet.Planned, "would log in once, if the lockout guard allows it")
 		})), nil
 	})
+
 	cmd := &cobra.Command{
 		Use:   "check [NAME...]",
 		Short: "Check integrations in Oracle now, each with one login",
@@ -58,6 +59,7 @@ The command stops after 15m, or after the time in --timeout.` + statusCodeHelp,
 			return c.check(ctx, selection)
 		},
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.dryRunFlag(cmd)
 	return cmd
@@ -82,6 +84,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	if err != nil {
 		return err
 	}
+
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
 	var unverified []output.Fault
 	for _, answer := range answers {
@@ -94,10 +97,12 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 			unverified = append(unverified, fault)
 			continue
 		}
+
 		for _, warning := range answer.Warnings {
 			c.warn("%s: %s", c.label(answer.Name), warning)
 		}
 	}
+
 	shown := c.estateOfAnswers(answers)
 	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
 	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
@@ -105,6 +110,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	if selection.OnlyNames() {
 		return c.show(c.detailed(ctx, shown))
 	}
+
 	// The checks have asked the directories and signers, so their states from before are outdated.
 	shown.Services = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts)).Services
 	if !selection.All {

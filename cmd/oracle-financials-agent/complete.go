@@ -44,11 +44,13 @@ func (s *settings) listNames(cmd *cobra.Command) []string {
 	if method := loaded.Vault.Auth.Method; err != nil || (method != config.MethodToken && method != config.MethodTokenFile) {
 		return nil
 	}
+
 	c, ctx, cancel, err := quiet.connect(cmd.Context(), completionTime)
 	if err != nil {
 		return nil
 	}
 	defer cancel()
+
 	var names []string
 	for _, mount := range c.config.Mounts {
 		listed, _ := c.engine.List(ctx, mount, "status") // the other mounts may still answer
@@ -58,5 +60,6 @@ func (s *settings) listNames(cmd *cobra.Command) []string {
 			}
 		}
 	}
+
 	return names
 }

@@ -31,12 +31,14 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	if !term.IsTerminal(int(s.proc.in.Fd())) {
 		return fmt.Errorf("nothing was %s, because there is no terminal to ask for confirmation: use --yes to confirm", verb)
 	}
+
 	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.Line(question))
 	confirmed := make(chan bool, 1)
 	go func() { // read in a goroutine, because Ctrl-C cancels ctx but does not interrupt the read
 		line, err := bufio.NewReader(s.proc.in).ReadString('\n')
 		confirmed <- err == nil && strings.EqualFold(strings.TrimSpace(line), "yes")
 	}()
+
 	select {
 	case yes := <-confirmed:
 		if yes {
@@ -56,6 +58,7 @@ func (c *connection) confirmRotations(ctx context.Context, t targets, before, qu
 	if err == nil {
 		err = c.confirm(ctx, copiesFail+question+" "+t.String()+"?", "rotated")
 	}
+
 	if err == nil && !c.dryRun {
 		if before == "now" { // the user needs the cutoff to resume this run, so print it now in case the process is killed
 			c.warn("To continue this run later without rotating anything twice, use --before %s", cutoff.UTC().Format(time.RFC3339))

@@ -33,30 +33,36 @@ The exit code is 0 if the files were written, even if some users did not comply.
 		Example: `  oracle-financials-agent export audit-2026 --from 2026-01-01 --to 2026-12-31
   oracle-financials-agent export --dry-run --from 2026-10-01`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) > 1 || len(args) == 0 && !s.dryRun {
+			if len(args) > 1 || (len(args) == 0 && !s.dryRun) {
 				return errors.New("export needs one folder for its files: see oracle-financials-agent export --help")
 			}
+
 			period, err := export.ParsePeriod(from, to)
 			if err != nil {
 				return err
 			}
+
 			return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
 				snapshot, err := c.readMounts(ctx)
 				if err != nil {
 					return fleet.Report{}, err
 				}
+
 				bar := c.progress(1)
 				defer bar.End()
+
 				x := export.Export{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
 				if s.dryRun {
 					summaries, err := x.Write(ctx, func(string) io.Writer { return io.Discard })
 					return exportReport(fleet.Planned, summaries), err
 				}
+
 				summaries, err := x.WriteFolder(ctx, args[0])
 				return exportReport(fleet.Done, summaries, fmt.Sprintf("Wrote %s to %s.", strings.Join(export.Files(), ", "), args[0])), err
 			})
 		},
 	}
+
 	cmd.Flags().StringVar(&from, "from", "", "first `DATE` of the period in UTC, or an RFC 3339 time (default: the start of the complete record)")
 	cmd.Flags().StringVar(&to, "to", "", "last `DATE` of the period in UTC, or the RFC 3339 time before which it ends (default: now)")
 	s.dryRunFlag(cmd)
@@ -78,5 +84,6 @@ func exportReport(outcome fleet.Outcome, summaries []export.Summary, notes ...st
 		}
 		report.Results = append(report.Results, result)
 	}
+
 	return report
 }

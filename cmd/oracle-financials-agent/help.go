@@ -29,18 +29,22 @@ func writeUsage(cmd *cobra.Command) error {
 			fmt.Fprintf(&text, "\n%s:\n%s\n", title, strings.TrimRight(body, "\n"))
 		}
 	}
+
 	usage := cmd.UseLine()
 	if cmd.HasAvailableSubCommands() {
 		usage = cmd.CommandPath() + " COMMAND [flags]"
 	}
+
 	section("Usage", "  "+usage)
 	for _, group := range cmd.Groups() {
 		section(group.Title, commandList(cmd, group.ID))
 	}
+
 	section("Commands", commandList(cmd, ""))
 	section("Examples", cmd.Example)
 	section("Flags", flagList(cmd.LocalFlags()))
 	section("Flags of all commands", flagList(cmd.InheritedFlags()))
+
 	if cmd.HasAvailableSubCommands() {
 		fmt.Fprintf(&text, "\nFor the help of a command, run %s COMMAND --help.\n", cmd.CommandPath())
 	}

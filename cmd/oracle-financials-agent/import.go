@@ -50,6 +50,7 @@ func importCommand(s *settings) *cobra.Command {
 		set, mapped []string
 		retry       bool
 	)
+
 	cmd := &cobra.Command{
 		Use:   "import FILE | --kv PATH",
 		Short: "Import users from a CSV file or from Vault's KV engine",
@@ -62,6 +63,7 @@ func importCommand(s *settings) *cobra.Command {
 			if len(args) > 1 || (len(args) == 1) == (kv != "") {
 				return errors.New("import needs either one file or --kv PATH: see oracle-financials-agent import --help")
 			}
+
 			options.Now = time.Now()
 			if options.Map, err = importPairs("--map", mapped); err != nil {
 				return err
@@ -69,20 +71,24 @@ func importCommand(s *settings) *cobra.Command {
 			if options.Set, err = importDefaults(set); err != nil {
 				return err
 			}
+
 			var data []byte
 			if kv == "" {
 				if data, err = s.readFile(cmd.Context(), args[0]); err != nil {
 					return err
 				}
 			}
+
 			return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
 				if len(c.config.Mounts) != 1 {
 					return fleet.Report{}, errors.New("import writes to one mount: choose it with --mount")
 				}
+
 				snapshot, err := c.readMounts(ctx)
 				if err != nil {
 					return fleet.Report{}, err
 				}
+
 				options.AllowedHosts = importer.AllowedHosts(ctx, c.engine, snapshot.Mounts[0].Path)
 				var source importer.Source
 				if kv == "" {
@@ -90,6 +96,7 @@ func importCommand(s *settings) *cobra.Command {
 				} else {
 					source, err = c.readKV(ctx, kv, options)
 				}
+
 				if err != nil {
 					return fleet.Report{}, err
 				}
@@ -97,6 +104,7 @@ func importCommand(s *settings) *cobra.Command {
 			})
 		},
 	}
+
 	flags := cmd.Flags()
 	flags.StringVar(&kv, "kv", "", "import the secret or folder at `PATH`, as \"vault kv\" takes it")
 	flags.StringArrayVar(&set, "set", nil, "set `FIELD=VALUE` for users that lack the field; ca_cert=@FILE reads a file; can be repeated")
@@ -128,11 +136,13 @@ func importDefaults(args []string) (map[string]string, error) {
 	if !isFile {
 		return values, err
 	}
+
 	file, err := os.Open(path) //nolint:gosec // G304: the user names the file
 	if err != nil {
 		return nil, openError("the file of ca_cert", err)
 	}
 	defer func() { _ = file.Close() }()
+
 	values["ca_cert"], _, err = importer.ReadText(file)
 	return values, err
 }
@@ -154,14 +164,17 @@ func (s *settings) readFile(ctx context.Context, path string) (_ []byte, err err
 		}
 		defer func() { _ = file.Close() }()
 	}
+
 	// A read of standard input cannot be cancelled. Read through a pipe instead, which is closed when ctx ends.
 	r, w := io.Pipe()
 	defer func() { _ = r.Close() }()
 	defer context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })()
+
 	go func() {
 		_, err := io.Copy(w, file)
 		w.CloseWithError(err)
 	}()
+
 	data, err := io.ReadAll(io.LimitReader(r, importer.MaxBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("read the file: %w", err)

@@ -38,6 +38,7 @@ explains how to replace those.` + operatorHelp,
 			return rotator.WithInvalidation(ctx, t.selected, rotator.Replace(ctx, c.config.Mounts), c.runTasks), nil
 		}),
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&before, "before", "", "replace secrets that were set before this `TIME`"+timeHelp+" (required)")
@@ -73,6 +74,7 @@ time stay, so a second run with the same time does only the remaining work.` + o
 			return append(signers, rotator.WithInvalidation(ctx, t.selected, rotator.Recover, c.runTasks)...), nil
 		}),
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&before, "before", "", "replace passwords that were set before this `TIME`"+timeHelp+" (required)")

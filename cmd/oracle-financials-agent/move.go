@@ -42,7 +42,7 @@ address without the new CA, you also need --ca-fingerprint.
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
 			// An unset shell variable must not switch the comparison off.
-			if cmd.Flags().Changed("to") && to == "" || cmd.Flags().Changed("ca-fingerprint") && len(fingerprints) == 0 {
+			if (cmd.Flags().Changed("to") && to == "") || (cmd.Flags().Changed("ca-fingerprint") && len(fingerprints) == 0) {
 				return errors.New("--to or --ca-fingerprint is empty: give it a value")
 			}
 			return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
@@ -50,6 +50,7 @@ address without the new CA, you also need --ca-fingerprint.
 			})
 		},
 	}
+
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&to, "to", "", "move only if the new address is this `URL` or host")
 	cmd.Flags().StringSliceVar(&fingerprints, "ca-fingerprint", nil,
@@ -61,6 +62,7 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 	if len(c.config.Mounts) != 1 {
 		return fleet.Report{}, errors.New("a move belongs to one mount: name it with --mount")
 	}
+
 	move, err := fleet.ReadMove(ctx, c.engine, c.config.Mounts[0], name)
 	if err != nil {
 		return fleet.Report{}, err
@@ -68,6 +70,7 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 	if err := move.CheckTarget(to, fingerprints); err != nil {
 		return fleet.Report{}, err
 	}
+
 	all, err := c.readMounts(ctx)
 	if err != nil {
 		return fleet.Report{}, err
@@ -75,7 +78,9 @@ func (c *connection) move(ctx context.Context, name, to string, fingerprints []s
 	if err := c.confirm(ctx, fmt.Sprintf("Send the logins of %s to %s?", move.From, move.Target()), "moved"); err != nil {
 		return fleet.Report{}, err
 	}
+
 	bar := c.progress(move.Size(all.Mounts[0]))
 	defer bar.End()
+
 	return move.Run(ctx, c.engine, c.dryRun, bar.Add), nil
 }

@@ -35,9 +35,13 @@ func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, 
 	if err != nil {
 		return nil, err
 	}
+
 	a.notifier, err = notify.New(notify.Options{
-		Source: daemon.Snapshot, Disk: diskOf(loaded.StateDir), Log: log, Link: a.link,
-		Every: min(notify.LookEvery, loaded.Interval), // look for new notifications at least once per polling interval
+		Source: daemon.Snapshot,
+		Disk:   diskOf(loaded.StateDir),
+		Log:    log,
+		Link:   a.link,
+		Every:  min(notify.LookEvery, loaded.Interval), // look for new notifications at least once per polling interval
 	}, to)
 	return a, err
 }
@@ -62,6 +66,7 @@ func (a *notifyingAgent) reconfigure(c config.Config) {
 func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+
 	var all []notify.To
 	for _, settings := range c.Receivers {
 		to, known := a.known(settings)
@@ -74,6 +79,7 @@ func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
 		}
 		all = append(all, to)
 	}
+
 	a.targets = all
 	return all, nil
 }
@@ -96,6 +102,7 @@ func (a *notifyingAgent) link(mount, name string) string {
 	case name == "" || strings.Contains(name, "/"):
 		return base + "/"
 	}
+
 	at, err := url.JoinPath(base, "integrations", mount, name)
 	if err != nil {
 		return base + "/"

@@ -33,6 +33,7 @@ file. notify test shows whether they arrive.`,
 
 		SuggestionsMinimumDistance: 2,
 	}
+
 	cmd.AddCommand(&cobra.Command{
 		Use:   "test [RECEIVER...]",
 		Short: "Send each configured receiver a test message",
@@ -46,6 +47,7 @@ The exit code is 0 if every receiver accepted the message, and 3 if one did not.
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              func(cmd *cobra.Command, args []string) error { return s.notifyTest(cmd.Context(), args) },
 	})
+
 	return cmd
 }
 
@@ -54,26 +56,32 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	if err != nil {
 		return err
 	}
+
 	loaded, err := s.load()
 	if err != nil {
 		return err
 	}
+
 	chosen, err := chosenReceivers(loaded.Receivers, names)
 	if err != nil {
 		return err
 	}
+
 	limit := testTime
 	if s.timeout > 0 {
 		limit = s.timeout
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	tried := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: time.Now()}
 	message := notify.TestMessage(tried.Now)
 	var all sync.WaitGroup
 	for i, to := range chosen {
 		all.Go(func() { tried.All[i] = tryReceiver(ctx, to, message) })
 	}
+
 	all.Wait()
 	return finish(s.proc.out, func(w io.Writer) error { return tried.Write(w, format) }, tried.ExitCode())
 }
@@ -86,6 +94,7 @@ func chosenReceivers(all []config.Receiver, names []string) ([]config.Receiver, 
 	if len(names) == 0 {
 		return all, nil
 	}
+
 	var chosen []config.Receiver
 	for _, name := range names {
 		at := slices.IndexFunc(all, func(r config.Receiver) bool { return r.Name == name })

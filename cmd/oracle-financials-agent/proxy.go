@@ -51,6 +51,7 @@ settings. Flags override them.`,
 			return s.proxy(cmd.Context(), p)
 		},
 	}
+
 	flags := cmd.Flags()
 	flags.StringVar(&p.Listen, "listen", config.DefaultProxyListen, "`ADDRESS` to listen on, or unix:/path of a socket")
 	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that clients must send; the only value is connector (default: no login)")
@@ -58,6 +59,7 @@ settings. Flags override them.`,
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
 	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
+
 	for _, flag := range []string{"listen", "web-config-file"} {
 		_ = flags.SetAnnotation(flag, localFlag, []string{"proxy"}) // fails only for an unknown flag
 	}
@@ -71,39 +73,49 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	if err != nil {
 		return err
 	}
+
 	p = s.mergeProxy(p, loaded)
 	if err := p.Check(); err != nil {
 		return err
 	}
+
 	garbage.Limit{Bytes: 4 << 20, Percent: 20}.Apply() // Go's default of 100 percent would double the memory of a full queue
 	log := s.logger(loaded)
 	session, err := login.New(loaded.Vault, log.Named("login"))
 	if err != nil {
 		return err
 	}
+
 	session.Remember(cacheDir())
 	vault := &sessionReader{}
 	vault.session.Store(session)
+
 	server, err := proxy.Open(ctx, p, vault, log, nil)
 	if err != nil {
 		return err
 	}
 	defer server.Close()
+
 	if err := session.Login(ctx); err != nil {
 		return err
 	}
 	defer session.Leave(context.WithoutCancel(ctx))
+
 	first, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
+
 	if err := server.Ready(first); err != nil {
 		return err
 	}
+
 	ctx, end := context.WithCancel(ctx)
 	defer end()
+
 	go session.Run(ctx)
 	manager := systemd{log: log}
 	manager.notify(ready)
 	defer manager.notify(stopping)
+
 	return server.Run(ctx)
 }
 
@@ -112,12 +124,14 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 	if len(loaded.Mounts) == 1 {
 		p.Mount = loaded.Mounts[0]
 	}
+
 	at := slices.IndexFunc(loaded.Proxies, func(known config.Proxy) bool {
 		return known.Name == p.Name && (p.Mount == "" || known.Mount == p.Mount)
 	})
 	if at < 0 {
 		return p
 	}
+
 	known := loaded.Proxies[at]
 	for _, key := range []struct {
 		flag        string
@@ -133,6 +147,7 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 			*key.into = *key.value
 		}
 	}
+
 	if s.flags.Changed("max-in-flight") {
 		known.MaxInFlight = p.MaxInFlight
 	}
@@ -150,11 +165,13 @@ func openProxies(
 		for _, result := range proxy.Results() {
 			counts.WithLabelValues(p.Mount, p.Name, string(result)) // start the counter at 0, or Prometheus would miss its first increase
 		}
+
 		counted := func(result proxy.Result) { counts.WithLabelValues(p.Mount, p.Name, string(result)).Inc() }
 		server, err := proxy.Open(ctx, p, vault, log.Named("proxy"), counted)
 		if err != nil {
 			return nil, err
 		}
+
 		name := metrics.ProxyName{Mount: p.Mount, Name: p.Name}
 		opened[name] = append(opened[name], server)
 		parts = append(parts, func(ctx context.Context) error {
@@ -166,6 +183,7 @@ func openProxies(
 			return server.Run(ctx)
 		})
 	}
+
 	registry.MustRegister(counts, metrics.NewProxyGauges(opened))
 	return parts, nil
 }
@@ -174,6 +192,7 @@ func openProxies(
 func untilReady(ctx context.Context, server *proxy.Server) error {
 	first, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
+
 	for {
 		err := server.Ready(first)
 		if err == nil {

@@ -29,6 +29,7 @@ directories of type fusion.` + operatorHelp,
 			return append(directories, c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Release(c.engine, countReset)))...), nil
 		}),
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.dryRunFlag(cmd)
 	cmd.Flags().BoolVar(&countReset, "count-reset", false, "confirm that Oracle counts failed logins from 0 again, as it does after an unlock")

@@ -34,6 +34,7 @@ then need not work. To invalidate a password a second time, add --force.` + oper
 			return c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Retire(c.engine, options))), nil
 		}),
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
 	cmd.Flags().BoolVar(&options.Force, "force", false, "also remove passwords that were read in the last 35 days, and repeat an invalidation")

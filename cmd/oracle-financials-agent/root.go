@@ -49,12 +49,15 @@ func run(ctx context.Context, args []string, proc process) int {
 	case errors.As(err, &code):
 		return int(code)
 	}
+
 	if _, badFormat := s.format(); badFormat != nil || errors.As(err, new(parseError)) { // -output and -owner are parsed as -o with a value
 		err = cmp.Or(suggestFlag(cmd, args), err)
 	}
+
 	for line := range strings.Lines(err.Error()) { // a configuration may have several faults
 		s.warn("%s: %s", program, line)
 	}
+
 	if s.output == string(output.Nagios) {
 		_ = output.NagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // there is nowhere to report a failed write
 	}
@@ -94,6 +97,7 @@ func rootCommand(s *settings) *cobra.Command {
 
 		SuggestionsMinimumDistance: 2,
 	}
+
 	root.SetFlagErrorFunc(flagError)
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) { s.flags = cmd.Flags() }
 	s.define(root)
@@ -120,10 +124,12 @@ func noSuchCommand(cmd *cobra.Command, args []string) error {
 	if !commandPattern.MatchString(args[0]) {
 		return fmt.Errorf("unknown command: %s --help lists the commands", program)
 	}
+
 	near := cmd.SuggestionsFor(args[0])
 	if !cmd.HasParent() && slices.Contains([]string{"get", "read", "list"}, args[0]) {
 		near = []string{"status"} // by spelling, get is nearest to set, which writes
 	}
+
 	if len(near) > 0 {
 		return fmt.Errorf("unknown command %q: did you mean %s?", args[0], strings.Join(near, " or "))
 	}
@@ -143,6 +149,7 @@ func flagError(cmd *cobra.Command, err error) error {
 		invalid  *pflag.InvalidValueError
 		sentence = "a flag is malformed"
 	)
+
 	switch {
 	case errors.Is(err, pflag.ErrHelp):
 		return err
@@ -155,6 +162,7 @@ func flagError(cmd *cobra.Command, err error) error {
 	case errors.As(err, &invalid):
 		sentence = fmt.Sprintf("--%s has an invalid value: it must be a %s", invalid.GetFlag().Name, expectedValue(invalid.GetFlag()))
 	}
+
 	return parseError(fmt.Sprintf("%s: see %s --help", sentence, cmd.CommandPath()))
 }
 

@@ -57,12 +57,14 @@ func rotateCommand(s *settings) *cobra.Command {
 		default:
 			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
 		}
+
 		rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
 		if err != nil {
 			return nil, err
 		}
 		return c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Rotate)), nil
 	})
+
 	cmd := &cobra.Command{
 		Use:   "rotate [NAME...]",
 		Short: "Rotate passwords now, and wait for the results",
@@ -75,6 +77,7 @@ func rotateCommand(s *settings) *cobra.Command {
 			if len(args) != 1 || !selection.OnlyNames() || s.dryRun || s.flags.Changed("before") {
 				return rotateSelection(cmd, args)
 			}
+
 			switch err := s.confirm(cmd.Context(), copiesFail+"Rotate the password of "+args[0]+" now?", "rotated"); {
 			case errors.Is(err, errDeclined):
 				s.warn("Nothing was rotated.")
@@ -82,14 +85,17 @@ func rotateCommand(s *settings) *cobra.Command {
 			case err != nil:
 				return err
 			}
+
 			c, ctx, cancel, err := s.connect(cmd.Context(), rotateTime)
 			if err != nil {
 				return err
 			}
 			defer cancel()
+
 			return c.rotate(ctx, args)
 		},
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.confirmFlags(cmd)
 	cmd.Flags().StringVar(&before, "before", "", "rotate only passwords that were set before this `TIME`"+timeHelp)
@@ -101,6 +107,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	name := names[0]
 	result, err := once.Rotate(ctx, c.engine, name, func(update once.Update) {
 		if words := output.DescribePhase(update.Phase); words != "" { // a finished rotation has no phase to print
@@ -113,8 +120,14 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	if err != nil {
 		return explainLostResponse(name, err)
 	}
+
 	c.warn("%s: %s", c.label(name), describeOutcome(result))
-	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: time.Now(), Statuses: []estate.Status{result.Status}}
+	shown := output.Estate{
+		Mounts:    c.config.Mounts,
+		Namespace: c.engine.Namespace(),
+		Now:       time.Now(),
+		Statuses:  []estate.Status{result.Status},
+	}
 	return c.showWithCode(c.detailed(ctx, shown), rotateCode(result))
 }
 
@@ -147,6 +160,7 @@ func describeOutcome(result once.Rotation) string {
 		return "it is not known which password is current: the status below says what to do"
 	case once.Running:
 	}
+
 	return "not finished yet; the rotation continues in Vault, and this shows its result: " + estate.Command("status", s.Mount, s.Name)
 }
 
@@ -165,5 +179,6 @@ func rotateCode(result once.Rotation) int {
 			return code
 		}
 	}
+
 	return output.ExitUnknown
 }

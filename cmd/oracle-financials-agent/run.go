@@ -47,6 +47,7 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.run(cmd.Context()) },
 	}
+
 	flags := cmd.Flags()
 	flags.String("listen", "", "`ADDRESS` of the HTTP server, or none to disable it (default 127.0.0.1:9720)")
 	flags.String("external-url", "", "public `URL` of the HTTP server, for links in notifications")
@@ -159,11 +160,13 @@ func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context
 	for _, part := range parts {
 		running.Go(func() { ended <- part(ctx) })
 	}
+
 	var err error
 	select {
 	case <-ctx.Done():
 	case err = <-ended:
 	}
+
 	onStop()
 	cancel()
 	running.Wait()

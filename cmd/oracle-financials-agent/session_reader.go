@@ -33,14 +33,17 @@ func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string
 		// credential. The proxy would take a plain error for an outage and keep working.
 		return nil, vaultError{failure.Text, &api.ResponseError{StatusCode: http.StatusForbidden}}
 	}
+
 	if err != nil {
 		return nil, err
 	}
+
 	answer, err := client.Read(ctx, vault.Logical(), path, arguments)
 	var refused *api.ResponseError
 	if errors.As(err, &refused) && isDenial(refused) && client.IsWithdrawn(err) {
 		session.Rejected()
 	}
+
 	if err != nil {
 		return nil, vaultError{describeVaultError(err), err}
 	}
@@ -65,6 +68,7 @@ func describeVaultError(err error) string {
 	if unavailable := login.Unavailable(err); unavailable != nil {
 		return unavailable.Text
 	}
+
 	var answer *api.ResponseError
 	switch {
 	case !errors.As(err, &answer):
@@ -74,5 +78,6 @@ func describeVaultError(err error) string {
 	case isDenial(answer):
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
+
 	return "Vault answered " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.ResponseText(answer))
 }

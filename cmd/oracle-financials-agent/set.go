@@ -34,6 +34,7 @@ accept_broad_privilege.` + operatorHelp,
 			return c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Set(c.engine, fields))), nil
 		}),
 	}
+
 	s.selectionFlags(cmd, &selection)
 	s.dryRunFlag(cmd)
 	return cmd

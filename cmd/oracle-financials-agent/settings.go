@@ -46,8 +46,13 @@ const localFlag = "of command"
 // configFlags maps flags to the configuration keys that they override.
 func configFlags() map[string]string {
 	return map[string]string{
-		"log-level": "log_level", "log-format": "log_format", "listen": "listen", "external-url": "external_url", "interval": "interval",
-		"state-dir": "state_dir", "web-config-file": "web_config_file",
+		"log-level":       "log_level",
+		"log-format":      "log_format",
+		"listen":          "listen",
+		"external-url":    "external_url",
+		"interval":        "interval",
+		"state-dir":       "state_dir",
+		"web-config-file": "web_config_file",
 	}
 }
 
@@ -64,8 +69,11 @@ func (s *settings) define(root *cobra.Command) {
 	flags.StringVar(&s.namespace, "namespace", "", "`NAMESPACE` of the mounts, instead of VAULT_NAMESPACE or BAO_NAMESPACE")
 	flags.String("log-level", "", "lowest `LEVEL` to log: trace, debug, info, warn or error (default info)")
 	flags.String("log-format", "", "`FORMAT` of the log: standard or json (default standard)")
+
 	for flag, list := range map[string][]string{
-		"output": texts(output.Formats()), "log-level": config.LogLevels(), "log-format": config.LogFormats(),
+		"output":     texts(output.Formats()),
+		"log-level":  config.LogLevels(),
+		"log-format": config.LogFormats(),
 	} {
 		_ = root.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(list, cobra.ShellCompDirectiveNoFileComp)) // fails only for an unknown flag
 	}
@@ -85,12 +93,14 @@ func (s *settings) load() (config.Config, error) {
 	if err != nil {
 		return config.Config{}, err
 	}
+
 	if s.flags.Changed("address") {
 		loaded.Vault.Address = s.address
 	}
 	if s.flags.Changed("namespace") {
 		loaded.Vault.Namespace = strings.Trim(s.namespace, "/")
 	}
+
 	if err := loaded.Check(); err != nil {
 		return loaded, err
 	}
@@ -129,8 +139,11 @@ func (s *settings) format() (output.Format, error) { return output.ParseFormat(s
 
 func (s *settings) logger(c config.Config) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{
-		Name: program, Level: hclog.LevelFromString(c.LogLevel), Output: s.proc.err, JSONFormat: c.LogFormat == "json",
-		TimeFn: func() time.Time { return time.Now().UTC() },
+		Name:       program,
+		Level:      hclog.LevelFromString(c.LogLevel),
+		Output:     s.proc.err,
+		JSONFormat: c.LogFormat == "json",
+		TimeFn:     func() time.Time { return time.Now().UTC() },
 	})
 }
 
@@ -151,22 +164,27 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 	if err != nil {
 		return nil, nil, nil, err
 	}
+
 	loaded, err := s.load()
 	if err != nil {
 		return nil, nil, nil, err
 	}
+
 	log := s.logger(loaded)
 	session, err := login.NewWithTransport(loaded.Vault, log, s.proc.wrap)
 	if err != nil {
 		return nil, nil, nil, err
 	}
+
 	session.Remember(cacheDir())
 	if s.timeout < 0 {
 		return nil, nil, nil, errors.New("--timeout must be a positive duration, such as 90s")
 	}
+
 	if s.timeout > 0 {
 		limit = s.timeout
 	}
+
 	bounded, cancel := context.WithTimeout(ctx, limit)
 	onPause := sync.OnceFunc(func() { s.warn("A rate limit quota of Vault slows this command down.") })
 	session.WaitForQuota(limit, onPause)
@@ -174,10 +192,12 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		cancel()
 		return nil, nil, nil, err
 	}
+
 	leave := func() {
 		cancel()
 		session.Leave(ctx)
 	}
+
 	return &connection{
 		settings: s,
 		config:   loaded,

@@ -54,11 +54,16 @@ func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 	shown := output.Estate{Mounts: c.config.Mounts, Namespace: c.engine.Namespace(), Now: time.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
-			shown.Faults = append(shown.Faults, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: answer.Fault})
+			shown.Faults = append(shown.Faults, output.Fault{
+				Mount:   answer.Mount,
+				Name:    answer.Name.Name,
+				Message: answer.Fault,
+			})
 			continue
 		}
 		shown.Statuses = append(shown.Statuses, answer.Status)
 	}
+
 	return shown
 }
 
@@ -68,6 +73,7 @@ func (c *connection) detailed(ctx context.Context, shown output.Estate) output.E
 	if c.format != output.Text {
 		return shown
 	}
+
 	shown.Detailed = true
 	accounts := map[string]map[string]engine.Account{} // by mount
 	for i, s := range shown.Statuses {
@@ -78,6 +84,7 @@ func (c *connection) detailed(ctx context.Context, shown output.Estate) output.E
 		shown.Statuses[i].Username = cmp.Or(s.Username, listed.Username)
 		shown.Statuses[i].ServerURL = cmp.Or(s.ServerURL, listed.ServerURL)
 	}
+
 	return shown
 }
 

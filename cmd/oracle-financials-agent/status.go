@@ -56,6 +56,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 				return err
 			}
 			defer cancel()
+
 			if !selection.OnlyNames() {
 				shown, err := c.readSelected(ctx, selection)
 				if err != nil {
@@ -64,6 +65,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 				shown.CountServices = len(args) == 0
 				return c.show(shown)
 			}
+
 			names, err := c.names(ctx, args)
 			if err != nil {
 				return err
@@ -71,6 +73,7 @@ The command stops after 1m, or after the time in --timeout.` + statusCodeHelp,
 			return c.show(c.detailed(ctx, c.estateOfAnswers(once.Statuses(ctx, c.engine, names))))
 		},
 	}
+
 	s.selectionFlags(cmd, &selection)
 	return cmd
 }

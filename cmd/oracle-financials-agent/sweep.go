@@ -52,6 +52,7 @@ started then continue in Vault.` + statusCodeHelp,
 		Args: noArguments,
 		RunE: func(cmd *cobra.Command, _ []string) error { return s.sweep(cmd.Context(), options) },
 	}
+
 	cmd.Flags().BoolVar(&options.dryRun, "dry-run", false, "only show what would run, and why")
 	cmd.Flags().BoolVar(&options.failBeforeExpiry, "fail-before-expiry", false, "exit with 2 also if a critical reminder of an expiry is due")
 	return cmd
@@ -78,11 +79,13 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 		return err
 	}
 	defer cancel()
+
 	bar := c.progress(0)
 	swept := once.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
 	bar.End()
 	reading, done := context.WithTimeout(ctx, reportTime)
 	defer done()
+
 	mounts := once.Read(reading, c.engine, c.config.Mounts)
 	answer := output.Sweep{DryRun: options.dryRun, Estate: c.estateOfMounts(mounts)}
 	if options.failBeforeExpiry {
@@ -90,6 +93,7 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 			answer.Estate.Reminders = append(answer.Estate.Reminders, mount.CriticalReminders(answer.Estate.Now)...)
 		}
 	}
+
 	for _, mount := range swept {
 		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
@@ -99,6 +103,7 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 			answer.Estate.Faults = append(answer.Estate.Faults, fault)
 		}
 	}
+
 	c.printFaults(answer.Estate.Faults)
 	for _, due := range answer.Estate.Reminders {
 		c.warn("%s: %s/%s expires on %s: renew it before then, or its applications lose access", program, due.Mount, due.Name, clock.Stamp(due.Expires))

@@ -32,8 +32,10 @@ func (s systemd) watch(ctx context.Context, healthy func() bool) {
 	if err != nil || limit <= 0 {
 		return
 	}
+
 	ticker := time.NewTicker(limit / 3)
 	defer ticker.Stop()
+
 	for {
 		if healthy() {
 			s.notify(alive)

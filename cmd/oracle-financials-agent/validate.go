@@ -27,24 +27,29 @@ The exit code is 0 if the configuration is valid, and 3 if it is not.`,
 			if err == nil {
 				err = errors.Join(loaded.Validate(), loaded.ValidateSigningSecrets(receiver.CheckSigningSecrets))
 			}
+
 			if err != nil {
 				return err
 			}
+
 			for _, p := range loaded.Proxies {
 				if warning := p.Warning(); warning != "" {
 					fmt.Fprintf(cmd.ErrOrStderr(), "Warning: %s.\n", warning)
 				}
 			}
+
 			switch {
 			case s.config != "" && s.fileHasNoEffect():
 				s.warn("Warning: %s is empty or sets only defaults, so no receiver is notified: check the template that wrote it.", s.config)
 			case len(loaded.Receivers) == 0:
 				s.warn("Warning: %s.", noReceiver)
 			}
+
 			what := "The configuration from environment variables and flags"
 			if s.config != "" {
 				what = s.config
 			}
+
 			fmt.Fprintf(s.proc.out, "%s is valid.\n", what)
 			return nil
 		},

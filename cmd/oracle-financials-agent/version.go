@@ -25,6 +25,7 @@ func buildVersion() output.Version {
 			// Go labels an untagged build with the prefix v0.0.0-. Replace it as the Vault plugin does, so that both report the same version.
 			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 		}
+
 		for _, setting := range info.Settings {
 			switch {
 			case setting.Key == "vcs.revision" && v.Commit == "":
@@ -34,6 +35,7 @@ func buildVersion() output.Version {
 			}
 		}
 	}
+
 	if v.Version == "" {
 		v.Version = unreleased
 	}

@@ -37,8 +37,14 @@ type process struct {
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	code := run(ctx, process{
-		arguments: os.Args[1:], getenv: os.Getenv, in: os.Stdin, prompt: terminalPrompt(ctx, os.Stdin, os.Stderr), out: os.Stdout, err: os.Stderr,
+		arguments: os.Args[1:],
+		getenv:    os.Getenv,
+		in:        os.Stdin,
+		prompt:    terminalPrompt(ctx, os.Stdin, os.Stderr),
+		out:       os.Stdout,
+		err:       os.Stderr,
 	})
+
 	stop()
 	os.Exit(code)
 }
@@ -68,6 +74,7 @@ func run(ctx context.Context, proc process) int {
 		from := podtest.Source{Value: given.value, Label: given.label, Stdin: proc.in, Prompt: proc.prompt}
 		err = podtest.Run(ctx, from, *path, program+" "+buildVersion(), proc.out)
 	}
+
 	if err != nil {
 		fmt.Fprintf(proc.err, "%s: %v\n", program, err)
 	}

@@ -17,9 +17,11 @@ func terminalPrompt(ctx context.Context, in *os.File, out io.Writer) func(questi
 	if err != nil {
 		return nil
 	}
+
 	return func(question string) ([]byte, error) {
 		fmt.Fprintf(out, "%s: ", question)
 		defer fmt.Fprintln(out)
+
 		var typed []byte
 		done := make(chan error, 1)
 		go func() { // Ctrl-C cancels ctx, but does not interrupt the read
@@ -27,6 +29,7 @@ func terminalPrompt(ctx context.Context, in *os.File, out io.Writer) func(questi
 			typed, err = term.ReadPassword(terminal)
 			done <- err
 		}()
+
 		select {
 		case err := <-done:
 			return typed, err

@@ -19,7 +19,10 @@ func administratorCommands() []command {
 		{"federated", "set whether a user cannot log in with a password, as with single sign-on"},
 	} {
 		list = append(list, command{
-			name: "user " + verb.name, args: "NAME on|off", summary: verb.summary, example: "user " + verb.name + " INT_GL on",
+			name:    "user " + verb.name,
+			args:    "NAME on|off",
+			summary: verb.summary,
+			example: "user " + verb.name + " INT_GL on",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				on, err := parseOn(args[1])
 				if err != nil {
@@ -29,9 +32,12 @@ func administratorCommands() []command {
 			},
 		})
 	}
+
 	return append(list,
 		command{
-			name: "user remove", args: "NAME", summary: "delete a user",
+			name:    "user remove",
+			args:    "NAME",
+			summary: "delete a user",
 			details: "A user created later with the same name has another id.",
 			example: "user remove INT_GL",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
@@ -43,13 +49,17 @@ func administratorCommands() []command {
 			},
 		},
 		command{
-			name: "role add", args: "NAME CODE", summary: "assign a role, which SCIM shows, to a user",
+			name:    "role add",
+			args:    "NAME CODE",
+			summary: "assign a role, which SCIM shows, to a user",
 			details: "Roles do not grant access in the simulator; \"user privilege\" does.",
 			example: "role add INT_GL ORA_FND_IT_SECURITY_MANAGER_JOB",
 			define:  defineRole,
 		},
 		command{
-			name: "role remove", args: "NAME CODE", summary: "remove a role from a user",
+			name:    "role remove",
+			args:    "NAME CODE",
+			summary: "remove a role from a user",
 			example: "role remove INT_GL ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodDelete, userPath(args[0], "/roles/"+url.PathEscape(args[1])), nil)

@@ -15,14 +15,18 @@ import (
 func applicationCommands() []command {
 	return []command{
 		{
-			name: "application add", args: "ID", summary: "create an application that can request tokens for users with signed assertions",
+			name:    "application add",
+			args:    "ID",
+			summary: "create an application that can request tokens for users with signed assertions",
 			details: "Without a secret, the application authenticates with assertions only. It needs a certificate in two places: see\n" +
 				"\"application assign\" and \"certificate import\".",
 			example: "application add signer-app",
 			define:  defineApplication,
 		},
 		{
-			name: "application active", args: "ID on|off", summary: "activate or deactivate an application; its tokens stay valid",
+			name:    "application active",
+			args:    "ID on|off",
+			summary: "activate or deactivate an application; its tokens stay valid",
 			example: "application active signer-app off",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				on, err := parseOn(args[1])
@@ -33,20 +37,26 @@ func applicationCommands() []command {
 			},
 		},
 		{
-			name: "application list", summary: "list the applications and their certificates", example: "application list",
+			name:    "application list",
+			summary: "list the applications and their certificates",
+			example: "application list",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.applications(ctx, s, http.MethodGet, "", nil)
 			},
 		},
 		{
-			name: "application remove", args: "ID", summary: "delete an application; its tokens stay valid",
+			name:    "application remove",
+			args:    "ID",
+			summary: "delete an application; its tokens stay valid",
 			example: "application remove signer-app",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.applications(ctx, s, http.MethodDelete, applicationPath(args[0], ""), nil)
 			},
 		},
 		{
-			name: "application assign", args: "ID ALIAS", summary: "assign a certificate to an application",
+			name:    "application assign",
+			args:    "ID ALIAS",
+			summary: "assign a certificate to an application",
 			details: "It is read from the file or from standard input, as PEM or DER.",
 			example: "application assign signer-app signer-1 --certificate-file signer.pem",
 			define: importCertificate(func(args []string) (path, alias string) {
@@ -54,7 +64,9 @@ func applicationCommands() []command {
 			}),
 		},
 		{
-			name: "application unassign", args: "ID ALIAS", summary: "remove a certificate from an application",
+			name:    "application unassign",
+			args:    "ID ALIAS",
+			summary: "remove a certificate from an application",
 			example: "application unassign signer-app signer-1",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				path := applicationPath(args[0], "/certificates/"+url.PathEscape(args[1]))
@@ -62,19 +74,25 @@ func applicationCommands() []command {
 			},
 		},
 		{
-			name: "certificate import", args: "ALIAS", summary: "add a certificate to the domain's trusted partner certificates",
+			name:    "certificate import",
+			args:    "ALIAS",
+			summary: "add a certificate to the domain's trusted partner certificates",
 			details: "It is read from the file or from standard input, as PEM or DER.",
 			example: "certificate import signer-1 --certificate-file signer.pem",
 			define:  importCertificate(func(args []string) (path, alias string) { return "/certificates", args[0] }),
 		},
 		{
-			name: "certificate list", summary: "list the certificates of applications and of trusted partners", example: "certificate list",
+			name:    "certificate list",
+			summary: "list the certificates of applications and of trusted partners",
+			example: "certificate list",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.certificates(ctx, s, http.MethodGet, "/certificates", nil)
 			},
 		},
 		{
-			name: "certificate remove", args: "ALIAS", summary: "remove one of the domain's trusted partner certificates",
+			name:    "certificate remove",
+			args:    "ALIAS",
+			summary: "remove one of the domain's trusted partner certificates",
 			example: "certificate remove signer-1",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.certificates(ctx, s, http.MethodDelete, "/certificates/"+url.PathEscape(args[0]), nil)
@@ -125,12 +143,14 @@ func (c *client) applications(ctx context.Context, s streams, method, path strin
 	if path == "" {
 		path = "/applications"
 	}
+
 	if err := c.call(ctx, method, path, body, &answer); err != nil {
 		return err
 	}
 	if len(answer.Applications) == 0 {
 		fmt.Fprintln(s.out, "the domain has no application")
 	}
+
 	table := newTable(s)
 	for _, a := range answer.Applications {
 		active := "inactive"
@@ -143,6 +163,7 @@ func (c *client) applications(ctx context.Context, s streams, method, path strin
 		}
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", a.ID, active, secret, joinOr(a.Certificates, "no certificate"))
 	}
+
 	return table.Flush()
 }
 
@@ -154,9 +175,11 @@ func (c *client) certificates(ctx context.Context, s streams, method, path strin
 	if err := c.call(ctx, method, path, body, &answer); err != nil {
 		return err
 	}
+
 	if len(answer.Certificates) == 0 {
 		fmt.Fprintln(s.out, "the domain has no certificate")
 	}
+
 	table := newTable(s)
 	for _, known := range answer.Certificates {
 		trusted := "not trusted"
@@ -166,6 +189,7 @@ func (c *client) certificates(ctx context.Context, s streams, method, path strin
 		fmt.Fprintf(table, "%s\tends %s\t%s\t%s\t%s\n",
 			known.Alias, formatTime(known.NotAfter), trusted, joinOr(known.Applications, "no application"), known.SHA256)
 	}
+
 	return table.Flush()
 }
 

@@ -24,17 +24,20 @@ type client struct{ address string }
 func (c *client) call(ctx context.Context, method, path string, body, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, controlTimeout)
 	defer cancel()
+
 	var payload bytes.Buffer
 	if body != nil {
 		if err := json.NewEncoder(&payload).Encode(body); err != nil {
 			return fmt.Errorf("encode the request: %w", err)
 		}
 	}
+
 	base := "http://" + strings.TrimSuffix(strings.TrimPrefix(c.address, "http://"), "/")
 	request, err := http.NewRequestWithContext(ctx, method, base+path, &payload)
 	if err != nil {
 		return usagef("control address %q is not HOST:PORT", c.address)
 	}
+
 	direct := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // no network proxy: the port is on this machine
 	response, err := direct.Do(request)
 	if err != nil {
@@ -42,6 +45,7 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 			base, program, err)
 	}
 	defer func() { _ = response.Body.Close() }()
+
 	if response.StatusCode != http.StatusOK {
 		return responseError(response)
 	}
@@ -51,6 +55,7 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 	if err := json.NewDecoder(response.Body).Decode(answer); err != nil {
 		return fmt.Errorf("read the simulator's answer: %w", err)
 	}
+
 	return nil
 }
 

@@ -20,7 +20,9 @@ func commands() []command {
 func podCommands() []command {
 	return []command{
 		{
-			name: "clock advance", args: "DURATION", summary: "move the pod's clock forward",
+			name:    "clock advance",
+			args:    "DURATION",
+			summary: "move the pod's clock forward",
 			details: "Locks end and passwords expire according to this clock. Put two dashes before a negative duration.",
 			example: "clock advance 80d",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
@@ -28,18 +30,23 @@ func podCommands() []command {
 			},
 		},
 		{
-			name: "clock show", summary: "show the pod's clock", example: "clock show",
+			name:    "clock show",
+			summary: "show the pod's clock",
+			example: "clock show",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.clock(ctx, s, http.MethodGet, nil)
 			},
 		},
 		{
-			name: "report run", summary: "run the Password Expiry Report, which replaces expired passwords",
+			name:    "report run",
+			summary: "run the Password Expiry Report, which replaces expired passwords",
 			example: "report run",
 			run:     runReport,
 		},
 		{
-			name: "module remove", args: "MODULE", summary: "answer 404 for all resources of a module",
+			name:    "module remove",
+			args:    "MODULE",
+			summary: "answer 404 for all resources of a module",
 			details: "Modules: GL, AP, AR, FA, CM, PA; PO (suppliers) and COMMON.",
 			example: "module remove FA",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
@@ -47,14 +54,18 @@ func podCommands() []command {
 			},
 		},
 		{
-			name: "resource remove", args: "NAME", summary: "answer 404 for one resource",
+			name:    "resource remove",
+			args:    "NAME",
+			summary: "answer 404 for one resource",
 			example: "resource remove ledgersLOV",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.remove(ctx, s, "/resources/", args[0])
 			},
 		},
 		{
-			name: "resource add", args: "NAME MODULE", summary: "serve an additional resource",
+			name:    "resource add",
+			args:    "NAME MODULE",
+			summary: "serve an additional resource",
 			example: "resource add chartOfAccounts GL",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				body := map[string]string{"name": args[0], "module": args[1]}
@@ -73,14 +84,17 @@ func podCommands() []command {
 func switchCommands() []command {
 	return []command{
 		{
-			name: "switch show", summary: "show the switches for Oracle behaviour that is not documented",
+			name:    "switch show",
+			summary: "show the switches for Oracle behaviour that is not documented",
 			example: "switch show",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.switches(ctx, s, http.MethodGet, nil)
 			},
 		},
 		{
-			name: "switch set", args: "KEY=VALUE...", summary: "change switches; the others keep their values",
+			name:    "switch set",
+			args:    "KEY=VALUE...",
+			summary: "change switches; the others keep their values",
 			details: "\"switch show\" prints the keys. 0, false or an empty text restores the default. Some keys accept only these\n" +
 				"values:\n" +
 				"  forbidden_body     adf_json, empty, plain, html\n" +
@@ -113,9 +127,11 @@ func runReport(ctx context.Context, s streams, c *client, _ []string) error {
 	if err := c.call(ctx, http.MethodPost, "/report", nil, &answer); err != nil {
 		return err
 	}
+
 	if len(answer.Replaced) == 0 {
 		fmt.Fprintln(s.out, "no password was replaced")
 	}
+
 	for _, user := range answer.Replaced {
 		fmt.Fprintf(s.out, "replaced the password of %s\n", user)
 	}
@@ -139,10 +155,12 @@ func setDown(path string) action {
 		if err := c.call(ctx, http.MethodPost, path, nil, &answer); err != nil {
 			return err
 		}
+
 		state := "serves"
 		if answer.Down {
 			state = "refuses connections"
 		}
+
 		fmt.Fprintf(s.out, "%s %s\n", answer.URL, state)
 		return nil
 	}
@@ -157,10 +175,12 @@ func setSwitches(ctx context.Context, s streams, c *client, args []string) error
 		}
 		values[key] = value
 	}
+
 	var current map[string]any
 	if err := c.call(ctx, http.MethodGet, "/switches", nil, &current); err != nil {
 		return err
 	}
+
 	body := make(map[string]any)
 	for key, value := range values {
 		body[key] = value

@@ -12,7 +12,9 @@ import (
 func faultCommands() []command {
 	return []command{
 		{
-			name: "fault add", args: "KIND", summary: "simulate a fault of the pod or of a proxy in front of it",
+			name:    "fault add",
+			args:    "KIND",
+			summary: "simulate a fault of the pod or of a proxy in front of it",
 			details: "Kinds:\n" +
 				"  status            answer --status with --body and --retry-after\n" +
 				"  sso_page          answer 200 with the HTML of a sign-in page\n" +
@@ -32,20 +34,26 @@ func faultCommands() []command {
 			define:  defineFault,
 		},
 		{
-			name: "fault list", summary: "list the armed faults", example: "fault list",
+			name:    "fault list",
+			summary: "list the armed faults",
+			example: "fault list",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.faults(ctx, s, http.MethodGet, nil)
 			},
 		},
 		{
-			name: "fault clear", summary: "disarm all faults", example: "fault clear",
+			name:    "fault clear",
+			summary: "disarm all faults",
+			example: "fault clear",
 			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.faults(ctx, s, http.MethodDelete, nil)
 			},
 		},
 		{
-			name: "fault release", summary: "carry out the requests that late faults delay", example: "fault release",
-			run: releaseLate,
+			name:    "fault release",
+			summary: "carry out the requests that late faults delay",
+			example: "fault release",
+			run:     releaseLate,
 		},
 	}
 }
@@ -108,9 +116,11 @@ func (c *client) faults(ctx context.Context, s streams, method string, body any)
 	if err := c.call(ctx, method, "/faults", body, &answer); err != nil {
 		return err
 	}
+
 	if len(answer.Faults) == 0 {
 		fmt.Fprintln(s.out, "no fault is armed")
 	}
+
 	for _, f := range answer.Faults {
 		fmt.Fprintln(s.out, string(f))
 	}

@@ -41,10 +41,12 @@ func readSecret(label, path string, stdin io.Reader) (string, error) {
 		return "", err
 	}
 	defer source.Close()
+
 	line, err := bufio.NewReader(io.LimitReader(source, maxPassword)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
 		return "", fmt.Errorf("read the %s: %w", label, err)
 	}
+
 	secret := strings.TrimRight(line, "\r\n")
 	if secret == "" {
 		return "", fmt.Errorf("the %s is empty: put it on the first line of the file or of standard input", label)
@@ -59,6 +61,7 @@ func readCertificate(path string, stdin io.Reader) (string, error) {
 		return "", err
 	}
 	defer source.Close()
+
 	content, err := io.ReadAll(io.LimitReader(source, maxCertificate))
 	if err != nil {
 		return "", fmt.Errorf("read the certificate: %w", err)

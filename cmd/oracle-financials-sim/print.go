@@ -31,12 +31,15 @@ func printState(w io.Writer, s oraclesim.State) error {
 		{"refused_in_a_row_max", fmt.Sprint(s.RefusedInARowMax)},
 		{"locks", fmt.Sprint(s.Locks)},
 	}
+
 	for _, role := range s.Roles {
 		lines = append(lines, [2]string{"role", role.Code + " " + role.Name})
 	}
+
 	for _, module := range slices.Sorted(maps.Keys(s.Access)) {
 		lines = append(lines, [2]string{"access " + string(module), string(s.Access[module])})
 	}
+
 	for _, line := range lines {
 		if _, err := fmt.Fprintf(w, "%-21s %s\n", line[0], line[1]); err != nil {
 			return err

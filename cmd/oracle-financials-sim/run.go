@@ -55,14 +55,17 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		printCommands(stdout)
 		return exitOK
 	}
+
 	root := newRoot(ctx, streams{in: stdin, out: stdout})
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	root.SetArgs(normalizeFlags(root, args))
+
 	err := root.Execute()
 	if err == nil {
 		return exitOK
 	}
+
 	fmt.Fprintf(stderr, "%s: %v\n", program, err)
 	if errors.As(err, new(usageError)) {
 		return exitUsage
@@ -73,12 +76,17 @@ func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 // newRoot builds the command tree from the table of commands.
 func newRoot(ctx context.Context, s streams) *cobra.Command {
 	root := &cobra.Command{
-		Use: program, Args: cobra.ArbitraryArgs, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
-		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+		Use:                program,
+		Args:               cobra.ArbitraryArgs,
+		DisableFlagParsing: true,
+		SilenceErrors:      true,
+		SilenceUsage:       true,
+		CompletionOptions:  cobra.CompletionOptions{DisableDefaultCmd: true},
 		RunE: func(_ *cobra.Command, args []string) error {
 			return usagef("unknown command %q: %s --help lists the commands", args[0], program)
 		},
 	}
+
 	root.SetFlagErrorFunc(flagError)
 	var control client
 	address := cmp.Or(os.Getenv(controlVariable), defaultControl)
@@ -91,15 +99,22 @@ func newRoot(ctx context.Context, s streams) *cobra.Command {
 			root.AddCommand(c.build(ctx, noun, s, &control))
 			continue
 		}
+
 		if groups[noun] == nil {
-			groups[noun] = &cobra.Command{Use: noun, DisableFlagParsing: true, RunE: func(*cobra.Command, []string) error {
-				return usagef("%q needs one of: %s", noun, strings.Join(verbs[noun], ", "))
-			}}
+			groups[noun] = &cobra.Command{
+				Use:                noun,
+				DisableFlagParsing: true,
+				RunE: func(*cobra.Command, []string) error {
+					return usagef("%q needs one of: %s", noun, strings.Join(verbs[noun], ", "))
+				},
+			}
 			root.AddCommand(groups[noun])
 		}
+
 		groups[noun].AddCommand(c.build(ctx, verb, s, &control))
 		verbs[noun] = append(verbs[noun], verb)
 	}
+
 	return root
 }
 
@@ -109,12 +124,14 @@ func (c command) build(ctx context.Context, name string, s streams, control *cli
 	if c.define != nil {
 		c.run = c.define(cmd.Flags())
 	}
+
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if want := len(strings.Fields(c.args)); len(args) < want || len(args) > want && !strings.HasSuffix(c.args, "...") {
+		if want := len(strings.Fields(c.args)); len(args) < want || (len(args) > want && !strings.HasSuffix(c.args, "...")) {
 			return usagef("usage: %s", c.usage())
 		}
 		return c.run(ctx, s, control, args)
 	}
+
 	cmd.SetHelpFunc(func(*cobra.Command, []string) { c.printHelp(s.out, cmd.Flags()) })
 	return cmd
 }
@@ -136,6 +153,7 @@ func normalizeFlags(root *cobra.Command, args []string) []string {
 			i++ // skip the value, which may start with a dash
 		}
 	}
+
 	return args
 }
 
@@ -160,6 +178,7 @@ func (c command) printHelp(w io.Writer, flags *pflag.FlagSet) {
 	if c.details != "" {
 		fmt.Fprintf(w, "\n%s\n", c.details)
 	}
+
 	fmt.Fprintf(w, "\nExample: %s %s\n\nFlags:\n", program, c.example)
 	flags.VisitAll(func(f *pflag.Flag) {
 		if f.Name == "help" {
@@ -182,9 +201,11 @@ serve runs a pod. Every other command controls a running pod through its control
 which --control or %s names.
 
 `, program, controlVariable)
+
 	for _, c := range commands() {
 		fmt.Fprintf(w, "  %-38s %s\n", strings.TrimSpace(c.name+" "+c.args), c.summary)
 	}
+
 	fmt.Fprintf(w, `
 Write durations as 90m, 2h30m or, in whole days, 80d. Passwords and client secrets are read
 from a file or from standard input.

@@ -63,10 +63,12 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	if err != nil {
 		return err
 	}
+
 	clients, err := o.clients(s.in)
 	if err != nil {
 		return err
 	}
+
 	applications, err := o.applications(s.in)
 	if err != nil {
 		return err
@@ -74,14 +76,21 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	if err := o.removeReady(); err != nil { // a killed process may have left a stale file
 		return err
 	}
+
 	sim, err := oraclesim.Start(oraclesim.Config{
-		Listen: o.listen, Control: o.control, Users: users,
-		Domain: o.domain != "", DomainListen: o.domain, Clients: clients, Applications: applications,
+		Listen:       o.listen,
+		Control:      o.control,
+		Users:        users,
+		Domain:       o.domain != "",
+		DomainListen: o.domain,
+		Clients:      clients,
+		Applications: applications,
 	})
 	if err != nil {
 		return err
 	}
 	defer sim.Close()
+
 	var inbox net.Listener
 	if o.smtp != "" {
 		if inbox, err = (&net.ListenConfig{}).Listen(ctx, "tcp", o.smtp); err != nil {
@@ -89,20 +98,24 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 		}
 		defer func() { _ = inbox.Close() }() // the mail server may have closed it
 	}
+
 	if err := o.writeFiles(sim); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, o.removeReady()) }()
+
 	o.printSummary(s.out, sim)
 	if inbox != nil {
 		fmt.Fprintf(s.out, "smtp     %s\n", inbox.Addr())
 	}
+
 	fmt.Fprintln(s.out, "serving until interrupted")
 	if inbox != nil { // only now, so that no mail is printed inside the summary
 		defer mailbox.Serve(inbox, mailbox.Options{Receive: func(m mailbox.Message) {
 			fmt.Fprintf(s.out, "\n%s\n%s", strings.Repeat("=", 72), m.Text())
 		}}).Close()
 	}
+
 	<-ctx.Done()
 	return nil
 }
@@ -111,12 +124,14 @@ func (o serveOptions) users(stdin io.Reader) ([]oraclesim.User, error) {
 	if (o.user == "") != (o.passwordFile == "") {
 		return nil, usagef("--user and --password-file go together")
 	}
+
 	if o.user == "" {
 		if o.identityAdmin {
 			return nil, usagef("--identity-admin needs --user")
 		}
 		return nil, nil
 	}
+
 	password, err := readPassword(o.passwordFile, stdin)
 	if err != nil {
 		return nil, err
@@ -135,6 +150,7 @@ func (o serveOptions) clients(stdin io.Reader) ([]oraclesim.Client, error) {
 	case o.secretFile == "-" && o.passwordFile == "-":
 		return nil, usagef("standard input can hold only one secret: read the password or the client's secret from a file")
 	}
+
 	secret, err := readSecret("client secret", o.secretFile, stdin)
 	if err != nil {
 		return nil, err
@@ -155,6 +171,7 @@ func (o serveOptions) applications(stdin io.Reader) ([]oraclesim.Application, er
 	case o.applicationSecretFile == "-" && (o.passwordFile == "-" || o.secretFile == "-"):
 		return nil, usagef("standard input can hold only one secret: read the application's secret from a file")
 	}
+
 	secret, err := readSecret("application secret", o.applicationSecretFile, stdin)
 	if err != nil {
 		return nil, err
@@ -169,6 +186,7 @@ func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 			return fmt.Errorf("write the authority's certificate: %w", err)
 		}
 	}
+
 	if o.readyFile != "" {
 		addresses := fmt.Sprintf("url=%s\ncontrol=%s\n", sim.URL(), sim.ControlURL())
 		if sim.DomainURL() != "" {
@@ -178,6 +196,7 @@ func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 			return fmt.Errorf("write the ready file: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -196,6 +215,7 @@ func (o serveOptions) printSummary(w io.Writer, sim *oraclesim.Server) {
 	if sim.DomainURL() != "" {
 		fmt.Fprintf(w, "domain   %s\n", sim.DomainURL())
 	}
+
 	fmt.Fprintf(w, "control  %s\n", sim.ControlURL())
 	if o.caFile != "" {
 		fmt.Fprintf(w, "ca       %s\n", o.caFile)
@@ -222,6 +242,7 @@ func replaceFile(path string, content []byte) (err error) {
 			_ = os.Remove(temporary.Name())
 		}
 	}()
+
 	_, err = temporary.Write(content)
 	if err = errors.Join(err, temporary.Chmod(0o644), temporary.Close()); err != nil {
 		return err

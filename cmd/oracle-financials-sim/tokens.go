@@ -11,21 +11,28 @@ import (
 func tokenCommands() []command {
 	return []command{
 		{
-			name: "token revoke", summary: "revoke the tokens with which clients administer the domain", example: "token revoke",
-			run: revoke("/tokens"),
+			name:    "token revoke",
+			summary: "revoke the tokens with which clients administer the domain",
+			example: "token revoke",
+			run:     revoke("/tokens"),
 		},
 		{
-			name: "user-token list", summary: "list the valid tokens for the pod, without their values",
+			name:    "user-token list",
+			summary: "list the valid tokens for the pod, without their values",
 			details: "One line a token: its id, the user, the application, when it was issued, and when it ends.",
 			example: "user-token list",
 			run:     listUserTokens,
 		},
 		{
-			name: "user-token revoke", summary: "revoke every token for the pod", example: "user-token revoke",
-			run: revoke("/user-tokens"),
+			name:    "user-token revoke",
+			summary: "revoke every token for the pod",
+			example: "user-token revoke",
+			run:     revoke("/user-tokens"),
 		},
 		{
-			name: "bearer-requests", args: "NAME", summary: "list the requests to the pod with tokens of a user, oldest first",
+			name:    "bearer-requests",
+			args:    "NAME",
+			summary: "list the requests to the pod with tokens of a user, oldest first",
 			details: "One line a request: time on the pod's clock, accepted or refused, reason, method, path, id of the token.\n" +
 				"These requests do not count as logins.",
 			example: "bearer-requests INT_GL",
@@ -55,6 +62,7 @@ func listUserTokens(ctx context.Context, s streams, c *client, _ []string) error
 	if err := c.call(ctx, http.MethodGet, "/user-tokens", nil, &answer); err != nil {
 		return err
 	}
+
 	table := newTable(s)
 	for _, t := range answer.Tokens {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", t.ID, t.User, t.Application, formatTime(t.Issued), formatTime(t.Expires))
@@ -69,6 +77,7 @@ func listBearerRequests(ctx context.Context, s streams, c *client, args []string
 	if err := c.call(ctx, http.MethodGet, userPath(args[0], "/bearer-requests"), nil, &answer); err != nil {
 		return err
 	}
+
 	table := newTable(s)
 	for _, r := range answer.Requests {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatTime(r.Time), verdict(r.Accepted), r.Reason, r.Method, r.Path, r.TokenID)

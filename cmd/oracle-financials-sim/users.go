@@ -21,16 +21,21 @@ func userCommands() []command {
 		{"expire", "make a user's password expire now"},
 	} {
 		commands = append(commands, command{
-			name: "user " + verb.name, args: "NAME", summary: verb.summary,
+			name:    "user " + verb.name,
+			args:    "NAME",
+			summary: verb.summary,
 			example: "user " + verb.name + " INT_GL",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodPost, userPath(args[0], "/"+verb.name), nil)
 			},
 		})
 	}
+
 	return append(commands,
 		command{
-			name: "user privilege", args: "NAME MODULE ACCESS", summary: "set the access of a user to a module",
+			name:    "user privilege",
+			args:    "NAME MODULE ACCESS",
+			summary: "set the access of a user to a module",
 			details: "Modules: GL, AP, AR, FA, CM, PA, PO (suppliers).\n" +
 				"Accesses: granted (200 with rows), denied (403), no_data (200 without rows).",
 			example: "user privilege INT_GL AP denied",
@@ -40,7 +45,10 @@ func userCommands() []command {
 			},
 		},
 		command{
-			name: "user show", args: "NAME", summary: "show a user's state", example: "user show INT_GL",
+			name:    "user show",
+			args:    "NAME",
+			summary: "show a user's state",
+			example: "user show INT_GL",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodGet, userPath(args[0], ""), nil)
 			},
@@ -50,7 +58,9 @@ func userCommands() []command {
 
 func addUserCommand() command {
 	return command{
-		name: "user add", args: "NAME", summary: "create a user",
+		name:    "user add",
+		args:    "NAME",
+		summary: "create a user",
 		details: "The password is the first line of the file or of standard input.",
 		example: "user add INT_GL --access GL=granted,AP=no_data --password-age 80d < password.txt",
 		define: func(flags *pflag.FlagSet) action {
@@ -63,19 +73,27 @@ func addUserCommand() command {
 			federated := flags.Bool("federated", false, "do not let the user log in with a password, as with single sign-on")
 			roles := flags.String("roles", "", "`LIST` of role codes (default: Financial Integration Specialist)")
 			access := flags.String("access", "", "`LIST` of MODULE=ACCESS; other modules are denied (default: the six modules are granted)")
+
 			return func(ctx context.Context, s streams, c *client, args []string) error {
 				password, err := readPassword(*passwordFile, s.in)
 				if err != nil {
 					return err
 				}
+
 				body := map[string]any{
-					"name": args[0], "password": password, "disabled": *disabled,
-					"password_age": *age, "password_max_age": *maxAge, "identity_admin": *identityAdmin,
-					"must_change": *mustChange, "federated": *federated,
+					"name":             args[0],
+					"password":         password,
+					"disabled":         *disabled,
+					"password_age":     *age,
+					"password_max_age": *maxAge,
+					"identity_admin":   *identityAdmin,
+					"must_change":      *mustChange,
+					"federated":        *federated,
 				}
 				if *roles != "" {
 					body["roles"] = parseRoles(*roles)
 				}
+
 				if *access != "" {
 					if body["access"], err = parseAccess(*access); err != nil {
 						return err
@@ -89,7 +107,9 @@ func addUserCommand() command {
 
 func passwordCommand() command {
 	return command{
-		name: "user password", args: "NAME", summary: "set a user's password, as an administrator does",
+		name:    "user password",
+		args:    "NAME",
+		summary: "set a user's password, as an administrator does",
 		details: "The age of the password starts again. A lock and the count of failed logins stay.",
 		example: "user password INT_GL --password-file new.txt",
 		define: func(flags *pflag.FlagSet) action {

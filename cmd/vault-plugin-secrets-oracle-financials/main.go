@@ -27,6 +27,7 @@ func main() {
 	if len(os.Args) > 1 && strings.HasPrefix(strings.TrimLeft(os.Args[1], "-"), "copy-to") {
 		os.Exit(copyTo(os.Args[1:]))
 	}
+
 	if len(os.Args) == 2 {
 		switch os.Args[1] {
 		case "-version", "--version":
@@ -37,6 +38,7 @@ func main() {
 			return
 		}
 	}
+
 	if err := plugin.Serve(os.Args[1:]); err != nil {
 		// Print to standard output, because Vault logs the first line of that output and shows it to whoever enables the engine. Vault logs
 		// plain text from standard error only at debug level.
@@ -54,11 +56,13 @@ func copyTo(args []string) int {
 		fmt.Fprint(os.Stderr, usage)
 		return 2
 	}
+
 	path, err := plugin.CopyTo(*dir)
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s: copy to %s: %v: name a directory that exists and that this user can write to\n", plugin.Name, *dir, err)
 		return 1
 	}
+
 	fmt.Println(path)
 	return 0
 }

@@ -65,5 +65,6 @@ func Span(d time.Duration) string {
 	case d%time.Minute == 0:
 		return fmt.Sprintf("%dm", d/time.Minute)
 	}
+
 	return fmt.Sprintf("%ds", d/time.Second)
 }

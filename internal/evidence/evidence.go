@@ -53,6 +53,7 @@ type Exchange struct {
 func Judge(x Exchange) Verdict {
 	media := mediaType(x.ContentType)
 	success := x.Status >= http.StatusOK && x.Status < http.StatusMultipleChoices
+
 	// SOAP 1.1 sends a fault with 500, SOAP 1.2 with 400 or 500, and some gateways change the status.
 	faultStatus := x.Status == http.StatusBadRequest || x.Status == http.StatusInternalServerError
 	switch {
@@ -62,7 +63,7 @@ func Judge(x Exchange) Verdict {
 		return Nothing
 	case x.Status == http.StatusUnauthorized:
 		return Refused
-	case x.Request.Method == http.MethodPost && (isXML(media) || faultStatus && !isJSON(media) && media != "text/html"):
+	case x.Request.Method == http.MethodPost && (isXML(media) || (faultStatus && !isJSON(media) && media != "text/html")):
 		return judgeSOAP(readSOAP(x.ContentType, x.Body), x.BodyLogin, faultStatus)
 	case x.BodyLogin && faultStatus:
 		return Unknown
@@ -75,6 +76,7 @@ func Judge(x Exchange) Verdict {
 			return Accepted
 		}
 	}
+
 	return Nothing
 }
 

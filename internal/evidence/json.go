@@ -23,16 +23,18 @@ func IsFusionError(contentType string, body []byte) bool {
 	if !isJSON(media) || json.Unmarshal(body, &members) != nil || len(members) == 0 || FirewallMark(body) != "" {
 		return false
 	}
+
 	var (
 		schemas       []string
 		title, status string
 	)
+
 	// A member of another type is left empty.
 	_ = json.Unmarshal(members["schemas"], &schemas)
 	_ = json.Unmarshal(members["title"], &title)
 	_ = json.Unmarshal(members["status"], &status)
 	return strings.HasPrefix(media, "application/vnd.oracle.") || isList(members["o:errorDetails"]) || isList(members["Errors"]) ||
-		slices.ContainsFunc(schemas, func(schema string) bool { return strings.Contains(schema, ":scim:") }) || title != "" && status == "403"
+		slices.ContainsFunc(schemas, func(schema string) bool { return strings.Contains(schema, ":scim:") }) || (title != "" && status == "403")
 }
 
 func isList(value json.RawMessage) bool { return len(value) > 0 && value[0] == '[' }
@@ -43,6 +45,7 @@ func isCollection(body io.Reader) bool {
 	if token, _ := decoder.Token(); token != json.Delim('{') {
 		return false
 	}
+
 	for decoder.More() {
 		if name, _ := decoder.Token(); name == "items" {
 			token, _ := decoder.Token()
@@ -52,5 +55,6 @@ func isCollection(body io.Reader) bool {
 			return false
 		}
 	}
+
 	return false
 }

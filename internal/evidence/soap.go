@@ -32,7 +32,7 @@ func judgeSOAP(answer soapAnswer, bodyLogin, faultStatus bool) Verdict {
 		return Refused
 	case slices.ContainsFunc(answer.codes, func(code string) bool { return slices.Contains(securityCodes, code) }),
 		failed && (bodyLogin || answer.cutOff),
-		bodyLogin && (answer.cutOff || testsLogin(answer.element) && answer.value != "true"):
+		bodyLogin && (answer.cutOff || (testsLogin(answer.element) && answer.value != "true")):
 		return Unknown
 	}
 	return Nothing
@@ -58,6 +58,7 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 			answer.cutOff = source.failed || limited.N == 0
 			return answer
 		}
+
 		switch token := token.(type) {
 		case xml.StartElement:
 			open = append(open, token.Name.Local)
@@ -79,7 +80,7 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 				answer.codes = append(answer.codes, strings.Split(text[strings.LastIndexByte(text, ':')+1:], ".")...)
 			}
 		case xml.EndElement:
-			if answer.element != "" && (len(open) == 3 || len(open) == 4 && (open[3] == "faultcode" || open[3] == "Code")) {
+			if answer.element != "" && (len(open) == 3 || (len(open) == 4 && (open[3] == "faultcode" || open[3] == "Code"))) {
 				return answer
 			}
 			open = open[:max(0, len(open)-1)]
@@ -89,7 +90,7 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 
 // isCode reports whether a path of elements below Fault leads to a code or subcode.
 func isCode(path []string) bool {
-	return len(path) == 1 && path[0] == "faultcode" || len(path) > 1 && path[0] == "Code" && path[len(path)-1] == "Value"
+	return (len(path) == 1 && path[0] == "faultcode") || (len(path) > 1 && path[0] == "Code" && path[len(path)-1] == "Value")
 }
 
 // envelopeOf returns the first XML part of a message with attachments, or else body.
@@ -98,6 +99,7 @@ func envelopeOf(contentType string, body io.Reader) io.Reader {
 	if parameters["boundary"] == "" {
 		return body
 	}
+
 	for parts := multipart.NewReader(body, parameters["boundary"]); ; {
 		part, err := parts.NextRawPart()
 		if err != nil {
@@ -115,7 +117,7 @@ type asciiReader struct{ source *bufio.Reader }
 // ReadByte implements io.ByteReader, which keeps xml.Decoder from reading ahead.
 func (a asciiReader) ReadByte() (byte, error) {
 	for {
-		if b, err := a.source.ReadByte(); err != nil || b > 0 && b < 0x80 {
+		if b, err := a.source.ReadByte(); err != nil || (b > 0 && b < 0x80) {
 			return b, err
 		}
 	}
@@ -137,6 +139,6 @@ type errorRecorder struct {
 
 func (e *errorRecorder) Read(p []byte) (int, error) {
 	n, err := e.Reader.Read(p)
-	e.failed = e.failed || err != nil && err != io.EOF
+	e.failed = e.failed || (err != nil && err != io.EOF)
 	return n, err
 }

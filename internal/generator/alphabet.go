@@ -53,10 +53,12 @@ func (r Rules) alphabet() alphabet {
 			forbidden += word + strings.ToUpper(word)
 		}
 	}
+
 	var a alphabet
 	for _, k := range everyKind() {
 		a[k] = without(k.characters(), forbidden, r.Allowed)
 	}
+
 	if !r.Wide {
 		a[special] = without(a[special], "", plainSpecials)
 	}
@@ -69,7 +71,7 @@ func without(characters, forbidden, allowed string) string {
 		return characters
 	}
 	return strings.Map(func(char rune) rune {
-		if strings.ContainsRune(forbidden, char) || allowed != "" && !strings.ContainsRune(allowed, char) {
+		if strings.ContainsRune(forbidden, char) || (allowed != "" && !strings.ContainsRune(allowed, char)) {
 			return -1
 		}
 		return char

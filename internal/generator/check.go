@@ -41,12 +41,14 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 		if strict.violation(password.Reveal(), words) == "" {
 			return password, nil
 		}
+
 		if err := Check(password, rules); err != nil {
 			wrong = err
 		} else if passable.IsZero() {
 			passable = password
 		}
 	}
+
 	if passable.IsZero() {
 		return secret.Value{}, wrong
 	}
@@ -59,6 +61,7 @@ func (r Rules) violation(password string, words []string) string {
 	if strings.ContainsFunc(password, func(char rune) bool { return char <= ' ' || char > '~' }) {
 		return "has a space or another character that is not printable ASCII"
 	}
+
 	has := count(password)
 	unique := has.once
 	repeated := has.most
@@ -66,6 +69,7 @@ func (r Rules) violation(password string, words []string) string {
 		unique = has.different
 		repeated = has.run
 	}
+
 	switch {
 	case len(password) < max(shortest, r.MinLength):
 		return "is too short"
@@ -92,6 +96,7 @@ func (r Rules) violation(password string, words []string) string {
 	case r.MaxRepeated > 0 && repeated > r.MaxRepeated:
 		return "repeats a character more often than the identity domain allows"
 	}
+
 	return r.contentViolation(password, words)
 }
 
@@ -107,6 +112,7 @@ func (r Rules) contentViolation(password string, words []string) string {
 	case r.MinNew > 0 && r.countNew(password) < r.MinNew:
 		return "has too many characters of the one before it"
 	}
+
 	same := strings.ToLower(password)
 	if slices.ContainsFunc(words, func(word string) bool { return strings.Contains(same, word) }) {
 		return "contains the user name or another forbidden word"
@@ -136,6 +142,7 @@ func count(password string) tally {
 		if i > 0 && password[i-1] != char {
 			run = 1
 		}
+
 		has.run = max(has.run, run)
 		has.kinds[kindOf(char)]++
 		times[char]++
@@ -148,6 +155,7 @@ func count(password string) tally {
 			has.once--
 		}
 	}
+
 	return has
 }
 
@@ -158,6 +166,7 @@ func (r Rules) countNew(password string) int {
 	if !r.lenientCounts {
 		return unseen(password, before)
 	}
+
 	n := max(len(password), len(before))
 	for i := range min(len(password), len(before)) {
 		if password[i] == before[i] {

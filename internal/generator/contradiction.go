@@ -10,6 +10,7 @@ func (r Rules) contradiction(length int, a alphabet) error {
 			return impossible("the built-in generator may use no %s", k)
 		}
 	}
+
 	need, found := r.need(a, length)
 	letters := max(min(r.MinAlphas, length+1), need[upper]+need[lower])
 	total := max(min(r.MinAlphanumerics, length+1), letters+need[digit]) + need[special]
@@ -30,6 +31,7 @@ func (r Rules) contradiction(length int, a alphabet) error {
 	case r.MaxRepeated > 0 && size*min(r.MaxRepeated, length) < length:
 		return impossible("%d characters may each occur %d times, which is not enough for a length of %d", size, r.MaxRepeated, length)
 	}
+
 	for _, k := range everyKind() {
 		if r.MaxRepeated > 0 && len(a[k])*min(r.MaxRepeated, length) < need[k] {
 			return impossible("there are too few characters of the kind %s (%d) if each may occur only %d times", k, len(a[k]), r.MaxRepeated)
@@ -50,6 +52,7 @@ func (r Rules) need(a alphabet, length int) (need [kinds]int, found bool) {
 		}
 		need[k] = max(need[k], min(least[k], length+1))
 	}
+
 	all := a.all()
 	return need, !strings.ContainsFunc(r.Required, func(char rune) bool { return !strings.ContainsRune(all, char) })
 }

@@ -28,6 +28,7 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 	if err != nil {
 		return secret.Value{}, err
 	}
+
 	source := bufio.NewReaderSize(random, 4*maxChoice)
 	variants := rules.variants()
 	for i, read := range variants {
@@ -36,15 +37,18 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		if i == len(variants)-1 {
 			tries = maxTries
 		}
+
 		if err = read.contradiction(length, alphabet); err != nil {
 			continue
 		}
+
 		password, failed := read.find(source, length, alphabet, tries)
 		if failed != nil || !password.IsZero() {
 			return password, failed
 		}
 		err = impossible("hardly any password of length %d satisfies all rules, and none was found in %d tries", length, tries)
 	}
+
 	return secret.Value{}, err
 }
 
@@ -79,10 +83,12 @@ func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (se
 				return secret.Value{}, fmt.Errorf("read random bytes for a password: %w: try again, and check the machine if this happens again", err)
 			}
 		}
+
 		if text := string(password); r.violation(text, words) == "" {
 			return secret.New(text), nil
 		}
 	}
+
 	return secret.Value{}, nil
 }
 
@@ -120,5 +126,6 @@ func pick(source io.ByteReader, from string) (byte, error) {
 			return from[int(b)%len(from)], nil
 		}
 	}
+
 	return 0, errStuck
 }

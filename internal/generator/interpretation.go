@@ -23,6 +23,7 @@ func (r Rules) interpretations() []Rules {
 		counts.lenientCounts = true
 		all = append(all, counts)
 	}
+
 	if strict.Allowed != lenient.Allowed || strict.Forbidden != lenient.Forbidden || strict.Required != lenient.Required {
 		all = append(all, lenient)
 	}

@@ -62,6 +62,7 @@ func (r Rules) length() (int, error) {
 	case r.MaxLength > 0:
 		return min(max(r.Length, r.MinLength), r.MaxLength), nil
 	}
+
 	return max(r.Length, r.MinLength), nil
 }
 

@@ -30,6 +30,7 @@ func (l *Locks[Key]) Lock(ctx context.Context, key Key) (unlock func(), err erro
 		held = &lock{slot: make(chan struct{}, 1)}
 		l.locks[key] = held
 	}
+
 	held.users++
 	l.mu.Unlock()
 	select {

@@ -123,11 +123,13 @@ func (s *session) Data(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+
 	m.From = s.from
 	m.To = s.to
 	_, m.TLS = s.conn.TLSConnectionState()
 	s.server.mu.Lock()
 	defer s.server.mu.Unlock()
+
 	s.server.options.Receive(m)
 	return nil
 }

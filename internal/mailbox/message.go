@@ -25,13 +25,16 @@ func parse(r io.Reader) (Message, error) {
 	if err != nil {
 		return Message{}, fmt.Errorf("read the message: %w", err)
 	}
+
 	parsed, err := mail.ReadMessage(bytes.NewReader(raw))
 	if err != nil {
 		return Message{}, fmt.Errorf("parse the header: %w", err)
 	}
+
 	if strings.EqualFold(parsed.Header.Get("Content-Transfer-Encoding"), "quoted-printable") {
 		parsed.Body = quotedprintable.NewReader(parsed.Body)
 	}
+
 	body, err := io.ReadAll(parsed.Body)
 	if err != nil {
 		return Message{}, fmt.Errorf("decode the body: %w", err)

@@ -45,6 +45,7 @@ func Pipe() (net.Conn, net.Conn) {
 func (c *conn) Read(p []byte) (int, error) {
 	c.changed.L.Lock()
 	defer c.changed.L.Unlock()
+
 	for ; ; c.changed.Wait() {
 		switch {
 		case c.closed:
@@ -64,6 +65,7 @@ func (c *conn) Read(p []byte) (int, error) {
 func (c *conn) Write(p []byte) (n int, err error) {
 	c.changed.L.Lock()
 	defer c.changed.L.Unlock()
+
 	for ; ; c.changed.Wait() {
 		switch {
 		case c.closed:
@@ -73,11 +75,13 @@ func (c *conn) Write(p []byte) (n int, err error) {
 		case c.peer.closed:
 			return n, &net.OpError{Op: "write", Net: "memory", Err: syscall.EPIPE}
 		}
+
 		if room := min(bufferSize-c.peer.received.Len(), len(p)-n); room > 0 {
 			c.peer.received.Write(p[n : n+room])
 			n += room
 			c.changed.Broadcast()
 		}
+
 		if n == len(p) {
 			return n, nil
 		}
@@ -110,6 +114,7 @@ func (c *conn) set(at time.Time, deadlines ...*deadline) error {
 			}
 		}
 	})
+
 	return nil
 }
 

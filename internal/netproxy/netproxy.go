@@ -60,10 +60,12 @@ func Explain(err error) error {
 	if refused, ok := errors.AsType[*RefusedError](err); ok {
 		return refused
 	}
+
 	operation, ok := errors.AsType[*net.OpError](err)
 	if !ok || (operation.Op != "proxyconnect" && operation.Op != "dial") {
 		return nil
 	}
+
 	invalid := CheckEnvironment()
 	switch {
 	case operation.Op == "dial" && invalid != nil: // the server may be down as well
@@ -73,5 +75,6 @@ func Explain(err error) error {
 	case invalid != nil:
 		return invalid
 	}
+
 	return errUnreachable
 }

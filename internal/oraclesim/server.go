@@ -60,16 +60,19 @@ func Start(c Config) (*Server, error) {
 			return nil, err
 		}
 	}
+
 	for _, c := range c.Clients {
 		if err := pod.Domain.AddClient(c); err != nil {
 			return nil, err
 		}
 	}
+
 	for _, a := range c.Applications {
 		if err := pod.Domain.AddApplication(a); err != nil {
 			return nil, err
 		}
 	}
+
 	s := &Server{pod: pod}
 	if err := s.open(c); err != nil {
 		s.Close()
@@ -85,6 +88,7 @@ func (s *Server) open(c Config) error {
 	if err := s.pod.Open(c.Listen); err != nil {
 		return err
 	}
+
 	if c.Domain {
 		if err := s.pod.OpenDomain(c.DomainListen); err != nil {
 			return err

@@ -27,20 +27,28 @@ const (
 func anonymousChecks() []check {
 	return []check{
 		{
-			name: "answering", question: "Does the REST API answer, and no sign-on or maintenance page?",
-			assumes: "401 without credentials, or JSON", ask: askAnswering,
+			name:     "answering",
+			question: "Does the REST API answer, and no sign-on or maintenance page?",
+			assumes:  "401 without credentials, or JSON",
+			ask:      askAnswering,
 		},
 		{
-			name: "catalogue-open", question: "Is the catalogue of versions open to anybody?",
-			assumes: "200 or 401, so it proves no password", ask: askCatalogueOpen,
+			name:     "catalogue-open",
+			question: "Is the catalogue of versions open to anybody?",
+			assumes:  "200 or 401, so it proves no password",
+			ask:      askCatalogueOpen,
 		},
 		{
-			name: "challenge", question: "What does a 401 look like, here without credentials?",
-			assumes: `Basic among the schemes and an empty body`, ask: askChallenge,
+			name:     "challenge",
+			question: "What does a 401 look like, here without credentials?",
+			assumes:  `Basic among the schemes and an empty body`,
+			ask:      askChallenge,
 		},
 		{
-			name: "unknown-anonymous", question: "Which comes first for an unknown resource, 401 or 404?",
-			assumes: "401 comes before 404", ask: askUnknownAnonymous,
+			name:     "unknown-anonymous",
+			question: "Which comes first for an unknown resource, 401 or 404?",
+			assumes:  "401 comes before 404",
+			ask:      askUnknownAnonymous,
 		},
 	}
 }
@@ -52,7 +60,7 @@ func askAnswering(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 	s.opening = answer
-	isREST := answer.status == http.StatusUnauthorized || answer.status == http.StatusOK && answer.isJSON()
+	isREST := answer.status == http.StatusUnauthorized || (answer.status == http.StatusOK && answer.isJSON())
 	if !isREST && s.over == "" {
 		s.over = "Oracle's REST API did not answer, so no password or token was sent (maintenance, a sign-on page, or this address is barred)"
 	}

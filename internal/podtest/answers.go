@@ -15,44 +15,64 @@ import (
 func answerChecks() []check {
 	return []check{
 		{
-			name: "bare-finder", question: "What does ledgerBalances answer without a finder?",
-			assumes: "400", ask: askBareFinder,
+			name:     "bare-finder",
+			question: "What does ledgerBalances answer without a finder?",
+			assumes:  "400",
+			ask:      askBareFinder,
 		},
 		{
-			name: "unknown-resource", question: "What does an unknown resource answer after a login?",
-			assumes: "404 in text/plain", ask: askUnknownResource,
+			name:     "unknown-resource",
+			question: "What does an unknown resource answer after a login?",
+			assumes:  "404 in text/plain",
+			ask:      askUnknownResource,
 		},
 		{
-			name: "describe", question: "Does describe give metadata and no rows?",
-			assumes: "200 without items", ask: ofSample(askDescribe),
+			name:     "describe",
+			question: "Does describe give metadata and no rows?",
+			assumes:  "200 without items",
+			ask:      ofSample(askDescribe),
 		},
 		{
-			name: "describe-forbidden", question: "Does describe need the privilege of its resource?",
-			assumes: "403, or 200 where it needs no login", ask: askDescribeForbidden,
+			name:     "describe-forbidden",
+			question: "Does describe need the privilege of its resource?",
+			assumes:  "403, or 200 where it needs no login",
+			ask:      askDescribeForbidden,
 		},
 		{
-			name: "forbidden-body", question: "What is the body of a 403?",
-			assumes: "Fusion's own JSON error", ask: askForbiddenBody,
+			name:     "forbidden-body",
+			question: "What is the body of a 403?",
+			assumes:  "Fusion's own JSON error",
+			ask:      askForbiddenBody,
 		},
 		{
-			name: "error-asked", question: "What is the body of an error, if the client accepts ADF's form?",
-			assumes: "o:errorDetails, and status: string", ask: ofSample(askErrorAsked),
+			name:     "error-asked",
+			question: "What is the body of an error, if the client accepts ADF's form?",
+			assumes:  "o:errorDetails, and status: string",
+			ask:      ofSample(askErrorAsked),
 		},
 		{
-			name: "error-unasked", question: "What is the body of an error, if the client accepts only plain JSON?",
-			assumes: "another form", ask: ofSample(askErrorUnasked),
+			name:     "error-unasked",
+			question: "What is the body of an error, if the client accepts only plain JSON?",
+			assumes:  "another form",
+			ask:      ofSample(askErrorUnasked),
 		},
 		{
-			name: "envelope", question: "Which members does a collection have?",
-			assumes: "items, count, hasMore, limit, offset, links; no totalResults", ask: ofSample(askEnvelope),
+			name:     "envelope",
+			question: "Which members does a collection have?",
+			assumes:  "items, count, hasMore, limit, offset, links; no totalResults",
+			ask:      ofSample(askEnvelope),
 		},
 		{
-			name: "total-results", question: "Does totalResults come when it is asked for?",
-			assumes: "number", ask: ofSample(askTotalResults),
+			name:     "total-results",
+			question: "Does totalResults come when it is asked for?",
+			assumes:  "number",
+			ask:      ofSample(askTotalResults),
 		},
 		{
-			name: "page-limit", question: "What is the largest page?",
-			assumes: "500 rows", ask: askPageLimit,
+			name:     "page-limit",
+			question: "What is the largest page?",
+			assumes:  "500 rows",
+			ask:      askPageLimit,
 		},
 	}
 }
@@ -185,6 +205,7 @@ func askEnvelope(ctx context.Context, s *session) finding {
 	if answer.status != http.StatusOK {
 		return ledgersInconclusive("no collection", answer)
 	}
+
 	object := answer.object()
 	members := slices.Sorted(maps.Keys(object))
 	asAssumed := !slices.Contains(members, "totalResults")

@@ -55,6 +55,7 @@ func (s *session) has(n need) bool {
 		return s.mayLock
 	case needsNothing:
 	}
+
 	return true
 }
 
@@ -138,6 +139,7 @@ func (s *session) run(ctx context.Context, t *table) []row {
 		default:
 			t.heading(fmt.Sprintf("%s: untested, needs %s", topic.title, need))
 		}
+
 		for _, c := range topic.checks {
 			shown := s.over == "" && s.has(need)
 			r := s.row(c, s.find(ctx, c))
@@ -147,6 +149,7 @@ func (s *session) run(ctx context.Context, t *table) []row {
 			rows = append(rows, r)
 		}
 	}
+
 	return rows
 }
 

@@ -39,26 +39,43 @@ func attributesParameter() string {
 func domainChecks() []check {
 	checks := []check{
 		{
-			name: "domain-token", question: "How long does a token live?", needs: needsDomain,
-			assumes: "3600 seconds", ask: askToken,
+			name:     "domain-token",
+			question: "How long does a token live?",
+			needs:    needsDomain,
+			assumes:  "3600 seconds",
+			ask:      askToken,
 		},
 		{
-			name: "domain-user", question: "What does the domain tell of a user's state?", needs: needsDomain,
-			assumes: "all that the engine reads", ask: askDomainUser,
+			name:     "domain-user",
+			question: "What does the domain tell of a user's state?",
+			needs:    needsDomain,
+			assumes:  "all that the engine reads",
+			ask:      askDomainUser,
 		},
 		{
-			name: "domain-search", question: "Does one search for 25 user names, joined by or, find this user?", needs: needsDomain,
-			assumes: "yes, and no other user", ask: askDomainSearch,
+			name:     "domain-search",
+			question: "Does one search for 25 user names, joined by or, find this user?",
+			needs:    needsDomain,
+			assumes:  "yes, and no other user",
+			ask:      askDomainSearch,
 		},
 		{
-			name: "domain-store", question: "Does a login at the pod show in the domain?", needs: needsDomain, password: true,
-			assumes: "yes: the domain is the login store", ask: askStore,
+			name:     "domain-store",
+			question: "Does a login at the pod show in the domain?",
+			needs:    needsDomain,
+			password: true,
+			assumes:  "yes: the domain is the login store",
+			ask:      askStore,
 		},
 	}
+
 	checks = append(checks, policyChecks()...)
 	return append(checks, check{
-		name: "domain-engine", question: "What does the engine read in the domain?", needs: needsDomain,
-		assumes: "the user, and every fact of its state", ask: askDomainEngine,
+		name:     "domain-engine",
+		question: "What does the engine read in the domain?",
+		needs:    needsDomain,
+		assumes:  "the user, and every fact of its state",
+		ask:      askDomainEngine,
 	})
 }
 
@@ -66,12 +83,16 @@ func askToken(ctx context.Context, s *session) finding {
 	client := s.client
 	client.client = true
 	answer, err := s.rightLogin(ctx, question{
-		base: s.domain, path: "/oauth2/v1/token", accept: acceptJSON, by: client,
-		form: url.Values{"grant_type": {"client_credentials"}, "scope": {"urn:opc:idm:__myscopes__"}},
+		base:   s.domain,
+		path:   "/oauth2/v1/token",
+		accept: acceptJSON,
+		by:     client,
+		form:   url.Values{"grant_type": {"client_credentials"}, "scope": {"urn:opc:idm:__myscopes__"}},
 	})
 	if err != nil {
 		return notAsked(err)
 	}
+
 	object := answer.object()
 	token, _ := object["access_token"].(string)
 	if answer.status != http.StatusOK || token == "" {
@@ -81,6 +102,7 @@ func askToken(ctx context.Context, s *session) finding {
 		}
 		return inconclusive("no token: "+form(answer), answer)
 	}
+
 	s.token = credential{username: s.client.username, secret: s.client.secret, token: secret.New(token)}
 	s.redactor.add(s.token)
 	life, has := object["expires_in"].(float64)
@@ -121,11 +143,13 @@ func (s *session) observeUser(ctx context.Context, name string) (seen observatio
 		f := notAsked(err)
 		return seen, nil, &f
 	}
+
 	resources, _ := answer.object()["Resources"].([]any)
 	if answer.status != http.StatusOK || len(resources) != 1 {
 		f := inconclusive(fmt.Sprintf("not one user of this name: %s", form(answer)), answer)
 		return seen, answer, &f
 	}
+
 	user, _ := resources[0].(map[string]any)
 	seen.known = true
 	for _, path := range stateAttributes() {
@@ -134,6 +158,7 @@ func (s *session) observeUser(ctx context.Context, name string) (seen observatio
 			seen.missing = append(seen.missing, name)
 		}
 	}
+
 	seen.lastLogin, _ = valueAt(user, lastLoginDate).(string)
 	seen.attempts, seen.counted = valueAt(user, userState+":loginAttempts").(float64)
 	if id, _ := valueAt(user, passwordState+":applicablePasswordPolicy.value").(string); plainID.MatchString(id) {
@@ -177,6 +202,7 @@ func askDomainSearch(ctx context.Context, s *session) finding {
 	for i := range names {
 		names[i] = fmt.Sprintf("PODTEST_NO_SUCH_USER_%02d", i)
 	}
+
 	names[len(names)/2] = s.user.username
 	answer, err := s.fromDomain(ctx, userFilter(names...)+attributesParameter())
 	if err != nil {
@@ -195,6 +221,7 @@ func askDomainSearch(ctx context.Context, s *session) finding {
 	case *list.Total != 1 || len(list.Resources) != 1 || !strings.EqualFold(list.Resources[0].UserName, s.user.username):
 		return judge(false, "the search returns users that it did not ask for", answer)
 	}
+
 	return judge(true, "yes, and no other user", answer)
 }
 
@@ -204,14 +231,17 @@ func askStore(ctx context.Context, s *session) finding {
 	if !s.observation.known {
 		return inconclusive("not asked: the domain did not tell of the user", nil)
 	}
+
 	login, err := s.get(ctx, ledgers+"?onlyData=true&limit=1", acceptADF)
 	if err != nil {
 		return notAsked(err)
 	}
+
 	seen, answer, none := s.observe(ctx)
 	if none != nil {
 		return *none
 	}
+
 	moved := seen.lastLogin != s.observation.lastLogin
 	s.observation = seen
 	if moved {

@@ -23,6 +23,7 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 	if err := s.mayAsk(true); err != nil {
 		return err
 	}
+
 	login, answer := ask()
 	switch login {
 	case oracle.LoginRefused:
@@ -34,6 +35,7 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 	case oracle.LoginAccepted, oracle.LoginUnproved:
 		s.settle(false)
 	}
+
 	if answer.Delivery != oracle.Answered || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Unavailable {
 		s.over = "the engine's request failed with " + string(answer.Outcome)
 		s.detail = s.redactor.printable(answer.Detail)
@@ -65,6 +67,7 @@ func askSurvey(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
+
 	s.surveyed = found
 	said := []string{"login " + string(found.Login)}
 	asAssumed := found.Login == oracle.LoginAccepted
@@ -86,7 +89,11 @@ func askScimEngine(ctx context.Context, s *session) finding {
 }
 
 func (s *session) directory(kind oracle.DirectoryKind, address string, by credential) oracle.Directory {
-	return oracle.Directory{Kind: kind, Endpoint: s.endpoint(address), Login: oracle.Login{Username: by.username, Password: by.secret}}
+	return oracle.Directory{
+		Kind:     kind,
+		Endpoint: s.endpoint(address),
+		Login:    oracle.Login{Username: by.username, Password: by.secret},
+	}
 }
 
 // lookUp looks the user up in a directory with the engine's client.
@@ -119,6 +126,7 @@ func askDomainEngine(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
+
 	view := look.Status
 	var unknownFacts []string
 	for _, fact := range []struct {
@@ -137,6 +145,7 @@ func askDomainEngine(ctx context.Context, s *session) finding {
 			unknownFacts = append(unknownFacts, fact.name)
 		}
 	}
+
 	said := lookUpResult(look)
 	if len(unknownFacts) > 0 {
 		said += "; not known: " + strings.Join(unknownFacts, ", ")

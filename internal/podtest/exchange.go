@@ -58,6 +58,7 @@ func (c credential) header() string {
 		}
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+word))
 	}
+
 	return ""
 }
 
@@ -113,12 +114,14 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 		media = "application/json"
 		body = q.json
 	}
+
 	sent := false // once there is a TLS connection, the request may have arrived
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent = true }})
 	request, err := http.NewRequestWithContext(ctx, method, q.base+q.path, strings.NewReader(body))
 	if err != nil {
 		return nil, errors.New("the address is not a URL")
 	}
+
 	request.Header.Set("Accept", q.accept)
 	request.Header.Set("User-Agent", "vault-plugin-secrets-oracle-financials-podtest")
 	if media != "" {
@@ -127,10 +130,13 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 	if header := q.by.header(); header != "" {
 		request.Header.Set("Authorization", header)
 	}
+
 	client := &http.Client{
-		Transport: transport, Timeout: requestTimeout,
+		Transport:     transport,
+		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+
 	response, err := client.Do(request)
 	switch {
 	case err != nil && !sent:
@@ -139,11 +145,20 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 		return nil, withoutURL(err)
 	}
 	defer response.Body.Close()
+
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
 		text = nil // the status is still valid, and only it matters for a login
 	}
-	return &exchange{question: q, at: now(), status: response.StatusCode, header: response.Header, body: text, tls: response.TLS}, nil
+
+	return &exchange{
+		question: q,
+		at:       now(),
+		status:   response.StatusCode,
+		header:   response.Header,
+		body:     text,
+		tls:      response.TLS,
+	}, nil
 }
 
 // withoutURL removes the method and URL that http.Client adds to every error.

@@ -17,20 +17,32 @@ const scimPath = "/hcmRestApi/scim/"
 func fusionChecks() []check {
 	return []check{
 		{
-			name: "scim-user", question: "What does Fusion SCIM tell of a user's state?", needs: needsFusion,
-			assumes: "active; nothing of locks, logins or the password's age", ask: askScimUser,
+			name:     "scim-user",
+			question: "What does Fusion SCIM tell of a user's state?",
+			needs:    needsFusion,
+			assumes:  "active; nothing of locks, logins or the password's age",
+			ask:      askScimUser,
 		},
 		{
-			name: "scim-form", question: "In which form does Fusion SCIM show a user?", needs: needsFusion,
-			assumes: "id of 32 hex digits, dates as 2016-10-20 12:36:21.000, no totalResults", ask: askScimForm,
+			name:     "scim-form",
+			question: "In which form does Fusion SCIM show a user?",
+			needs:    needsFusion,
+			assumes:  "id of 32 hex digits, dates as 2016-10-20 12:36:21.000, no totalResults",
+			ask:      askScimForm,
 		},
 		{
-			name: "scim-schemas", question: "Which attributes do the schemas of Fusion SCIM list?", needs: needsFusion,
-			assumes: "nothing of locks, logins or the password's age", ask: askScimSchemas,
+			name:     "scim-schemas",
+			question: "Which attributes do the schemas of Fusion SCIM list?",
+			needs:    needsFusion,
+			assumes:  "nothing of locks, logins or the password's age",
+			ask:      askScimSchemas,
 		},
 		{
-			name: "scim-engine", question: "What does the engine read in Fusion SCIM?", needs: needsFusion,
-			assumes: "the user, its id, active and roles", ask: askScimEngine,
+			name:     "scim-engine",
+			question: "What does the engine read in Fusion SCIM?",
+			needs:    needsFusion,
+			assumes:  "the user, its id, active and roles",
+			ask:      askScimEngine,
 		},
 	}
 }
@@ -52,6 +64,7 @@ func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *ex
 		f := notAsked(err)
 		return nil, nil, &f
 	}
+
 	resources, isList := answer.object()["Resources"].([]any)
 	switch {
 	case answer.status == http.StatusUnauthorized:
@@ -67,6 +80,7 @@ func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *ex
 		f := inconclusive(fmt.Sprintf("%d users of this name", len(resources)), answer)
 		return nil, answer, &f
 	}
+
 	user, _ = resources[0].(map[string]any)
 	return user, answer, nil
 }
@@ -110,6 +124,7 @@ func askScimForm(ctx context.Context, s *session) finding {
 	if none != nil {
 		return *none
 	}
+
 	id, _ := user["id"].(string)
 	meta, _ := user["meta"].(map[string]any)
 	created, _ := meta["created"].(string)
@@ -157,6 +172,7 @@ func attributeNames(value any) []string {
 			}
 		}
 	}
+
 	walk(value, false)
 	return slices.Sorted(maps.Keys(found))
 }

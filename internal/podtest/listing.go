@@ -12,6 +12,7 @@ func Listing() string {
 		if i > 0 {
 			b.WriteByte('\n')
 		}
+
 		fmt.Fprintln(&b, t.title)
 		for _, c := range t.checks {
 			question := c.question
@@ -26,9 +27,11 @@ func Listing() string {
 				fmt.Fprintf(&b, "  %-18s  %s\n", name, line)
 			}
 		}
+
 		if need := t.checks[0].needs; need != needsNothing {
 			fmt.Fprintf(&b, "  These need %s.\n", need)
 		}
 	}
+
 	return b.String()
 }

@@ -23,16 +23,28 @@ const (
 func lockChecks() []check {
 	return []check{
 		{
-			name: "lock-shown", question: "What does the domain show of a lock by failed logins?", needs: needsLock, password: true,
-			assumes: assumedLock, ask: askLock,
+			name:     "lock-shown",
+			question: "What does the domain show of a lock by failed logins?",
+			needs:    needsLock,
+			password: true,
+			assumes:  assumedLock,
+			ask:      askLock,
 		},
 		{
-			name: "lock-search", question: "Does a search of the domain by locked.on find the locked user?", needs: needsLock, password: true,
-			assumes: "yes, and only locked users", ask: askLockSearch,
+			name:     "lock-search",
+			question: "Does a search of the domain by locked.on find the locked user?",
+			needs:    needsLock,
+			password: true,
+			assumes:  "yes, and only locked users",
+			ask:      askLockSearch,
 		},
 		{
-			name: "unlock-shown", question: "What does the domain still show after an unlock?", needs: needsLock, password: true,
-			assumes: assumedUnlock, ask: askUnlock,
+			name:     "unlock-shown",
+			question: "What does the domain still show after an unlock?",
+			needs:    needsLock,
+			password: true,
+			assumes:  assumedUnlock,
+			ask:      askUnlock,
 		},
 	}
 }
@@ -95,6 +107,7 @@ func (s *session) readLock(ctx context.Context) (lockState, error) {
 	if err != nil {
 		return lockState{}, err
 	}
+
 	var list struct{ Resources []lockState }
 	err = json.Unmarshal(answer.body, &list)
 	if err != nil || answer.status != http.StatusOK || len(list.Resources) != 1 || !strings.EqualFold(list.Resources[0].UserName, s.user.username) {
@@ -107,8 +120,11 @@ func (s *session) readLock(ctx context.Context) (lockState, error) {
 func (s *session) unlock(ctx context.Context, id string) (*exchange, error) {
 	quotedID, _ := json.Marshal(id) // a string always marshals
 	return s.send(ctx, question{
-		base: s.domain, path: "/admin/v1/UserLockedStateChanger", accept: acceptJSON, by: s.token,
-		json: `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"],"userId":` + string(quotedID) + `,"locked":false}`,
+		base:   s.domain,
+		path:   "/admin/v1/UserLockedStateChanger",
+		accept: acceptJSON,
+		by:     s.token,
+		json:   `{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:UserLockedStateChanger"],"userId":` + string(quotedID) + `,"locked":false}`,
 	})
 }
 
@@ -118,10 +134,12 @@ func (s *session) prepareLock(ctx context.Context) (lockState, error) {
 	if err := s.mayChange(); err != nil {
 		return lockState{}, err
 	}
+
 	state, err := s.readLock(ctx)
 	if err != nil {
 		return state, err
 	}
+
 	answer, err := s.unlock(ctx, state.ID)
 	if err != nil {
 		return state, err
@@ -139,11 +157,13 @@ func askLock(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
+
 	s.lock = before
 	for sent := 1; sent <= maxLockLogins; sent++ {
 		if sent > 1 {
 			s.spent = "" // the one exception to the rule that no password follows a refusal
 		}
+
 		refused := s.refused
 		answer, err := s.wrongLogin(ctx)
 		s.mayBeLocked = s.mayBeLocked || s.refused > refused
@@ -153,10 +173,12 @@ func askLock(ctx context.Context, s *session) finding {
 		if answer.status != http.StatusUnauthorized {
 			return inconclusive("a wrong password was not refused: "+form(answer), answer)
 		}
+
 		state, err := s.readLock(ctx)
 		if err != nil {
 			return notAsked(err)
 		}
+
 		counted := state.attempts() > s.lock.attempts()
 		s.lock = state
 		switch {
@@ -166,6 +188,7 @@ func askLock(ctx context.Context, s *session) finding {
 			return inconclusive("stopped, because the domain did not count a failed login, or not at once", nil)
 		}
 	}
+
 	return judge(false, fmt.Sprintf("no lock after %d failed logins: %s", maxLockLogins, s.lock.since(before)), nil)
 }
 
@@ -175,11 +198,18 @@ func askLockSearch(ctx context.Context, s *session) finding {
 	if !s.lock.isLocked() {
 		return inconclusive("not asked: the domain had shown no lock", nil)
 	}
-	query := url.Values{"filter": {userState + ":locked.on eq true"}, "attributes": {"id," + userState + ":locked"}, "count": {"1000"}}
+
+	query := url.Values{
+		"filter":     {userState + ":locked.on eq true"},
+		"attributes": {"id," + userState + ":locked"},
+		"count":      {"1000"},
+	}
+
 	answer, err := s.fromDomain(ctx, "Users?"+strings.ReplaceAll(query.Encode(), "+", "%20"))
 	if err != nil {
 		return notAsked(err)
 	}
+
 	var list struct {
 		Total     *int `json:"totalResults"`
 		Resources []lockState
@@ -196,6 +226,7 @@ func askLockSearch(ctx context.Context, s *session) finding {
 	case *list.Total > len(list.Resources):
 		return inconclusive("the user is not on the first page of locked users", answer)
 	}
+
 	return judge(false, "no, or not at once", answer)
 }
 
@@ -204,6 +235,7 @@ func askUnlock(ctx context.Context, s *session) finding {
 	if !s.mayBeLocked {
 		return inconclusive("not asked: the user was not locked", nil)
 	}
+
 	answer, err := s.unlock(ctx, s.lock.ID)
 	if err != nil {
 		return notAsked(err)
@@ -214,10 +246,12 @@ func askUnlock(ctx context.Context, s *session) finding {
 	if answer.status/100 != 2 {
 		return inconclusive("the user was not unlocked: "+form(answer), answer)
 	}
+
 	state, err := s.readLock(ctx)
 	if err != nil {
 		return notAsked(err)
 	}
+
 	s.unlocked = !state.isLocked()
 	return judge(state.since(s.lock) == assumedUnlock, state.since(s.lock), answer)
 }

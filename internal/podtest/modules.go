@@ -18,14 +18,19 @@ func absentNames() []string { return []string{"chartOfAccounts", "customers"} }
 func moduleChecks() []check {
 	checks := []check{
 		{
-			name: "catalogue", question: "Does the catalogue name the version that is asked for?",
-			assumes: "200, with 11.13.18.05 in it", ask: askCatalogue,
+			name:     "catalogue",
+			question: "Does the catalogue name the version that is asked for?",
+			assumes:  "200, with 11.13.18.05 in it",
+			ask:      askCatalogue,
 		},
 		{
-			name: "latest", question: "Is latest served in place of a version?",
-			assumes: "the same as for 11.13.18.05", ask: askLatest,
+			name:     "latest",
+			question: "Is latest served in place of a version?",
+			assumes:  "the same as for 11.13.18.05",
+			ask:      askLatest,
 		},
 	}
+
 	for _, module := range oracle.Modules() {
 		checks = append(checks, check{
 			name:     "module-" + strings.ToLower(string(module)),
@@ -34,12 +39,17 @@ func moduleChecks() []check {
 			ask:      func(ctx context.Context, s *session) finding { return askModule(ctx, s, module) },
 		})
 	}
+
 	return append(checks, check{
-		name: "erpintegrations", question: "Can erpintegrations be the probe of a user without a module?",
-		assumes: "yes: 200 with a collection", ask: askIntegrations,
+		name:     "erpintegrations",
+		question: "Can erpintegrations be the probe of a user without a module?",
+		assumes:  "yes: 200 with a collection",
+		ask:      askIntegrations,
 	}, check{
-		name: "survey", question: "What does the engine's own check say?",
-		assumes: "login accepted, no module in error", ask: askSurvey,
+		name:     "survey",
+		question: "What does the engine's own check say?",
+		assumes:  "login accepted, no module in error",
+		ask:      askSurvey,
 	})
 }
 
@@ -53,6 +63,7 @@ func presence(candidates []string) string {
 			there = append(there, nameOf(candidate))
 		}
 	}
+
 	sentence := "there: " + strings.Join(there, ", ")
 	if len(absent) > 0 {
 		sentence += "; not there: " + strings.Join(absent, ", ")
@@ -79,12 +90,14 @@ func askCatalogue(ctx context.Context, s *session) finding {
 	if answer.status == http.StatusUnauthorized {
 		return loginRefused(answer)
 	}
+
 	var versions []string
 	items, _ := answer.object()["items"].([]any)
 	for _, item := range items {
 		entry, _ := item.(map[string]any)
 		versions = append(versions, fmt.Sprint(entry["version"]))
 	}
+
 	said := form(answer)
 	if len(versions) > 0 {
 		said += ": " + listed(versions, knownVersion)
@@ -101,6 +114,7 @@ func askLatest(ctx context.Context, s *session) finding {
 	if documented.status == http.StatusUnauthorized { // a public catalogue lets a wrong password get this far
 		return loginRefused(documented)
 	}
+
 	answer, err := s.get(ctx, "latest/"+resource, acceptADF)
 	if err != nil {
 		return notAsked(err)
@@ -119,9 +133,11 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 		if err != nil {
 			return notAsked(err)
 		}
+
 		if first == nil {
 			first = answer
 		}
+
 		s.remember(candidate, answer)
 		asAssumed = asAssumed && (answer.status == http.StatusNotFound) == isAbsentName(candidate)
 		said = append(said, fmt.Sprintf("%s %d", nameOf(candidate), answer.status))
@@ -129,6 +145,7 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 			return inconclusive(strings.Join(said, ", "), answer)
 		}
 	}
+
 	return judge(asAssumed, strings.Join(said, ", "), first)
 }
 
@@ -143,6 +160,7 @@ func askIntegrations(ctx context.Context, s *session) finding {
 	case answer.status == http.StatusForbidden:
 		return inconclusive("needs a user who may read erpintegrations", answer)
 	}
+
 	var collection struct {
 		Items []json.RawMessage `json:"items"`
 		Count *int              `json:"count"`
@@ -151,6 +169,7 @@ func askIntegrations(ctx context.Context, s *session) finding {
 	if err != nil || answer.status != http.StatusOK || !answer.isJSON() || collection.Items == nil || collection.Count == nil {
 		return judge(false, "no collection: "+form(answer), answer)
 	}
+
 	if s.forbidden != nil && strings.HasPrefix(s.forbidden.question.path, resourcesPath+ledgers) {
 		s.sample = integrations
 	}

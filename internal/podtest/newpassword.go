@@ -13,8 +13,12 @@ import (
 // the login follows at once.
 func newPasswordCheck() check {
 	return check{
-		name: "new-password", question: "How soon does the pod accept a password that the directory has set?",
-		needs: needsPasswords, password: true, assumes: "within " + account.PropagationDelay.String(), ask: askNewPassword,
+		name:     "new-password",
+		question: "How soon does the pod accept a password that the directory has set?",
+		needs:    needsPasswords,
+		password: true,
+		assumes:  "within " + account.PropagationDelay.String(),
+		ask:      askNewPassword,
 	}
 }
 
@@ -27,6 +31,7 @@ func askNewPassword(ctx context.Context, s *session) finding {
 	case t.last.IsZero():
 		return inconclusive("not asked: "+t.directory+" accepted no password", nil)
 	}
+
 	login, after, err := s.logInWithNew(ctx)
 	refusedFirst := ""
 	if err == nil && login == oracle.LoginRefused {
@@ -39,6 +44,7 @@ func askNewPassword(ctx context.Context, s *session) finding {
 		}
 		login, after, err = s.logInWithNew(ctx)
 	}
+
 	if err != nil {
 		return notAsked(err)
 	}
@@ -68,12 +74,14 @@ func (s *session) logInWithNew(ctx context.Context) (login oracle.LoginResult, a
 			break
 		}
 	}
+
 	after = time.Since(s.trials.lastSet).Round(100 * time.Millisecond)
 	err = s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		found := s.engine.Survey(ctx, s.endpoint(s.pod), oracle.Login{Username: s.user.username, Password: s.trials.last}, plans)
 		login = found.Login
 		return login, found.Cause
 	})
+
 	if login == oracle.LoginRefused {
 		s.over = "" // this refusal is a finding, and ends only the logins
 	}

@@ -15,20 +15,28 @@ const maxSkew = time.Minute
 func passiveChecks() []check {
 	return []check{
 		{
-			name: "tls", question: "Which version of TLS does the pod use?",
-			assumes: "1.2 or 1.3, with a certificate that is trusted", ask: ifAnswered(findTLS),
+			name:     "tls",
+			question: "Which version of TLS does the pod use?",
+			assumes:  "1.2 or 1.3, with a certificate that is trusted",
+			ask:      ifAnswered(findTLS),
 		},
 		{
-			name: "clock", question: "How far is the pod's clock from this machine's?",
-			assumes: "less than a minute", ask: ifAnswered(findClock),
+			name:     "clock",
+			question: "How far is the pod's clock from this machine's?",
+			assumes:  "less than a minute",
+			ask:      ifAnswered(findClock),
 		},
 		{
-			name: "redirects", question: "Did the pod answer with a redirect?",
-			assumes: "no", ask: ifAnswered(findRedirects),
+			name:     "redirects",
+			question: "Did the pod answer with a redirect?",
+			assumes:  "no",
+			ask:      ifAnswered(findRedirects),
 		},
 		{
-			name: "rate-headers", question: "Did the pod announce a rate limit, or ask to wait?",
-			assumes: "no", ask: ifAnswered(findRateHeaders),
+			name:     "rate-headers",
+			question: "Did the pod announce a rate limit, or ask to wait?",
+			assumes:  "no",
+			ask:      ifAnswered(findRateHeaders),
 		},
 	}
 }

@@ -32,10 +32,12 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 	if setting := from.settingOfFile(path); setting != "" {
 		return fmt.Errorf("the report would overwrite the file that %s names: give -o another file", setting)
 	}
+
 	set, err := readSettings(from)
 	if err != nil {
 		return err
 	}
+
 	var file *os.File
 	if path != "" {
 		if file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600); err != nil { //nolint:gosec // G304: the user names it
@@ -43,20 +45,24 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 		}
 		defer func() { err = errors.Join(err, file.Close()) }()
 	}
+
 	s, err := newSession(set, time.Now)
 	if err != nil {
 		return err
 	}
 	defer s.close()
+
 	if set.newPasswords != "" {
 		if s.saved, err = createPasswordFile(set.newPasswords); err != nil {
 			return err
 		}
 		defer func() { fmt.Fprint(out, s.saved.close()) }()
 	}
+
 	began := time.Now()
 	rows := s.run(ctx, newTable(out))
 	fmt.Fprintf(out, "\n%s\n", summary(rows, s))
+
 	switch {
 	case s.unlocked:
 		fmt.Fprintln(out, "The user was locked and unlocked. The pod may refuse its logins for another hour.")
@@ -65,11 +71,13 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 	case s.refused > 0 && s.over == "":
 		fmt.Fprintln(out, "Log in once with the right password: that clears the pod's count of refused logins.")
 	}
+
 	if file != nil {
 		if _, err := io.WriteString(file, report(program, began, rows, s)); err != nil {
 			return fmt.Errorf("write the report: %w", err)
 		}
 	}
+
 	fmt.Fprint(out, howToSend(path, s))
 	return outcome(rows, s)
 }

@@ -12,17 +12,24 @@ import (
 func policyChecks() []check {
 	return []check{
 		{
-			name: "domain-policy", question: "Can the password policy be read, and how long does a password live?",
-			needs: needsDomain, assumes: "90 days, warning 10 days before", ask: askPolicy,
+			name:     "domain-policy",
+			question: "Can the password policy be read, and how long does a password live?",
+			needs:    needsDomain,
+			assumes:  "90 days, warning 10 days before",
+			ask:      askPolicy,
 		},
 		{
-			name: "domain-locks", question: "How many refused logins lock, and for how long?", needs: needsDomain,
-			assumes: "5 lock, for 60 minutes",
-			ask:     comparePolicy("%s lock, for %s minutes", []rule{{"maxIncorrectAttempts", 5}, {"lockoutDuration", 60}}),
+			name:     "domain-locks",
+			question: "How many refused logins lock, and for how long?",
+			needs:    needsDomain,
+			assumes:  "5 lock, for 60 minutes",
+			ask:      comparePolicy("%s lock, for %s minutes", []rule{{"maxIncorrectAttempts", 5}, {"lockoutDuration", 60}}),
 		},
 		{
-			name: "domain-passwords", question: "Which passwords are refused?", needs: needsDomain,
-			assumes: "shorter than 8, the last 0, younger than 0; 0 forbidden characters",
+			name:     "domain-passwords",
+			question: "Which passwords are refused?",
+			needs:    needsDomain,
+			assumes:  "shorter than 8, the last 0, younger than 0; 0 forbidden characters",
 			ask: comparePolicy("shorter than %s, the last %s, younger than %s; %s forbidden characters", []rule{
 				{"minLength", 8}, {"numPasswordsInHistory", 0}, {"minPasswordAge", 0}, {"disallowedChars", 0},
 			}),
@@ -40,6 +47,7 @@ func askPolicy(ctx context.Context, s *session) finding {
 	if s.observation.policyID == "" {
 		return inconclusive("not asked: the domain names no policy for this user", nil)
 	}
+
 	answer, err := s.fromDomain(ctx, "PasswordPolicies/"+s.observation.policyID)
 	if err != nil {
 		return notAsked(err)
@@ -47,6 +55,7 @@ func askPolicy(ctx context.Context, s *session) finding {
 	if answer.status != http.StatusOK || answer.object() == nil {
 		return judge(false, "not for this client: "+form(answer)+"; the app role Reset Password should read it", answer)
 	}
+
 	s.rules = answer
 	if answer.object()["passwordExpiresAfter"] == nil {
 		return judge(false, "readable, and sets no maximum age", answer)
@@ -60,6 +69,7 @@ func comparePolicy(sentence string, rules []rule) func(context.Context, *session
 		if s.rules == nil {
 			return inconclusive("not asked: the policy could not be read", nil)
 		}
+
 		var figures []any
 		asAssumed := true
 		known := true
@@ -73,6 +83,7 @@ func comparePolicy(sentence string, rules []rule) func(context.Context, *session
 			figures = append(figures, fmt.Sprint(figure))
 			asAssumed = asAssumed && figure == r.assumed
 		}
+
 		said := fmt.Sprintf(sentence, figures...)
 		if asAssumed && !known {
 			return inconclusive(said, s.rules)
@@ -104,5 +115,6 @@ func charactersOf(list string) []rune {
 			return all
 		}
 	}
+
 	return named
 }

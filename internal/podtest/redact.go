@@ -44,6 +44,7 @@ func (h redactor) scrubbed(text string) string {
 	if err != nil {
 		unescaped = text
 	}
+
 	for _, reading := range []string{text, unescaped, html.UnescapeString(text), html.UnescapeString(unescaped)} {
 		bare := normalize(reading)
 		if slices.ContainsFunc(h.secrets, func(secret string) bool { return strings.Contains(bare, secret) }) {

@@ -14,16 +14,27 @@ import (
 func refusalChecks() []check {
 	return []check{
 		{
-			name: "own-scim", question: "May a user without the privilege ask Fusion SCIM about itself?", needs: needsRefusal,
-			assumes: "no: 403, and not 401", ask: askOwnSCIM,
+			name:     "own-scim",
+			question: "May a user without the privilege ask Fusion SCIM about itself?",
+			needs:    needsRefusal,
+			assumes:  "no: 403, and not 401",
+			ask:      askOwnSCIM,
 		},
 		{
-			name: "refused-login", question: "What does a 401 to a wrong password look like?", needs: needsRefusal, password: true,
-			assumes: `Basic among the schemes and an empty body, as without credentials`, ask: askRefusedLogin,
+			name:     "refused-login",
+			question: "What does a 401 to a wrong password look like?",
+			needs:    needsRefusal,
+			password: true,
+			assumes:  `Basic among the schemes and an empty body, as without credentials`,
+			ask:      askRefusedLogin,
 		},
 		{
-			name: "domain-counts", question: "Does the domain count a login that the pod refused?", needs: needsBoth, password: true,
-			assumes: "yes: loginAttempts is one more", ask: askCounts,
+			name:     "domain-counts",
+			question: "Does the domain count a login that the pod refused?",
+			needs:    needsBoth,
+			password: true,
+			assumes:  "yes: loginAttempts is one more",
+			ask:      askCounts,
 		},
 	}
 }
@@ -37,6 +48,7 @@ func askOwnSCIM(ctx context.Context, s *session) finding {
 	if s.user.alone && answer.status == http.StatusUnauthorized {
 		return inconclusive("SCIM may take no tokens at all: "+form(answer), answer)
 	}
+
 	said := form(answer)
 	if answer.status == http.StatusOK {
 		said += ": it may, or it has the privilege"
@@ -58,7 +70,12 @@ func askRefusedLogin(ctx context.Context, s *session) finding {
 func (s *session) wrongLogin(ctx context.Context) (*exchange, error) {
 	wrong := credential{username: s.user.username, secret: secret.New("podtest-" + rand.Text())}
 	s.redactor.add(wrong)
-	return s.send(ctx, question{base: s.pod, path: resourcesPath + ledgers + "?onlyData=true&limit=1", accept: acceptADF, by: wrong})
+	return s.send(ctx, question{
+		base:   s.pod,
+		path:   resourcesPath + ledgers + "?onlyData=true&limit=1",
+		accept: acceptADF,
+		by:     wrong,
+	})
 }
 
 // askCounts compares the domain's count of failed logins with the count after the last accepted login.
@@ -69,10 +86,12 @@ func askCounts(ctx context.Context, s *session) finding {
 	case !s.observation.counted:
 		return inconclusive("not asked: the domain shows no loginAttempts", nil)
 	}
+
 	seen, answer, none := s.observe(ctx)
 	if none != nil {
 		return *none
 	}
+
 	said := fmt.Sprintf("loginAttempts was %v and is %v", s.observation.attempts, seen.attempts)
 	return judge(seen.counted && seen.attempts == s.observation.attempts+1, said, answer)
 }

@@ -29,10 +29,12 @@ func report(program string, began time.Time, rows []row, s *session) string {
 	if s.over != "" {
 		fmt.Fprintf(&b, "The run ended because %s.\n\n", inCell(s.redactor.scrubbed(s.over)))
 	}
+
 	fmt.Fprintf(&b, "Written by `%s`.", program)
 	if isLoopback(s.pod) {
 		b.WriteString(" The pod was on the same machine, so it was probably the simulator.")
 	}
+
 	b.WriteString("\n\n| result | check | question | the engine assumes | the pod answered | HTTP | headers |\n|---|---|---|---|---|---|---|\n")
 	for _, v := range []verdict{differs, agrees, untested} {
 		result := string(v)
@@ -47,6 +49,7 @@ func report(program string, began time.Time, rows []row, s *session) string {
 			b.WriteByte('\n')
 		}
 	}
+
 	return b.String()
 }
 
@@ -63,6 +66,7 @@ func howToSend(path string, s *session) string {
 	case path == "":
 		return "To get a report that you can paste into an issue, add -o pod.md.\n"
 	}
+
 	request := "Please send it, even if nothing differs."
 	if isLoopback(s.pod) {
 		request = "This pod is on your own machine, so send the report only if it is not the simulator."
@@ -78,5 +82,5 @@ func isLoopback(address string) bool {
 		return false
 	}
 	ip, err := netip.ParseAddr(parsed.Hostname())
-	return parsed.Hostname() == "localhost" || err == nil && ip.IsLoopback()
+	return parsed.Hostname() == "localhost" || (err == nil && ip.IsLoopback())
 }

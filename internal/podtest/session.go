@@ -52,9 +52,14 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return &session{
-		settings: set, transport: transport, engine: oracle.NewClient(), now: now, sample: ledgers,
-		redactor: newRedactor(set.user, set.admin, set.client, set.signed, set.ended),
+		settings:  set,
+		transport: transport,
+		engine:    oracle.NewClient(),
+		now:       now,
+		sample:    ledgers,
+		redactor:  newRedactor(set.user, set.admin, set.client, set.signed, set.ended),
 	}, nil
 }
 
@@ -98,6 +103,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 	if err := s.mayAsk(q.by.isLogin()); err != nil {
 		return nil, err
 	}
+
 	answer, err := q.send(ctx, s.transport, s.now)
 	if err != nil {
 		if q.by.isLogin() && !errors.Is(err, errUnsent) {
@@ -107,10 +113,12 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		s.detail = s.redactor.printable(err.Error())
 		return nil, notAskedError{s.over}
 	}
+
 	s.journal = append(s.journal, answer)
 	if q.by.isLogin() {
 		s.settle(answer.status == http.StatusUnauthorized)
 	}
+
 	switch answer.status {
 	case http.StatusUnauthorized:
 		s.over = oracle.ForeignChallenge(answer.header)
@@ -123,6 +131,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 			s.over = "Oracle's firewall (WAF for SaaS) blocks this address, which says nothing about a password"
 		}
 	}
+
 	return answer, nil
 }
 
@@ -139,6 +148,7 @@ func noAnswer(err error) string {
 	case errors.Is(err, errUnsent):
 		return "no connection could be made: check the address, and HTTPS_PROXY if you need a network proxy"
 	}
+
 	return "a request got no answer"
 }
 

@@ -29,6 +29,7 @@ func readSettings(from Source) (settings, error) {
 	if missing := from.missing(); len(missing) > 0 {
 		return settings{}, fmt.Errorf("give %s; --help has an example", inWords(missing))
 	}
+
 	pod, errPod := from.address("SERVER_URL")
 	domain, errDomain := from.address("DIRECTORY_DOMAIN_URL")
 	roots, errRoots := from.file("CA_CERT")
@@ -39,15 +40,25 @@ func readSettings(from Source) (settings, error) {
 	if err := cmp.Or(errPod, errRoots, errAdmin, errDomain, errClient, errSigned, errEnded); err != nil {
 		return settings{}, err
 	}
+
 	set := settings{
-		pod: pod, roots: roots, admin: admin, domain: domain, client: client, signed: signed, ended: ended,
-		spendRefused: from.Value("SPEND_ONE_REFUSED_LOGIN") != "", newPasswords: from.Value("NEW_PASSWORD_FILE"),
-		mayLock: from.Value("LOCK_AND_UNLOCK") != "",
+		pod:          pod,
+		roots:        roots,
+		admin:        admin,
+		domain:       domain,
+		client:       client,
+		signed:       signed,
+		ended:        ended,
+		spendRefused: from.Value("SPEND_ONE_REFUSED_LOGIN") != "",
+		newPasswords: from.Value("NEW_PASSWORD_FILE"),
+		mayLock:      from.Value("LOCK_AND_UNLOCK") != "",
 	}
+
 	err := cmp.Or(set.validate(from), set.validateChanges(from))
 	if err != nil {
 		return settings{}, err
 	}
+
 	set.user, err = from.user(signed) // last, so that nobody types a password for a run that cannot start
 	return set, err
 }
@@ -72,7 +83,8 @@ func (s settings) validate(from Source) error {
 	case strings.ContainsAny(username+s.ended.username, `"\`):
 		return fmt.Errorf(`%s must hold no " or \: it could not be looked up`, userLabel)
 	}
-	if _, err := oracle.ParseCACert(s.roots); err != nil || from.Value("CA_CERT") != "" && strings.TrimSpace(s.roots) == "" {
+
+	if _, err := oracle.ParseCACert(s.roots); err != nil || (from.Value("CA_CERT") != "" && strings.TrimSpace(s.roots) == "") {
 		return fmt.Errorf("%s must name a file of PEM certificates, and of nothing else", from.Label("CA_CERT"))
 	}
 	return nil
@@ -94,6 +106,7 @@ func (s settings) validateChanges(from Source) error {
 			return fmt.Errorf("%s must not name the user in %s", from.Label(name), from.Label("DIRECTORY_USERNAME"))
 		}
 	}
+
 	switch setting := from.Value("SET_PASSWORDS") != ""; {
 	case setting != (s.newPasswords != ""):
 		return fmt.Errorf("set %s and %s together, or neither", setLabel, from.Label("NEW_PASSWORD_FILE"))
@@ -104,6 +117,7 @@ func (s settings) validateChanges(from Source) error {
 	case s.mayLock && s.domain == "":
 		return fmt.Errorf("%s needs an identity domain: add --directory-domain-url", from.Label("LOCK_AND_UNLOCK"))
 	}
+
 	return nil
 }
 
@@ -127,6 +141,7 @@ func (s Source) user(signed credential) (credential, error) {
 	if s.hasSecret("PASSWORD") {
 		return s.credential("USERNAME", "PASSWORD")
 	}
+
 	username, err := s.username("USERNAME")
 	if err != nil {
 		return credential{}, err
@@ -134,10 +149,12 @@ func (s Source) user(signed credential) (credential, error) {
 	if !signed.token.IsZero() {
 		return credential{username: username, token: signed.token, ends: signed.ends, alone: true}, nil
 	}
+
 	typed, err := s.Prompt("Password of " + username)
 	if err != nil {
 		return credential{}, fmt.Errorf("read the password: %w", err)
 	}
+
 	password, err := checkedSecret("the password", string(typed))
 	return credential{username: username, secret: secret.New(password)}, err
 }

@@ -54,10 +54,12 @@ func (s Source) secret(name string) (string, error) {
 	case text != "":
 		return checkedSecret(s.Label(name), secret.TrimLineBreaks(text))
 	}
+
 	text, err := s.file(file)
 	if err != nil {
 		return "", err
 	}
+
 	text = secret.TrimLineBreaks(blankStart.ReplaceAllString(text, ""))
 	where := "the file that " + s.Label(file) + " names"
 	if len(text) > 1 && text[0] == text[len(text)-1] && strings.ContainsAny(text[:1], `"'`) {
@@ -86,6 +88,7 @@ func checkedSecret(where, text string) (string, error) {
 	case strings.TrimSpace(text) != text:
 		return "", fmt.Errorf("%s begins or ends with a space: remove it", where)
 	}
+
 	return text, nil
 }
 
@@ -108,6 +111,7 @@ func (s Source) file(name string) (string, error) {
 	default:
 		raw, err = readLimited(s.Stdin)
 	}
+
 	if err != nil {
 		return "", fmt.Errorf("read the file that %s names: %w", s.Label(name), withoutPath(err))
 	}

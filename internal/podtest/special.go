@@ -18,11 +18,15 @@ func specialChecks() []check {
 	checks := []check{newPasswordCheck()}
 	for _, c := range []struct{ name, special string }{{"underscore", "_"}, {"hyphen", "-"}, {"full-stop", "."}} {
 		checks = append(checks, check{
-			name: "special-" + c.name, question: "Does the " + strings.ReplaceAll(c.name, "-", " ") + " count as a special character?",
-			needs: needsPasswords, password: true, assumes: "it is allowed, and counts",
-			ask: func(ctx context.Context, s *session) finding { return s.tried(ctx).judge(c.special) },
+			name:     "special-" + c.name,
+			question: "Does the " + strings.ReplaceAll(c.name, "-", " ") + " count as a special character?",
+			needs:    needsPasswords,
+			password: true,
+			assumes:  "it is allowed, and counts",
+			ask:      func(ctx context.Context, s *session) finding { return s.tried(ctx).judge(c.special) },
 		})
 	}
+
 	return checks
 }
 
@@ -59,6 +63,7 @@ func (t *trials) judge(special string) finding {
 	if at < 0 {
 		return notAsked(t.err)
 	}
+
 	acceptedLater := slices.ContainsFunc(t.done[at+1:], func(tried trial) bool { return tried.accepted })
 	switch accepted := t.done[at].accepted; {
 	case accepted && !t.done[0].accepted:
@@ -68,6 +73,7 @@ func (t *trials) judge(special string) finding {
 	case acceptedLater:
 		return judge(false, "it is forbidden or not enough: "+t.directory+" refused it, and then accepted another special character", nil)
 	}
+
 	return inconclusive("no evidence: "+t.directory+" refused it and accepted no later password, perhaps because of a minimum age", nil)
 }
 
@@ -77,6 +83,7 @@ func (s *session) tryPasswords(ctx context.Context) error {
 	if err := s.mayChange(); err != nil {
 		return err
 	}
+
 	kind := oracle.FusionDirectory
 	address := s.pod
 	by := s.admin
@@ -87,6 +94,7 @@ func (s *session) tryPasswords(ctx context.Context) error {
 		by = s.client
 		words = "the domain"
 	}
+
 	s.trials.directory = words
 	look, err := s.lookUp(ctx, kind, address, by)
 	if err != nil {
@@ -95,6 +103,7 @@ func (s *session) tryPasswords(ctx context.Context) error {
 	if look.Status.Found != oracle.Yes {
 		return notAskedError{lookUpResult(look)}
 	}
+
 	directory := s.directory(kind, address, by)
 	control := "#"
 	accepted := false
@@ -106,6 +115,7 @@ func (s *session) tryPasswords(ctx context.Context) error {
 			control = special
 		}
 	}
+
 	if !accepted {
 		_, err = s.tryPassword(ctx, directory, look.Status.ID, control)
 	}
@@ -122,12 +132,14 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 		s.detail = err.Error()
 		return false, ErrEnded
 	}
+
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	err = s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		setting = s.engine.SetPassword(ctx, directory, id, s.user.username, password)
 		return setting.Login, setting.Answer
 	})
 	s.saved.settle(setting.Result)
+
 	switch {
 	case err != nil:
 		return false, err
@@ -137,11 +149,13 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 	case setting.Result != oracle.SetAccepted && setting.Result != oracle.SetPolicy:
 		return false, notAskedError{s.trials.directory + " set no password: " + string(setting.Answer.Outcome)}
 	}
+
 	accepted = setting.Result == oracle.SetAccepted
 	if accepted {
 		s.trials.last = password
 		s.trials.lastSet = time.Now()
 	}
+
 	s.trials.done = append(s.trials.done, trial{special, accepted})
 	return accepted, nil
 }
@@ -161,5 +175,6 @@ func newPassword(special string) secret.Value {
 		}
 		text += char
 	}
+
 	return secret.New(text)
 }

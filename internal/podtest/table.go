@@ -47,6 +47,7 @@ func (t *table) cells(cells []string) {
 		wrapped = append(wrapped, wrap(cells[i], c.width))
 		height = max(height, len(wrapped[i]))
 	}
+
 	for line := range height {
 		var parts []string
 		for i, c := range columns() {
@@ -74,6 +75,7 @@ func wrap(text string, width int) []string {
 			lines = append(lines, string(runes[:width]))
 			word = string(runes[width:])
 		}
+
 		switch {
 		case line == "":
 			line = word
@@ -84,6 +86,7 @@ func wrap(text string, width int) []string {
 			line = word
 		}
 	}
+
 	if line != "" {
 		lines = append(lines, line)
 	}

@@ -15,8 +15,11 @@ import (
 // tokenChecks returns the checks that use a signer's token. They send no password, and a valid token is not refused.
 func tokenChecks() []check {
 	return []check{{
-		name: "token-modules", question: "Does a signer's token open the modules, as the password does?", needs: needsToken,
-		assumes: "token accepted, no module in error", ask: askTokenModules,
+		name:     "token-modules",
+		question: "Does a signer's token open the modules, as the password does?",
+		needs:    needsToken,
+		assumes:  "token accepted, no module in error",
+		ask:      askTokenModules,
 	}}
 }
 
@@ -24,12 +27,18 @@ func tokenChecks() []check {
 func refusedTokenChecks() []check {
 	return []check{
 		{
-			name: "refused-token", question: "What does a 401 to a token that has ended look like?", needs: needsEndedToken,
-			assumes: `Basic among the schemes and an empty body, as to a password`, ask: askRefusedToken,
+			name:     "refused-token",
+			question: "What does a 401 to a token that has ended look like?",
+			needs:    needsEndedToken,
+			assumes:  `Basic among the schemes and an empty body, as to a password`,
+			ask:      askRefusedToken,
 		},
 		{
-			name: "token-counts", question: "Does the domain count a token that the pod refused?", needs: needsEndedAndDomain,
-			assumes: "no: loginAttempts stays as it was", ask: askTokenCounts,
+			name:     "token-counts",
+			question: "Does the domain count a token that the pod refused?",
+			needs:    needsEndedAndDomain,
+			assumes:  "no: loginAttempts stays as it was",
+			ask:      askTokenCounts,
 		},
 	}
 }
@@ -40,6 +49,7 @@ func readToken(token string) (subject string, ends time.Time) {
 	if len(parts) != 3 {
 		return "", time.Time{}
 	}
+
 	text, err := base64.RawURLEncoding.DecodeString(parts[1])
 	var claims struct {
 		Subject string  `json:"sub"`
@@ -48,6 +58,7 @@ func readToken(token string) (subject string, ends time.Time) {
 	if err != nil || json.Unmarshal(text, &claims) != nil {
 		return "", time.Time{}
 	}
+
 	if claims.Ends > 0 {
 		ends = time.Unix(int64(claims.Ends), 0)
 	}
@@ -60,18 +71,22 @@ func askTokenModules(ctx context.Context, s *session) finding {
 	if s.over != "" {
 		return notAsked(ErrEnded)
 	}
+
 	found := s.surveyed // already probed with this token if there is no password
 	if !s.user.alone {
 		found = s.survey(ctx, s.signed)
 	}
+
 	said := map[oracle.LoginResult]string{oracle.LoginAccepted: "token accepted", oracle.LoginRefused: "token refused"}[found.Login]
 	if said == "" {
 		return inconclusive("the token could not be tried: "+string(found.Cause.Outcome), nil)
 	}
+
 	asAssumed := found.Login == oracle.LoginAccepted
 	if !asAssumed {
 		s.spent = "a token of the user was refused, which may count as a refused login"
 	}
+
 	for _, f := range found.Modules {
 		said += fmt.Sprintf(", %s %s", f.Module, f.Result)
 		asAssumed = asAssumed && f.Result != oracle.ModuleInError
@@ -86,14 +101,22 @@ func askRefusedToken(ctx context.Context, s *session) finding {
 			s.before = seen
 		}
 	}
-	answer, err := s.send(ctx, question{base: s.pod, path: resourcesPath + ledgers + "?onlyData=true&limit=1", accept: acceptADF, by: s.ended})
+
+	answer, err := s.send(ctx, question{
+		base:   s.pod,
+		path:   resourcesPath + ledgers + "?onlyData=true&limit=1",
+		accept: acceptADF,
+		by:     s.ended,
+	})
 	if err != nil {
 		return notAsked(err)
 	}
+
 	s.tokenRefused = answer.status == http.StatusUnauthorized
 	if !s.tokenRefused {
 		return inconclusive("the token was not refused: "+form(answer), answer)
 	}
+
 	if s.user.alone { // a run without a password allows one refusal in total
 		s.spent = "a token was refused, which may count as a refused login"
 	}
@@ -107,10 +130,12 @@ func askTokenCounts(ctx context.Context, s *session) finding {
 	case !s.before.counted:
 		return inconclusive("not asked: the domain shows no loginAttempts", nil)
 	}
+
 	seen, answer, none := s.observeUser(ctx, s.ended.username)
 	if none != nil {
 		return *none
 	}
+
 	said := fmt.Sprintf("loginAttempts was %v and is %v", s.before.attempts, seen.attempts)
 	return judge(seen.counted && seen.attempts == s.before.attempts, said, answer)
 }

@@ -66,6 +66,7 @@ func rateHeadersOf(answer *exchange) []string {
 		}
 		shown = append(shown, name+": "+value)
 	}
+
 	return shown
 }
 
@@ -82,6 +83,7 @@ func headersOf(answer *exchange) []string {
 			shown = append(shown, header.name+": "+header.value)
 		}
 	}
+
 	return append(shown, rateHeadersOf(answer)...)
 }
 

@@ -15,15 +15,18 @@ func bind() (address string, socket io.Closer, err error) {
 	if err != nil {
 		return "", nil, err
 	}
+
 	socket = os.NewFile(uintptr(descriptor), "reserved port")
 	err = unix.SetsockoptInt(descriptor, unix.SOL_SOCKET, unix.SO_REUSEADDR, 1)
 	if err == nil {
 		err = unix.Bind(descriptor, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}})
 	}
+
 	var bound unix.Sockaddr
 	if err == nil {
 		bound, err = unix.Getsockname(descriptor)
 	}
+
 	if err != nil {
 		_ = socket.Close()
 		return "", nil, err

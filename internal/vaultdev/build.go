@@ -23,10 +23,12 @@ func Binary(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find vault: %w", err)
 	}
+
 	script := filepath.Join(filepath.Dir(module), "scripts", "tool.sh")
 	if _, err := os.Stat(script); err != nil {
 		return "", fmt.Errorf("find vault: not inside the source tree of this project: %w", err)
 	}
+
 	path, err := output(ctx, nil, script, "--print", "vault")
 	if err != nil {
 		return "", fmt.Errorf("find vault: %w", err)
@@ -75,5 +77,6 @@ func output(ctx context.Context, env []string, name string, args ...string) (str
 		}
 		return "", errors.Join(fmt.Errorf("run %s: %w", filepath.Base(name), err), errors.New(complaint))
 	}
+
 	return strings.TrimSpace(string(stdout)), nil
 }

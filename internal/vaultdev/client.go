@@ -30,6 +30,7 @@ func newClient(address, token string, transport *http.Transport) (*api.Client, e
 	if err != nil {
 		return nil, fmt.Errorf("build a vault client (is a VAULT_ variable in your environment malformed?): %w", err)
 	}
+
 	client.SetMaxRetries(0)
 	client.SetHeaders(http.Header{api.RequestHeaderName: {"true"}})
 	client.ClearNamespace()

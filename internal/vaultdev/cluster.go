@@ -45,6 +45,7 @@ func StartCluster(ctx context.Context, opts Options, size int) (*Cluster, error)
 		}
 		c.nodes = append(c.nodes, node)
 	}
+
 	if err := c.await(ctx, "a vote for every node", c.allVote); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
@@ -57,6 +58,7 @@ func (c *Cluster) allVote(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("ask the raft cluster: %w", err)
 	}
+
 	voters := 0
 	config, _ := answer.Data["config"].(map[string]any)
 	servers, _ := config["servers"].([]any)
@@ -65,6 +67,7 @@ func (c *Cluster) allVote(ctx context.Context) error {
 			voters++
 		}
 	}
+
 	if voters < len(c.nodes) {
 		return fmt.Errorf("%d of %d nodes have a vote", voters, len(c.nodes))
 	}
@@ -77,14 +80,23 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	if err != nil {
 		return err
 	}
+
 	relay, err := c.relays.open(ctx, s, addresses[1])
 	if err != nil {
 		return err
 	}
-	node := raftNode{id: nodeID(n), api: addresses[0], cluster: addresses[1], advertised: relay, multiplier: clusterMultiplier}
+
+	node := raftNode{
+		id:         nodeID(n),
+		api:        addresses[0],
+		cluster:    addresses[1],
+		advertised: relay,
+		multiplier: clusterMultiplier,
+	}
 	if n == 0 {
 		return startRaftNode(ctx, s, opts, node)
 	}
+
 	first := c.nodes[0]
 	first.mu.Lock()
 	first.member = true
@@ -95,6 +107,7 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	if err := launchRaftNode(ctx, s, opts, node); err != nil {
 		return err
 	}
+
 	s.mu.Lock()
 	s.unsealKey = key
 	s.member = true
@@ -102,6 +115,7 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	s.setRootToken(token)
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
+
 	// The node cannot be unsealed until it has reached the leader.
 	if err := s.waitFor(ctx, "ready to join", s.initialized); err != nil {
 		return err
@@ -132,6 +146,7 @@ func (c *Cluster) Active(ctx context.Context) *Server {
 			said <- node
 		}()
 	}
+
 	for range asked {
 		if node := <-said; node != nil {
 			return node
@@ -173,6 +188,7 @@ func (c *Cluster) AwaitHealthy(ctx context.Context) (active *Server, err error) 
 		if active == nil {
 			return errors.New("no node is active")
 		}
+
 		leader, err := active.client.Sys().LeaderWithContext(ctx)
 		if err != nil {
 			return fmt.Errorf("ask for the leader: %w", err)
@@ -180,11 +196,13 @@ func (c *Cluster) AwaitHealthy(ctx context.Context) (active *Server, err error) 
 		if !leader.IsSelf {
 			return errors.New("the active node became a standby")
 		}
+
 		if target == nil || !target.ActiveTime.Equal(leader.ActiveTime) {
 			target = leader
 		}
 		return c.follow(ctx, target.LeaderAddress, target.RaftAppliedIndex)
 	})
+
 	return active, err
 }
 
@@ -206,8 +224,10 @@ func (c *Cluster) follow(ctx context.Context, leader string, index uint64) error
 func (c *Cluster) await(ctx context.Context, what string, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
+
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	for {
 		// The last try runs to its end, so that its error is about the cluster and not about ctx.
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), tryTimeout)
@@ -237,11 +257,13 @@ func (c *Cluster) Close() error {
 	for _, node := range c.nodes {
 		ending.Go(func() { _ = node.current().stop(stopGrace) }) // Close reports the error below
 	}
+
 	ending.Wait()
 	var faults []error
 	for _, node := range c.nodes {
 		faults = append(faults, node.Close())
 	}
+
 	c.relays.close()
 	return errors.Join(faults...)
 }

@@ -48,15 +48,18 @@ func (s *Server) goroutines(ctx context.Context) string {
 	const depth = 4
 	ctx, cancel := context.WithTimeout(ctx, describeTimeout)
 	defer cancel()
+
 	response, err := s.client.Logical().ReadRawWithDataWithContext(ctx, "sys/pprof/goroutine", map[string][]string{"debug": {"1"}})
 	if err != nil {
 		return err.Error()
 	}
 	defer response.Body.Close()
+
 	profile, err := io.ReadAll(response.Body)
 	if err != nil {
 		return err.Error()
 	}
+
 	_, stacks, _ := strings.Cut(string(profile), "\n") // the first line is the total
 	var lines []string
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
@@ -70,5 +73,6 @@ func (s *Server) goroutines(ctx context.Context) string {
 			lines = append(lines, count+" "+strings.Join(functions, " < "))
 		}
 	}
+
 	return strings.Join(lines, "\n")
 }

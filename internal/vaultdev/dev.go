@@ -16,12 +16,14 @@ func startDev(ctx context.Context, s *Server, opts Options) error {
 	if err != nil {
 		return err
 	}
+
 	config := s.layout.baseConfig(opts)
 	config["disable_clustering"] = true // otherwise Vault also listens on the next port, which is not reserved
 	path, err := s.layout.writeConfig(config)
 	if err != nil {
 		return err
 	}
+
 	token := "root-" + rand.Text()
 	s.args = []string{
 		"server", "-dev", "-dev-no-store-token", "-config=" + path,
@@ -30,6 +32,7 @@ func startDev(ctx context.Context, s *Server, opts Options) error {
 	if err := s.connect(addresses[0]); err != nil {
 		return err
 	}
+
 	s.setRootToken(token)
 	if err := s.launch(ctx); err != nil {
 		return err

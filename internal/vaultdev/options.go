@@ -46,17 +46,21 @@ func newLayout(dir string) (layout, error) {
 		}
 		dir = made
 	}
+
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return layout{}, fmt.Errorf("make a directory for vault: %w", err)
 	}
+
 	resolved, err := filepath.EvalSymlinks(dir)
 	if err != nil {
 		return layout{}, fmt.Errorf("resolve the directory for vault: %w", err)
 	}
+
 	path, err := filepath.Abs(resolved)
 	if err != nil {
 		return layout{}, fmt.Errorf("resolve the directory for vault: %w", err)
 	}
+
 	l := layout{
 		dir:       path,
 		pluginDir: filepath.Join(path, "plugins"),
@@ -66,6 +70,7 @@ func newLayout(dir string) (layout, error) {
 		logPath:   filepath.Join(path, "vault.log"),
 		temporary: temporary,
 	}
+
 	for _, d := range []string{l.pluginDir, l.configDir, l.dataDir, l.auditDir} {
 		if err := os.MkdirAll(d, 0o700); err != nil {
 			return layout{}, fmt.Errorf("make a directory for vault: %w", err)

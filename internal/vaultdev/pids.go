@@ -19,10 +19,12 @@ func (s *Server) PluginPIDs(ctx context.Context) ([]int, error) {
 	if runtime.GOOS == "linux" {
 		list = childrenFromProc
 	}
+
 	children, err := list(ctx, s.PID())
 	if err != nil {
 		return nil, fmt.Errorf("list vault's plugins: %w", err)
 	}
+
 	var pids []int
 	for _, child := range children {
 		if strings.HasPrefix(child.executable, s.layout.pluginDir+string(filepath.Separator)) {
@@ -59,6 +61,7 @@ func childrenFromProc(_ context.Context, parent int) ([]child, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read /proc: %w", err)
 	}
+
 	var children []child
 	for _, path := range stats {
 		raw, err := os.ReadFile(path)
@@ -68,18 +71,22 @@ func childrenFromProc(_ context.Context, parent int) ([]child, error) {
 		if ppid, ok := parentFromStat(raw); !ok || ppid != parent {
 			continue
 		}
+
 		dir := filepath.Dir(path)
 		executable, err := os.Readlink(filepath.Join(dir, "exe"))
 		if err != nil {
 			continue // a zombie has no executable
 		}
+
 		pid, err := strconv.Atoi(filepath.Base(dir))
 		if err != nil {
 			return nil, fmt.Errorf("read /proc: %w", err)
 		}
+
 		// The kernel adds this suffix if the binary was replaced while it runs.
 		children = append(children, child{pid, strings.TrimSuffix(executable, " (deleted)")})
 	}
+
 	return children, nil
 }
 
@@ -114,5 +121,6 @@ func childrenFromListing(listing string, parent int) []child {
 			children = append(children, child{pid, strings.Join(fields[2:], " ")})
 		}
 	}
+
 	return children
 }

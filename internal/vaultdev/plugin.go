@@ -30,6 +30,7 @@ func RegisterPlugin(ctx context.Context, client *api.Client, plugin Plugin) erro
 	if err != nil {
 		return fmt.Errorf("register plugin %q: %w", plugin.Name, err)
 	}
+
 	_, err = client.Sys().RegisterPluginWithContextDetailed(ctx, &api.RegisterPluginInput{
 		Name:    plugin.Name,
 		Type:    api.PluginTypeSecrets,
@@ -41,6 +42,7 @@ func RegisterPlugin(ctx context.Context, client *api.Client, plugin Plugin) erro
 	if err != nil {
 		return fmt.Errorf("register plugin %q: %w", plugin.Name, err)
 	}
+
 	return nil
 }
 

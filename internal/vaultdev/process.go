@@ -97,6 +97,7 @@ func (p *process) stop(grace time.Duration) error {
 		case <-timer.C:
 		}
 	}
+
 	return p.kill()
 }
 

@@ -20,8 +20,13 @@ func startRaft(ctx context.Context, s *Server, opts Options) error {
 	if err != nil {
 		return err
 	}
+
 	return startRaftNode(ctx, s, opts, raftNode{
-		id: "node1", api: addresses[0], cluster: addresses[1], advertised: addresses[1], multiplier: singleNodeMultiplier,
+		id:         "node1",
+		api:        addresses[0],
+		cluster:    addresses[1],
+		advertised: addresses[1],
+		multiplier: singleNodeMultiplier,
 	})
 }
 
@@ -48,6 +53,7 @@ func launchRaftNode(ctx context.Context, s *Server, opts Options, node raftNode)
 	if err != nil {
 		return err
 	}
+
 	s.args = []string{"server", "-config=" + config}
 	// Vault can deadlock while it stops autopilot for a seal or a restore. Autopilot would also delay a new node's vote by ten seconds.
 	s.env = append(s.env, "VAULT_RAFT_AUTOPILOT_DISABLE=true")
@@ -57,6 +63,7 @@ func launchRaftNode(ctx context.Context, s *Server, opts Options, node raftNode)
 	if err := s.launch(ctx); err != nil {
 		return err
 	}
+
 	return s.waitFor(ctx, "listening", s.answering)
 }
 
@@ -65,10 +72,12 @@ func startRaftNode(ctx context.Context, s *Server, opts Options, node raftNode) 
 	if err := launchRaftNode(ctx, s, opts, node); err != nil {
 		return err
 	}
+
 	keys, err := s.client.Sys().InitWithContext(ctx, &api.InitRequest{SecretShares: 1, SecretThreshold: 1})
 	if err != nil {
 		return fmt.Errorf("initialize vault: %w", err)
 	}
+
 	s.mu.Lock()
 	s.unsealKey = keys.KeysB64[0]
 	s.mu.Unlock()
@@ -81,6 +90,7 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 	config := l.baseConfig(opts)
 	config["api_addr"] = "http://" + node.api
 	config["cluster_addr"] = "https://" + node.advertised
+
 	config["listener"] = map[string]any{"tcp": map[string]any{
 		"address":         node.api,
 		"cluster_address": node.cluster,
@@ -88,6 +98,7 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 		// Describe needs the goroutines of standbys, and of nodes that hang and cannot check a token.
 		"profiling": map[string]any{"unauthenticated_pprof_access": true},
 	}}
+
 	raft := map[string]any{
 		"path":                   l.dataDir,
 		"node_id":                node.id,
@@ -96,6 +107,7 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 	if node.leader != "" {
 		raft["retry_join"] = map[string]any{"leader_api_addr": node.leader}
 	}
+
 	config["storage"] = map[string]any{"raft": raft}
 	return config
 }
@@ -108,6 +120,7 @@ func (s *Server) Restart(ctx context.Context) error {
 	if err := s.current().stop(stopGrace); err != nil {
 		return err
 	}
+
 	s.transport.CloseIdleConnections()
 	if err := s.launch(ctx); err != nil {
 		return err
@@ -126,6 +139,7 @@ func (s *Server) Seal(ctx context.Context) error {
 	if err := s.client.Sys().SealWithContext(ctx); err != nil {
 		return fmt.Errorf("seal vault: %w", err)
 	}
+
 	return s.waitFor(ctx, "sealed", func(ctx context.Context) error {
 		health, err := s.client.Sys().HealthWithContext(ctx)
 		if err != nil {
@@ -144,10 +158,12 @@ func (s *Server) Unseal(ctx context.Context) error {
 	if err := s.needsRaft(); err != nil {
 		return err
 	}
+
 	s.mu.Lock()
 	key := s.unsealKey
 	member := s.member
 	s.mu.Unlock()
+
 	if _, err := s.client.Sys().UnsealWithContext(ctx, key); err != nil {
 		return fmt.Errorf("unseal vault: %w", err)
 	}
@@ -170,6 +186,7 @@ func (s *Server) StepDown(ctx context.Context) error {
 	if _, err := s.client.Logical().WriteWithContext(ctx, "sys/step-down", nil); err != nil {
 		return fmt.Errorf("step down: %w", err)
 	}
+
 	return s.waitFor(ctx, "a standby", func(ctx context.Context) error {
 		state, err := s.client.Sys().LeaderWithContext(ctx)
 		if err != nil {

@@ -52,6 +52,7 @@ func (w *relays) open(ctx context.Context, node *Server, target string) (address
 	if err != nil {
 		return "", fmt.Errorf("start a relay: %w", err)
 	}
+
 	end := &relay{node: node, target: target, listener: listener}
 	w.mu.Lock()
 	w.ends = append(w.ends, end)
@@ -73,6 +74,7 @@ func (w *relays) accept(end *relay) {
 // carry copies data in both directions, until one side or a partition closes the connection.
 func (w *relays) carry(end *relay, near net.Conn) {
 	defer near.Close() //nolint:errcheck // the other side knows already
+
 	from := w.opener(near)
 	var dialer net.Dialer
 	far, err := dialer.DialContext(w.ctx, "tcp", end.target)
@@ -80,11 +82,13 @@ func (w *relays) carry(end *relay, near net.Conn) {
 		return // the node is down, so the caller sees a closed connection
 	}
 	defer far.Close() //nolint:errcheck // the other side knows already
+
 	c := &connection{from: from, to: end.node, near: near, far: far}
 	if !w.admit(c) {
 		return
 	}
 	defer w.forget(c)
+
 	var back sync.WaitGroup
 	back.Go(func() {
 		_, _ = io.Copy(near, far)
@@ -102,6 +106,7 @@ func (w *relays) opener(near net.Conn) *Server {
 	for _, end := range w.ends {
 		nodes = append(nodes, end.node)
 	}
+
 	w.mu.Unlock()
 	inode := peerInode(near)
 	for _, node := range nodes {
@@ -139,8 +144,10 @@ func (w *relays) cut(node *Server) error {
 	if runtime.GOOS != "linux" {
 		return errors.New("cut a node off: which node opened a connection is only known on Linux")
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	w.off = node
 	for c := range w.connected {
 		if w.severs(c) {
@@ -170,9 +177,11 @@ func (w *relays) close() {
 	for _, end := range w.ends {
 		_ = end.listener.Close()
 	}
+
 	for c := range w.connected {
 		c.sever()
 	}
+
 	w.mu.Unlock()
 	w.carriers.Wait()
 }

@@ -47,6 +47,7 @@ func startServer(ctx context.Context, opts Options, start func(context.Context, 
 		}
 		return nil, fmt.Errorf("start vault: %w", errors.Join(err, s.release()))
 	}
+
 	return s, nil
 }
 
@@ -60,10 +61,12 @@ func newServer(ctx context.Context, opts Options) (*Server, error) {
 		}
 		binary = found
 	}
+
 	l, err := newLayout(opts.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	return &Server{
 		layout:    l,
 		binary:    binary,
@@ -129,6 +132,7 @@ func (s *Server) RaceReport() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("look for race reports: %w", err)
 	}
+
 	var report strings.Builder
 	for _, path := range paths {
 		raw, err := os.ReadFile(path)
@@ -195,8 +199,10 @@ func (s *Server) setRootToken(token string) {
 func (s *Server) waitFor(ctx context.Context, what string, ready func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
+
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
+
 	p := s.current()
 	for {
 		err := ready(ctx)
@@ -238,5 +244,6 @@ func (s *Server) active(ctx context.Context) error {
 	if _, err := s.client.Auth().Token().LookupSelfWithContext(ctx); err != nil {
 		return fmt.Errorf("look up the root token: %w", err)
 	}
+
 	return nil
 }

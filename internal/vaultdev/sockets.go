@@ -25,6 +25,7 @@ func holdsSocket(pid int, inode string) bool {
 	if inode == "" {
 		return false
 	}
+
 	opened, err := filepath.Glob("/proc/" + strconv.Itoa(pid) + "/fd/*")
 	if err != nil {
 		return false
@@ -34,6 +35,7 @@ func holdsSocket(pid int, inode string) bool {
 			return true
 		}
 	}
+
 	return false
 }
 

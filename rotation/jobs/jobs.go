@@ -75,6 +75,7 @@ func (g *Group) Stop(teardown func()) {
 	if g.stopLoop != nil {
 		g.stopLoop()
 	}
+
 	g.mu.Unlock()
 	teardown()
 	busy, idle := context.WithCancel(context.Background())

@@ -79,6 +79,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 			event.Account = cmp.Or(event.Account, entry.Logins()[0].Username)
 		}
 	}
+
 	if entry, ok := value.(*IntegrationEntry); ok {
 		event.CredentialVersion = entry.CredentialVersion
 		event.Before = passwordFacts(s.cache, ref.Name)
@@ -90,6 +91,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	if policy, found := s.cache.Policy(ref.Name); found && ref.Kind == KindPolicy {
 		event.Before = policy.Limits(ref.Name)
 	}
+
 	return event
 }
 
@@ -106,17 +108,21 @@ func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next version
 			events[0].FormerPasswords = former
 		}
 	}
+
 	if len(events) > 0 {
 		pending = s.uncopied(ctx, pending)
 	}
+
 	for _, event := range events {
 		pending = append(pending, s.newEvent(ctx, ref, next, event))
 	}
+
 	next.storedHeader().Audit = pending
 	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
 		s.auditCopied.Store(false) // a failed write may still have stored the events
 		return err
 	}
+
 	if len(events) > 0 {
 		tx.audit = append(tx.audit, pending...)
 	}
@@ -143,6 +149,7 @@ func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) er
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -151,15 +158,17 @@ func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) er
 func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
 	old := ref.Kind.newEntry()
 	found, err := s.disk.get(ctx, ref.key(), old)
-	if StorageFailed(err) || err == nil && !found {
+	if StorageFailed(err) || (err == nil && !found) {
 		return nil, err
 	}
+
 	event := s.newEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
 	if entry, ok := old.(*IntegrationEntry); ok && found {
 		if event.FormerPasswords, err = (ageKeeper{s}).carryAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
 			return nil, err
 		}
 	}
+
 	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.storedHeader().Audit), event)...)
 	event.Result = account.ResultDeleted
 	return []account.AuditEvent{event}, err
@@ -172,10 +181,12 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 		return err
 	}
 	defer unlock()
+
 	if s.auditCopied.Swap(true) {
 		return nil
 	}
 	defer func() { s.auditCopied.CompareAndSwap(true, err == nil) }()
+
 	keys := []string{configKey}
 	for _, prefix := range []string{integrationPrefix, directoryPrefix, signerPrefix, policyPrefix, movePrefix} {
 		names, err := s.disk.list(ctx, prefix)
@@ -186,6 +197,7 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 			keys = append(keys, prefix+name)
 		}
 	}
+
 	missing := make([][]account.AuditEvent, len(keys))
 	err = inParallel(len(keys), func(i int) error {
 		var entry header
@@ -195,6 +207,7 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 		missing[i] = s.uncopied(ctx, entry.Audit)
 		return nil
 	})
+
 	return cmp.Or(err, s.copyEvents(ctx, slices.Concat(missing...)...))
 }
 
@@ -230,16 +243,19 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
 		return page, err
 	}
+
 	page.CompleteSince = clock.Later(page.CompleteSince, s.auditCutoff())
 	q.From = clock.Later(q.From, s.auditCutoff())
 	ids, err := s.auditIDs(ctx, q)
 	if err != nil {
 		return page, err
 	}
+
 	if len(ids) > q.Limit {
 		ids = ids[:q.Limit]
 		page.Next = ids[q.Limit-1]
 	}
+
 	entries := make([]auditEntry, len(ids))
 	errs := make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
@@ -249,6 +265,7 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 		}
 		return errs[i]
 	})
+
 	for i, entry := range entries {
 		if errs[i] != nil {
 			page.Damaged = append(page.Damaged, ids[i])
@@ -266,16 +283,19 @@ func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err e
 	if !q.To.IsZero() {
 		before = q.To.UTC().Format(auditIDLayout)
 	}
+
 	days, err := s.disk.list(ctx, auditPrefix)
 	slices.Sort(days)
 	for _, day := range days {
 		if day+"~" < after || day >= before || len(ids) > q.Limit {
 			continue
 		}
+
 		names, err := s.disk.list(ctx, auditPrefix+day)
 		if err != nil {
 			return nil, err
 		}
+
 		slices.Sort(names)
 		for _, name := range names {
 			if id := day + name; id > after && id < before {
@@ -283,6 +303,7 @@ func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err e
 			}
 		}
 	}
+
 	return ids, err
 }
 
@@ -299,6 +320,7 @@ func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {
 		return time.Time{}, err
 	}
+
 	since := cmp.Or(entry.Since, s.started)
 	if entry.Since.IsZero() { // no time is stored yet, but an earlier process may have recorded events
 		ids, err := s.auditIDs(ctx, AuditQuery{To: since})
@@ -310,6 +332,7 @@ func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time
 			since = cmp.Or(first, since)
 		}
 	}
+
 	since = clock.Later(since, clock.Earlier(since.Add(step), s.auditCutoff()))
 	if since.Equal(entry.Since) {
 		return since, nil
@@ -323,10 +346,12 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	since, err := s.advanceAuditSince(ctx, 7*account.Day)
 	if err != nil {
 		return err
 	}
+
 	ids, err := s.auditIDs(ctx, AuditQuery{To: clock.Earlier(since, s.auditCutoff()), Limit: math.MaxInt})
 	for _, id := range ids {
 		if err := (ageKeeper{s}).deleteFormerPasswords(ctx, id); err != nil {
@@ -336,5 +361,6 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return err
 }

@@ -37,6 +37,7 @@ func (s *Store) NoteLogin(ctx context.Context, user account.ID, password account
 	if result != oracle.LoginRefused || password != s.cache.LedgerOf(user).AcceptedPassword || !s.firstAnswer(string(user)) {
 		return
 	}
+
 	now := clock.Now()
 	for _, ref := range s.cache.Find(func(e Entry) bool { return logsInAs(e, user) }) {
 		snapshot, _ := accountSnapshot(s.cache, ref.Name, user)
@@ -80,9 +81,11 @@ func (s *Store) recordGap(ctx context.Context, ref Reference, username string, g
 	if gap.Reason == "" {
 		return
 	}
+
 	s.vault.Logger().Warn("the audit record may lack events, as after a restore", "entry", ref.Label(), "reason", string(gap.Reason))
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	event := account.AuditEvent{Kind: account.AuditGap, Actor: account.ActorEngine, Account: username, Gap: gap}
 	s.unsaved.add(s.newEvent(ctx, ref, nil, event))
 	if err := s.saveUnsaved(ctx); err != nil {

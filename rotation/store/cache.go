@@ -151,6 +151,7 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	if k.Entry.Signer == "" {
 		return nil
 	}
+
 	access := account.TokenAccess{Name: k.Entry.Signer, Signer: c.signers[k.Entry.Signer].ToAccount()}
 	access.NotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Username)
 	if k.Entry.Standby != nil {
@@ -167,6 +168,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	if !found {
 		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.Violations reports this
 	}
+
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 	if known, found := c.directories[entry.Directory]; found {
 		integration.DirectoryID = known.Entry.ID
@@ -176,12 +178,16 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		integration.NotOwnPod = directory.PermitsAddress(entry.ServerURL)
 		integration.DirectoryState = known.Health.StateOf(directory)
 	}
+
 	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
 	return account.Snapshot{
-		Integration: integration, Policy: policy, Record: record,
+		Integration:    integration,
+		Policy:         policy,
+		Record:         record,
 		Ledger:         c.ledgers[integration.Account()].ObservedBy(integration.DirectoryID),
 		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL),
-		ConfigModified: c.config.Modified, PasswordsEnd: c.config.PasswordsEnd(),
+		ConfigModified: c.config.Modified,
+		PasswordsEnd:   c.config.PasswordsEnd(),
 	}.ReservingLogin()
 }
 
@@ -336,10 +342,12 @@ func (p *podLogins) add(name string, k CachedIntegration) {
 		p.last = map[string]time.Time{}
 		p.ended = map[string]string{}
 	}
+
 	pod := k.Entry.ServerURL
 	if !k.Entry.NoPassword {
 		p.last[pod] = clock.Later(p.last[pod], clock.Later(k.Record.LastSuccess, k.standby().LastSuccess))
 	}
+
 	delete(p.ended, name)
 	if k.Record.Reported.Reason == account.ReasonPasswordsEnded {
 		p.ended[name] = pod
@@ -383,7 +391,10 @@ func sortedKeys[V any](m map[string]V) []string {
 // PodEndpoint returns the connection settings for an integration's pod.
 func (c *Cache) PodEndpoint(entry IntegrationEntry) oracle.Endpoint {
 	return oracle.Endpoint{
-		ServerURL: entry.ServerURL, CACert: entry.CACert, AllowedHosts: c.Settings().AllowedHosts,
-		Timeout: entry.Timeout, RetryAttempts: entry.RetryAttempts,
+		ServerURL:     entry.ServerURL,
+		CACert:        entry.CACert,
+		AllowedHosts:  c.Settings().AllowedHosts,
+		Timeout:       entry.Timeout,
+		RetryAttempts: entry.RetryAttempts,
 	}
 }

@@ -70,12 +70,14 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 			before = old.Entry.Account()
 			c.directoriesByAccount[before]--
 		}
+
 		delete(c.directories, name)
 		if next != nil {
 			after = next.Entry.Account()
 			c.directories[name] = CachedDirectory{next.Entry.withoutSecret(), next.Health}
 			c.directoriesByAccount[after]++
 		}
+
 		affected := append([]Reference{DirectoryRef(name)}, c.findLocked(refersTo(DirectoryRef(name)))...)
 		for _, user := range []account.ID{before, after} {
 			if owner, owned := c.owners[user]; owned && before != after {
@@ -107,6 +109,7 @@ func setLedger(user account.ID, ledger account.Ledger) cacheEdit {
 		if owner, owned := c.owners[user]; owned {
 			affected = append(affected, IntegrationRef(owner))
 		}
+
 		if c.directoriesByAccount[user] > 0 {
 			for name, directory := range c.directories {
 				if directory.Entry.Account() == user {
@@ -131,6 +134,7 @@ func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
 		c.pods.add(name, k)
 		held := k.Entry.Accounts()
 		c.disown(name, before, held)
+
 		for _, user := range held {
 			c.owners[user] = name
 		}
@@ -152,6 +156,7 @@ func removeIntegration(name string) cacheEdit {
 			}
 			c.deleted[name] = c.nextRevision(name)
 		}
+
 		return []Reference{IntegrationRef(name)}
 	}
 }

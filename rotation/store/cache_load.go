@@ -21,22 +21,26 @@ func (c *Cache) Load(ctx context.Context) error {
 	if c.isLoaded() {
 		return nil
 	}
+
 	select {
 	case c.loading <- struct{}{}:
 		defer func() { <-c.loading }()
 	case <-ctx.Done():
 		return fmt.Errorf("wait until the mount is read from storage: %w", context.Cause(ctx))
 	}
+
 	for range maxLoads {
 		if c.isLoaded() {
 			return nil
 		}
+
 		if c.onlyStale() {
 			if done, err := c.refresh(ctx); done || err != nil {
 				return err
 			}
 			continue
 		}
+
 		before, drops := c.beginLoad()
 		fresh, err := c.read(ctx)
 		if err != nil {
@@ -46,6 +50,7 @@ func (c *Cache) Load(ctx context.Context) error {
 			return nil
 		}
 	}
+
 	return errors.New("read the mount from storage: it is written to all the time; try again")
 }
 
@@ -99,6 +104,7 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 	for _, ref := range entry.References() {
 		keys = append(keys, ref.key())
 	}
+
 	err := c.loadKeys(ctx, "", keys)
 	for _, user := range entry.Accounts() {
 		if err == nil {
@@ -110,10 +116,16 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 
 func emptyMount() mountData {
 	return mountData{
-		config: DefaultSettings(), policies: map[string]account.Policy{}, integrations: map[string]CachedIntegration{},
-		directories: map[string]CachedDirectory{}, ledgers: map[account.ID]account.Ledger{},
-		owners: map[account.ID]string{}, directoriesByAccount: map[account.ID]int{}, signers: map[string]SignerEntry{},
-		signedUsers: map[signedUser][]string{}, damagedPolicies: map[string]bool{},
+		config:               DefaultSettings(),
+		policies:             map[string]account.Policy{},
+		integrations:         map[string]CachedIntegration{},
+		directories:          map[string]CachedDirectory{},
+		ledgers:              map[account.ID]account.Ledger{},
+		owners:               map[account.ID]string{},
+		directoriesByAccount: map[account.ID]int{},
+		signers:              map[string]SignerEntry{},
+		signedUsers:          map[signedUser][]string{},
+		damagedPolicies:      map[string]bool{},
 	}
 }
 
@@ -122,15 +134,18 @@ func emptyMount() mountData {
 func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.writes != before {
 		return false
 	}
+
 	c.mountData = fresh
 	c.loaded = c.drops == drops
 	c.pods = podLogins{}
 	for name, k := range c.integrations {
 		c.pods.add(name, k)
 	}
+
 	c.loads++
 	c.epoch = rand.Text()[:8]
 	c.revision = 0
@@ -155,6 +170,7 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 	if err := fresh.loadKeys(ctx, "", []string{configKey}); err != nil {
 		return mountData{}, err
 	}
+
 	for _, prefix := range []string{policyPrefix, ledgerPrefix, directoryPrefix, signerPrefix, integrationPrefix} {
 		names, err := c.disk.list(ctx, prefix)
 		if err == nil {
@@ -164,6 +180,7 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 			return mountData{}, err
 		}
 	}
+
 	return fresh.mountData, nil
 }
 
@@ -199,8 +216,13 @@ func signal(to chan<- struct{}) {
 
 func newCache(d disk, logError func(string, ...any)) *Cache {
 	return &Cache{
-		disk: d, logError: logError, mountData: emptyMount(), deleted: map[string]int64{}, unstored: map[string]bool{},
-		loading: make(chan struct{}, 1), dropped: make(chan struct{}, 1),
+		disk:      d,
+		logError:  logError,
+		mountData: emptyMount(),
+		deleted:   map[string]int64{},
+		unstored:  map[string]bool{},
+		loading:   make(chan struct{}, 1),
+		dropped:   make(chan struct{}, 1),
 	}
 }
 
@@ -219,6 +241,7 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 	if len(names) >= longList {
 		workers = maxWorkers
 	}
+
 	group, ctx := errgroup.WithContext(ctx)
 	for first := range workers {
 		group.Go(func() error {
@@ -232,6 +255,7 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 			return context.Cause(ctx)
 		})
 	}
+
 	return group.Wait()
 }
 
@@ -248,6 +272,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		}
 		return found, err
 	}
+
 	switch noun + "/" {
 	case integrationPrefix:
 		var entry IntegrationEntry
@@ -264,10 +289,12 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		if found, err := get("a directory", &entry); !found {
 			return setDirectory(name, nil), err
 		}
+
 		var health healthEntry
 		if _, err := c.disk.get(ctx, healthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
 			return nil, err
 		}
+
 		if health.DirectoryID != entry.ID {
 			health = healthEntry{}
 		}
@@ -293,6 +320,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		}
 		return setLedger(entry.Account, entry.Ledger), nil
 	}
+
 	settings := DefaultSettings()
 	_, err := c.disk.get(ctx, configKey, &settings)
 	return setSettings(settings), err

@@ -42,14 +42,17 @@ const maxStale = 10_000
 func (c *Cache) markStale(key string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if len(c.stale) >= maxStale {
 		c.loaded = false
 		c.stale = nil
 		c.drops++
 	}
+
 	if c.stale == nil {
 		c.stale = map[string]int64{}
 	}
+
 	c.invalidations++
 	c.stale[key] = c.invalidations
 	signal(c.dropped)
@@ -67,19 +70,24 @@ func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.writes != before {
 		return false, nil
 	}
+
 	for _, edit := range edits {
 		edit(c)
 	}
+
 	for key, number := range noted {
 		if c.stale[key] == number {
 			delete(c.stale, key)
 		}
 	}
+
 	c.loads++ // makes the engine reschedule all entries
 	return true, nil
 }

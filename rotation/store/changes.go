@@ -18,19 +18,33 @@ func changeEvents(old, next versioned, existed bool) (events []account.AuditEven
 	if fields := changedFields(old, next); !existed {
 		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: newValues(next, fields)}}
 	} else if len(fields) > 0 {
-		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields, Values: newValues(next, fields)})
+		events = append(events, account.AuditEvent{
+			Kind:   account.AuditChange,
+			Fields: fields,
+			Values: newValues(next, fields),
+		})
 	}
+
 	before, _ := old.(*SignerEntry)
 	if after, ok := next.(*SignerEntry); ok {
 		for _, key := range after.Keys {
 			i := slices.IndexFunc(before.Keys, func(k SigningKey) bool { return k.Alias == key.Alias })
 			if i < 0 {
-				events = append(events, account.AuditEvent{Kind: account.AuditKeyRenewal, Result: account.ResultCreated, Alias: key.Alias})
+				events = append(events, account.AuditEvent{
+					Kind:   account.AuditKeyRenewal,
+					Result: account.ResultCreated,
+					Alias:  key.Alias,
+				})
 			} else if key.Phase == account.KeyCurrent && before.Keys[i].Phase != key.Phase {
-				events = append(events, account.AuditEvent{Kind: account.AuditKeyRenewal, Result: account.ResultActivated, Alias: key.Alias})
+				events = append(events, account.AuditEvent{
+					Kind:   account.AuditKeyRenewal,
+					Result: account.ResultActivated,
+					Alias:  key.Alias,
+				})
 			}
 		}
 	}
+
 	return events
 }
 
@@ -52,29 +66,43 @@ func shownValues(entry versioned) map[string]string {
 		}
 		return clock.Stamp(at)
 	}
+
 	switch e := entry.(type) {
 	case *IntegrationEntry:
 		return map[string]string{
-			"disabled": flag(e.Disabled), "auto_rotate": flag(!e.NoAutoRotate), "self_managed": flag(e.SelfManaged),
-			"password_invalidated": flag(e.Invalidated), "password_set_time": stamp(e.PasswordSetTime), "paused_until": stamp(e.PausedUntil),
+			"disabled":             flag(e.Disabled),
+			"auto_rotate":          flag(!e.NoAutoRotate),
+			"self_managed":         flag(e.SelfManaged),
+			"password_invalidated": flag(e.Invalidated),
+			"password_set_time":    stamp(e.PasswordSetTime),
+			"paused_until":         stamp(e.PausedUntil),
 		}
 	case *SignerEntry:
 		return map[string]string{
-			"disabled": flag(e.Signer.Disabled), "token_ttl": seconds(e.Signer.TokenTTL), "certificate_ttl": seconds(e.Signer.CertificateTTL),
+			"disabled":        flag(e.Signer.Disabled),
+			"token_ttl":       seconds(e.Signer.TokenTTL),
+			"certificate_ttl": seconds(e.Signer.CertificateTTL),
 		}
 	case *policyEntry:
 		p := e.Policy
 		return map[string]string{
-			"disable_automated_rotation": flag(p.DisableAutomatedRotation), "password_max_age": seconds(p.PasswordMaxAge),
-			"rotation_period": seconds(p.RotationPeriod), "rotation_schedule": p.RotationSchedule, "rotation_window": seconds(p.RotationWindow),
-			"rotate_before_expiry": seconds(p.RotateBeforeExpiry), "password_length": strconv.Itoa(p.PasswordLength),
+			"disable_automated_rotation": flag(p.DisableAutomatedRotation),
+			"password_max_age":           seconds(p.PasswordMaxAge),
+			"rotation_period":            seconds(p.RotationPeriod),
+			"rotation_schedule":          p.RotationSchedule,
+			"rotation_window":            seconds(p.RotationWindow),
+			"rotate_before_expiry":       seconds(p.RotateBeforeExpiry),
+			"password_length":            strconv.Itoa(p.PasswordLength),
 		}
 	case *Settings:
 		return map[string]string{
-			"audit_retention": seconds(e.Retention()), "disable_automated_sweep": flag(e.DisableSweep),
-			"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd), "lookup_period": seconds(e.LookupEvery()),
+			"audit_retention":         seconds(e.Retention()),
+			"disable_automated_sweep": flag(e.DisableSweep),
+			"password_end_date":       cmp.Or(e.PasswordEndDate, DefaultPasswordEnd),
+			"lookup_period":           seconds(e.LookupEvery()),
 		}
 	}
+
 	return nil
 }
 
@@ -114,6 +142,7 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 		delete(values, from)
 	}
 	add(json.Marshal(entry))
+
 	switch e := entry.(type) {
 	case *IntegrationEntry:
 		rename("no_auto_rotate", "auto_rotate")
@@ -135,6 +164,7 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 	case *Settings:
 		add(json.Marshal(map[string]string{"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd)}))
 	}
+
 	maps.DeleteFunc(values, func(name string, value json.RawMessage) bool {
 		return slices.Contains(internalFields, name) || slices.Contains([]string{``, `null`, `""`, `[]`}, string(value))
 	})

@@ -54,10 +54,12 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (accoun
 	if owner.Kind == account.OwnerDirectory {
 		return s.loadDirectoryCredential(ctx, owner)
 	}
+
 	entry, err := s.Integration(ctx, owner.Name)
 	if err != nil {
 		return account.Credential{}, err
 	}
+
 	if known, found := s.cache.EntryOf(owner.Name); !found || known.ID != entry.ID || known.Rotation.Revision != entry.Rotation.Revision {
 		s.reload(ctx, IntegrationRef(owner.Name))
 	}
@@ -76,12 +78,14 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	if snapshot.Standby != nil {
 		cred.Ledger = snapshot.Standby.Ledger
 	}
+
 	cred.Endpoint = s.cache.PodEndpoint(entry)
 	cred.Shared = s.cache.shared(entry.Accounts()...)
 	cred.SetBy = entry.ServerURL
 	if known, found := s.cache.Snapshot(owner.Name); found {
 		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
 	}
+
 	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set, because this
 	// node does not learn of a proxy's reads from a Vault standby node.
 	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
@@ -112,15 +116,18 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 			next.ProxyUsername = e.ProxyLogin().Username
 		}
 	}
+
 	next.PasswordsEntry = next.with(cred.Current)
 	if next.Standby != nil && cred.Standby != nil {
 		*next.Standby = next.Standby.with(*cred.Standby)
 	}
+
 	next.Rotation = next.Rotation.with(cred)
 	if next.Username != e.Username || !next.Password.Equal(e.Password) {
 		next.CredentialVersion++
 		next.BecameCurrent = e.Rotation.progress().CurrentSince(now)
 	}
+
 	next.Revision++
 	return next
 }
@@ -137,12 +144,14 @@ func (s *Store) recordStep(
 		records.checkResults = records.withStandby(old.Record)
 		records.Record.Reported = old.Record.Reported
 	}
+
 	before := s.cache.SnapshotOfCached(name, old)
 	if before.Standby != nil {
 		before.Standby.Ledger = was
 	} else {
 		before.Ledger = was
 	}
+
 	records.Entry = entry
 	if step.Verification != nil {
 		records = s.cache.withVerification(name, records, step)
@@ -150,17 +159,27 @@ func (s *Store) recordStep(
 			records.Record.Slot = step.At // the standby's login was inconclusive, so check the current account now
 		}
 	}
+
 	after := s.cache.SnapshotOfCached(name, records)
 	after.Record = after.Current()
 	after.Record.Reported = account.StateAfter(before, after, step.At)
-	if step.Done || step.Failed && stored.Rotation.LastError != entry.Rotation.LastError {
+	if step.Done || (step.Failed && stored.Rotation.LastError != entry.Rotation.LastError) {
 		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
 	}
-	change := account.Change{At: step.At, Kind: step.Kind, Actor: step.Actor, Result: step.result, Account: step.username}
+
+	change := account.Change{
+		At:      step.At,
+		Kind:    step.Kind,
+		Actor:   step.Actor,
+		Result:  step.result,
+		Account: step.username,
+	}
+
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err != nil {
 		return err
 	}
+
 	// Cache the entry and its results in one edit, or the new password would briefly show as unchecked.
 	tx.publish(editIntegration(name, func(k *CachedIntegration) {
 		k.Entry = entry
@@ -189,6 +208,7 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	if !found {
 		return
 	}
+
 	reported, _ := account.StateAt(snapshot, step.At)
 	switch {
 	case step.Done:
@@ -218,6 +238,7 @@ func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry)
 	if entry.Kind == oracle.FusionDirectory {
 		cred.Method = account.MethodSelf
 	}
+
 	cred.Directory = entry.ToAccount(owner.Name)
 	cred.Directory.WatchedBy = s.cache.watcherOf(cred.Directory.Account())
 	cred.DirectoryLogin = s.cache.DirectoryLogin(entry)
@@ -240,11 +261,13 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 	if step.Kind == account.EventRotation { // the caller may only be resuming a rotation that somebody else began
 		ctx = WithActor(ctx, step.Actor, seen.Progress.Entity)
 	}
+
 	next.Revision = seen.Revision + 1
 	step.result, step.username = account.RotationResult(seen, next, step.Side, step.Failed)
 	if step.result == account.ResultFailed || step.result == account.ResultUnresolved {
 		step.failure = next.LastError
 	}
+
 	saved := seen
 	err := s.Update(ctx, ref, func(tx *Tx) (err error) {
 		if saved, err = save(ctx, tx, seen, next, step); errors.Is(err, ErrOvertaken) {
@@ -265,11 +288,13 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 	if !stored.matches(seen) {
 		return seen, ErrOvertaken
 	}
+
 	entry := stored.withPasswords(next, step.At)
 	before, _ := s.cache.Cached(name)
 	if err := tx.writeAudited(ctx, ref, &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return seen, err
 	}
+
 	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
 	if step.Kind == "" { // an intermediate step does not change the reported state
 		tx.publish(setEntry)
@@ -277,11 +302,13 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 		saved.Ledger = seen.Ledger
 		return saved, nil
 	}
+
 	if err := s.recordStep(ctx, tx, name, before, stored, entry, seen.Ledger, step); err != nil {
 		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
 		s.vault.Logger().Error("the result of a rotation was stored, but not its record", "integration", name, "error", err)
 		tx.publish(setEntry)
 	}
+
 	s.announceRotation(ctx, name, step)
 	return s.credentialOf(next.Owner, entry), nil
 }
@@ -296,10 +323,12 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, seen, next 
 		stored.User != seen.Current.Username || stored.URL != seen.ServerURL || stored.CACert != seen.Endpoint.CACert {
 		return seen, ErrOvertaken
 	}
+
 	entry := stored.Clone().withPasswords(next)
 	if err := tx.writeAudited(ctx, DirectoryRef(name), &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return seen, err
 	}
+
 	cached, _ := s.cache.Directory(name)
 	tx.publish(setDirectory(name, &CachedDirectory{entry, cached.Health}))
 	if v := step.Verification; v != nil {
@@ -307,6 +336,7 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, seen, next 
 			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)
 		}
 	}
+
 	if step.Done {
 		s.vault.Logger().Info("password rotated", "directory", name)
 	} else if step.Failed {

@@ -71,8 +71,10 @@ func (s *credsCache) recordRead(now time.Time) {
 	if pause < maxReadGap/8 {
 		return
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.on && elapsed(s.last, now) >= maxReadGap {
 		s.entries = map[string]IntegrationEntry{}
 		s.changes++
@@ -87,15 +89,19 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	entry, found := s.entries[name]
 	before := s.changes
 	s.mu.RUnlock()
+
 	if found {
 		return entry, nil
 	}
+
 	entry, err := load(ctx, name)
 	if err != nil {
 		return entry, err
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if s.on && s.changes == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
 		s.entries[name] = entry.onlyServed()
 	}
@@ -151,15 +157,18 @@ func (s *credsCache) begin(name string) {
 func (s *credsCache) end(name string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.changes++
 	s.writing[name]--
 	if s.writing[name] == 0 {
 		delete(s.writing, name)
 	}
+
 	if succeeded {
 		delete(s.lastWriteFailed, name)
 		return
 	}
+
 	s.lastWriteFailed[name] = true
 	signal(s.writeFailed)
 }

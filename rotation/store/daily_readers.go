@@ -30,14 +30,17 @@ func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func
 		d.day = today
 		d.names = map[readerKey]string{}
 	}
+
 	name, found := d.names[key]
 	d.mu.Unlock()
 	if found {
 		return name, false
 	}
+
 	name = lookUp()
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	d.names[key] = name
 	return name, true
 }

@@ -68,10 +68,19 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 	if e.Own {
 		source = setByEngine
 	}
+
 	return PasswordsEntry{
-		Username: e.User, Password: e.Secret, LoginRevision: e.LoginRevision, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser,
-		Previous: e.Previous, PreviousSet: e.PreviousSet, Candidates: e.Candidates, Own: e.Own,
-		PasswordSetTime: e.PasswordSet(), PasswordSetSource: source,
+		Username:          e.User,
+		Password:          e.Secret,
+		LoginRevision:     e.LoginRevision,
+		LoggedIn:          e.LoggedIn,
+		KnownUser:         e.KnownUser,
+		Previous:          e.Previous,
+		PreviousSet:       e.PreviousSet,
+		Candidates:        e.Candidates,
+		Own:               e.Own,
+		PasswordSetTime:   e.PasswordSet(),
+		PasswordSetSource: source,
 	}
 }
 
@@ -81,6 +90,7 @@ func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	if !passwords.Password.Equal(e.Secret) {
 		e.PasswordSetTime = cred.Current.Set
 	}
+
 	e.Secret = passwords.Password
 	e.LoginRevision = passwords.LoginRevision
 	e.LoggedIn = passwords.LoggedIn
@@ -109,9 +119,20 @@ func (e DirectoryEntry) Clone() DirectoryEntry {
 // ToAccount converts the entry to its type in package account.
 func (e DirectoryEntry) ToAccount(name string) account.Directory {
 	return account.Directory{
-		Name: name, ID: e.ID, LoginRevision: e.LoginRevision, Kind: e.Kind, URL: e.URL, User: e.User,
-		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts, AllowedIntegrations: e.AllowedIntegrations, Pods: e.Pods,
-		Phase: e.Rotation.Phase(), Rotating: e.OpenRotation(), RotatingSince: e.Rotation.progress().Began, ProbeUser: ProbeUser(e),
+		Name:                name,
+		ID:                  e.ID,
+		LoginRevision:       e.LoginRevision,
+		Kind:                e.Kind,
+		URL:                 e.URL,
+		User:                e.User,
+		AllowedUsernames:    e.AllowedUsernames,
+		AllowedServerHosts:  e.AllowedServerHosts,
+		AllowedIntegrations: e.AllowedIntegrations,
+		Pods:                e.Pods,
+		Phase:               e.Rotation.Phase(),
+		Rotating:            e.OpenRotation(),
+		RotatingSince:       e.Rotation.progress().Began,
+		ProbeUser:           ProbeUser(e),
 	}
 }
 
@@ -120,8 +141,11 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 	return oracle.Directory{
 		Kind: d.Kind,
 		Endpoint: oracle.Endpoint{
-			ServerURL: d.URL, CACert: d.CACert, AllowedHosts: c.Settings().AllowedHosts,
-			Timeout: d.Timeout, RetryAttempts: directoryRetries,
+			ServerURL:     d.URL,
+			CACert:        d.CACert,
+			AllowedHosts:  c.Settings().AllowedHosts,
+			Timeout:       d.Timeout,
+			RetryAttempts: directoryRetries,
 		},
 		Login: oracle.Login{Username: d.User, Password: d.Secret.Value},
 	}
@@ -166,7 +190,7 @@ func (c *Cache) shared(accounts ...account.ID) bool {
 func (c *Cache) sharedLocked(accounts []account.ID) bool {
 	return slices.ContainsFunc(accounts, func(a account.ID) bool {
 		_, owned := c.owners[a]
-		return c.directoriesByAccount[a] > 1 || owned && c.directoriesByAccount[a] > 0
+		return c.directoriesByAccount[a] > 1 || (owned && c.directoriesByAccount[a] > 0)
 	})
 }
 
@@ -209,6 +233,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 				return err
 			}
 		}
+
 		next, worth := known.Health.After(seen, look, now)
 		if worth {
 			if err := tx.write(ctx, DirectoryRef(seen.Name), healthPrefix+seen.Name, &healthEntry{DirectoryID: seen.ID, Health: next}); err != nil {
@@ -220,6 +245,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 		} else {
 			next.LastSuccess = known.Health.LastSuccess // the new time was not stored, so do not cache it either
 		}
+
 		tx.publish(setHealth(seen.Name, next))
 		return nil
 	})
@@ -244,7 +270,7 @@ func (c *Cache) DirectoryStatus(mount, name string, k CachedDirectory, now time.
 	end := c.Settings().PasswordsEnd()
 	d.Mount = shell.Mount(mount)
 	d.Password = policy.Age(k.Entry.PasswordSet())
-	d.PasswordsMayHaveEnded = !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
+	d.PasswordsMayHaveEnded = (!end.IsZero() && !now.Before(end)) || len(c.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 
@@ -291,12 +317,21 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 		state.Method = account.MethodSelf
 		state.Shared = c.shared(entry.Account())
 	}
+
 	return account.Snapshot{
 		Integration: account.Integration{
-			Name: name, ID: entry.ID, LoginRevision: entry.LoginRevision, Username: entry.User, ServerURL: entry.URL, Rotation: state,
-			PasswordSet: entry.PasswordSet(), BecameCurrent: entry.PasswordSet(),
+			Name:          name,
+			ID:            entry.ID,
+			LoginRevision: entry.LoginRevision,
+			Username:      entry.User,
+			ServerURL:     entry.URL,
+			Rotation:      state,
+			PasswordSet:   entry.PasswordSet(),
+			BecameCurrent: entry.PasswordSet(),
 		},
-		Policy: c.DirectoryPolicy(entry), Ledger: c.LedgerOf(entry.Account()), HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
+		Policy:      c.DirectoryPolicy(entry),
+		Ledger:      c.LedgerOf(entry.Account()),
+		HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
 	}
 }
 

@@ -61,6 +61,7 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 	if directory.Entry.Kind != oracle.IdentityDomain || len(directory.Entry.Pods) > 0 {
 		return nil, false
 	}
+
 	upgraded := directory.Entry.Pods == nil
 	pods = []string{}
 	for _, integration := range c.usersOfDirectory(name) {
@@ -74,6 +75,7 @@ func (c *Cache) firstPods(name string) (pods []string, found bool) {
 			return []string{address}, true
 		}
 	}
+
 	return pods, upgraded
 }
 

@@ -43,6 +43,7 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 		// Omit the decoder's error, which may quote a secret.
 		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
 	}
+
 	if found := target.storedHeader().StorageVersion; found > storageVersion {
 		return false, fmt.Errorf("read %s from storage: "+
 			"it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
@@ -64,6 +65,7 @@ func (d disk) put(ctx context.Context, key string, value versioned) error {
 	if later, is := value.(interface{ minVersion() int }); is {
 		value.storedHeader().StorageVersion = later.minVersion()
 	}
+
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {
 		return fmt.Errorf("encode %s for storage: %w", kind(key), err)

@@ -51,24 +51,32 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 	if key, _ := f.known(); key != nil {
 		return key, nil
 	}
+
 	select {
 	case f.reading <- struct{}{}:
 		defer func() { <-f.reading }()
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for the key of fingerprints: %w", context.Cause(ctx))
 	}
+
 	key, drops := f.known()
 	if key != nil {
 		return key, nil
 	}
+
 	loaded, err := salt.NewSalt(ctx, f.disk.storage, &salt.Config{
-		Location: fingerprintKey, HashFunc: salt.SHA256Hash, HMAC: sha256.New, HMACType: "hmac-sha256",
+		Location: fingerprintKey,
+		HashFunc: salt.SHA256Hash,
+		HMAC:     sha256.New,
+		HMACType: "hmac-sha256",
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the key of fingerprints: %w", storageError{err})
 	}
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.drops == drops {
 		f.key = loaded.GetHMAC
 	}

@@ -49,6 +49,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 	if old.ID != "" && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
+
 	if old.Standby != nil {
 		standby := account.FormerUser{Username: old.Standby.Username, Since: now, NeverLoggedIn: !old.Standby.KnownUser}
 		if next.Standby != nil {
@@ -56,6 +57,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		}
 		users = append(users, standby)
 	}
+
 	next.Former = nil
 	next.RetiredStandby = ""
 	for _, user := range users {
@@ -66,6 +68,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 			next.Former = append(next.Former, user)
 		}
 	}
+
 	if !next.NoPassword || next.Account() != old.Account() {
 		next.Invalidated = false
 		next.Invalidation = account.Invalidation{}
@@ -95,12 +98,17 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	if entry.NoPassword {
 		targets = append(targets, account.ResetTarget{
 			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
-			Current:    true, NeverHeld: !entry.Retired(), Released: entry.Forgotten, InUse: c.usedByOther(entry.Account(), name),
+			Current:    true,
+			NeverHeld:  !entry.Retired(),
+			Released:   entry.Forgotten,
+			InUse:      c.usedByOther(entry.Account(), name),
 		})
 	}
+
 	for _, user := range entry.FormerUsers() {
 		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
 	}
+
 	ended := c.podEndedPasswords(name, time.Now())
 	for i, target := range targets {
 		targets[i].LoginsEnded = ended
@@ -110,6 +118,7 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 		targets[i].Integration = c.SnapshotWith(name, asUser).Integration
 		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
+
 	return targets
 }
 
@@ -118,7 +127,7 @@ func (c *Cache) usedByOther(user account.ID, name string) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	owner, owned := c.owners[user]
-	return owned && owner != name || c.directoriesByAccount[user] > 0
+	return (owned && owner != name) || c.directoriesByAccount[user] > 0
 }
 
 // PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown a later change.
@@ -157,6 +166,7 @@ func (s *Store) SaveInvalidation(
 		case step.Result == account.ResultRequested:
 			return ErrOvertaken
 		}
+
 		entry.Invalidated = false
 		return nil
 	}, event)
@@ -186,6 +196,7 @@ func (s *Store) editIntegration(
 		if stored.ID != seen.ID {
 			return ErrOvertaken
 		}
+
 		entry := stored.Clone()
 		entry.Former = entry.FormerUsers()
 		entry.RetiredStandby = ""
@@ -193,12 +204,14 @@ func (s *Store) editIntegration(
 		if err := edit(&entry); err != nil {
 			return err
 		}
+
 		if len(events) == 0 {
 			events = changeEvents(&stored, &entry, true)
 		}
 		if err := tx.writeAudited(ctx, ref, &stored, &entry, events...); err != nil {
 			return err
 		}
+
 		tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 		return nil
 	})

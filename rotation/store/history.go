@@ -35,17 +35,31 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 	var events []account.Event
 	for i, change := range changes {
 		err := s.copyEvents(ctx, s.newEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
-			Kind: account.AuditRoles, Actor: account.ActorEngine, Account: change.Account, RolesAdded: change.Added, RolesRemoved: change.Removed,
+			Kind:         account.AuditRoles,
+			Actor:        account.ActorEngine,
+			Account:      change.Account,
+			RolesAdded:   change.Added,
+			RolesRemoved: change.Removed,
 		}))
 		if err != nil {
 			return cached.Roles, nil
 		}
+
 		reported := snapshot.Record.Reported
 		events = append(events, account.Event{
-			Seq: reported.Seq + int64(i) + 1, Time: now, Kind: account.EventRoles, From: reported.State, To: reported.State, Reason: reported.Reason,
-			CredentialVersion: snapshot.Integration.CredentialVersion, Actor: account.ActorEngine, Account: change.Account, Roles: &change,
+			Seq:               reported.Seq + int64(i) + 1,
+			Time:              now,
+			Kind:              account.EventRoles,
+			From:              reported.State,
+			To:                reported.State,
+			Reason:            reported.Reason,
+			CredentialVersion: snapshot.Integration.CredentialVersion,
+			Actor:             account.ActorEngine,
+			Account:           change.Account,
+			Roles:             &change,
 		})
 	}
+
 	return roles, events
 }
 

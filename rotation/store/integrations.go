@@ -21,6 +21,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 	if err := s.cache.Load(ctx); err != nil {
 		return "", err
 	}
+
 	entry, found := s.cache.EntryOf(name)
 	if !found {
 		var err error
@@ -28,6 +29,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 			return "", err
 		}
 	}
+
 	if side == account.SideStandby && entry.Standby != nil {
 		return entry.Accounts()[1], nil
 	}
@@ -39,10 +41,12 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Snapshot{}, StoredLogin{}, err
 	}
+
 	entry, err := s.Integration(ctx, name)
 	if err != nil {
 		return account.Snapshot{}, StoredLogin{}, err
 	}
+
 	seen, found := s.cache.Cached(name)
 	if !found || seen.Entry.ID != entry.ID || seen.Entry.Revision != entry.Revision {
 		s.reload(ctx, IntegrationRef(name)) // with a stale cache, SaveRecord would discard the check's result
@@ -50,12 +54,14 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 			return account.Snapshot{}, StoredLogin{}, err
 		}
 	}
+
 	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: seen.checkResults})
 	passwords := entry.PasswordsEntry
 	if side == account.SideStandby && entry.Standby != nil {
 		snapshot = *snapshot.Standby
 		passwords = *entry.Standby
 	}
+
 	credential := StoredLogin{Endpoint: s.cache.PodEndpoint(entry)}
 	credential.Login = oracle.Login{Username: passwords.Username, Password: passwords.Password.Value}
 	credential.Fingerprint, err = s.fingerprints.of(ctx, snapshot.Integration.Account(), passwords.Password.Value)
@@ -69,6 +75,7 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
 		stored, found := s.cache.Cached(name)
 		if !found {
@@ -80,6 +87,7 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 				return err
 			}
 		}
+
 		snapshot := s.cache.SnapshotOfCached(name, stored)
 		before := snapshot
 		after := snapshot
@@ -100,13 +108,16 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 		default:
 			return nil // the login changed during the check
 		}
+
 		after.Record.Reported = account.StateAfter(before, after, change.At)
 		if change.Always {
 			after.Record.Reported = after.Record.Reported.Counted(before, change.At)
 		}
+
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			return err
 		}
+
 		if !change.AcceptedAt.IsZero() {
 			for _, other := range s.cache.endedAt(stored.Entry.ServerURL) {
 				tx.changed = append(tx.changed, IntegrationRef(other))
@@ -123,11 +134,17 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 		if !found {
 			return nil
 		}
+
 		now := time.Now()
 		after := before
 		after.Record = account.CheckDue(before, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
-		return tx.PutRecords(ctx, before, after, account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine})
+
+		return tx.PutRecords(ctx, before, after, account.Change{
+			At:    now,
+			Kind:  account.EventCheck,
+			Actor: account.ActorEngine,
+		})
 	})
 }
 
@@ -135,17 +152,20 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 // PasswordsEntry.Previous only if it was verified.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
-	if passwords == nil || passwords.verifiedAlready(at) && !(ageKeeper{s}).lacksDirectoryDate(&stored.Entry, passwords) {
+	if passwords == nil || (passwords.verifiedAlready(at) && !(ageKeeper{s}).lacksDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
 	}
+
 	entry, err := s.Integration(ctx, name)
 	if err != nil {
 		return stored, err
 	}
+
 	passwords = entry.passwordsOf(seen.Integration)
 	if passwords == nil {
 		return stored, nil
 	}
+
 	*passwords = passwords.loggedIn(at)
 	entry.Revision++
 	err = tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))

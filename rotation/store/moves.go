@@ -37,7 +37,7 @@ type Move struct {
 func (m Move) Target(entry Entry) (target Endpoint, changed bool) {
 	target = entry.Endpoint()
 	_, isIntegration := entry.(IntegrationEntry)
-	if directory, _ := entry.(DirectoryEntry); target.URL != m.From || !isIntegration && directory.Kind != oracle.FusionDirectory {
+	if directory, _ := entry.(DirectoryEntry); target.URL != m.From || (!isIntegration && directory.Kind != oracle.FusionDirectory) {
 		return target, false
 	}
 	target.URL = m.To
@@ -115,14 +115,21 @@ func (s *Store) formerTargets(ctx context.Context, name string) ([]formerTarget,
 func (tx *Tx) rememberTarget(ctx context.Context, name string) error {
 	s := tx.store
 	var old Move
-	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || err == nil && !found {
+	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || (err == nil && !found) {
 		return err
 	}
+
 	targets, err := s.formerTargets(ctx, name)
 	if err != nil {
 		return err
 	}
-	target := formerTarget{To: old.To, CA: old.CA(), Ended: clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now())}
+
+	target := formerTarget{
+		To:    old.To,
+		CA:    old.CA(),
+		Ended: clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now()),
+	}
+
 	targets = slices.DeleteFunc(targets, func(t formerTarget) bool { return t.To == target.To && t.CA == target.CA })
 	return tx.write(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerTargetsEntry{Targets: append(targets, target)})
 }
@@ -145,6 +152,7 @@ func (s *Store) TargetChanges(ctx context.Context, move Move) (changes TargetCha
 			changes.OnlyCA = true
 		}
 	}
+
 	return changes, err
 }
 
@@ -159,6 +167,7 @@ func (s *Store) AuditMove(
 		events[i] = s.newEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
 		events[i].Values[ref.Noun()] = ref.Name
 	}
+
 	return func(ctx context.Context, moveErr error) error {
 		for i := range events {
 			events[i].Result = account.ResultMoved

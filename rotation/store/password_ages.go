@@ -43,11 +43,12 @@ func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 	switch {
 	case e.Invalidated || e.Forgotten || e.Invalidation.Result == account.ResultVerified:
 		return account.AuditAge{Gone: e.Retired()}
-	case p.Age != account.AuditAge{} || e.NoPassword && !e.Retired():
+	case p.Age != account.AuditAge{} || (e.NoPassword && !e.Retired()):
 		return p.Age
 	case e.NoPassword:
 		return account.AuditAge{HeldSince: held, Source: SetAssumed}
 	}
+
 	if p == e.Standby { // the standby's password was stored by the last write or earlier, or else by the engine
 		held = e.Modified
 		if p.PasswordSetSource != SetByOperator {
@@ -82,8 +83,10 @@ func currentAges(entry *IntegrationEntry, user *account.Snapshot, verifiedOnly b
 			}
 			user = user.Standby
 		}
+
 		ages = append(ages, age)
 	}
+
 	return ages
 }
 
@@ -93,10 +96,12 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 	if cached, found := k.store.cache.Cached(name); found && cached.Entry.ID == old.ID && cached.Entry.Revision == old.Revision {
 		snapshot = new(k.store.cache.SnapshotOfCached(name, cached))
 	}
+
 	ages := currentAges(old, snapshot, true)
 	if next.Standby != nil {
 		next.Standby = new(*next.Standby) // the caller may share it with old
 	}
+
 	for i, p := range old.passwords() {
 		if p.Password.IsZero() || slices.ContainsFunc(next.passwords(), p.samePassword) {
 			continue
@@ -107,6 +112,7 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 		}
 		former = append(former, account.FormerPassword{Fingerprint: fingerprint, Age: ages[i]})
 	}
+
 	now := clock.Now().UTC()
 	for _, p := range next.passwords() {
 		p.Age = account.AuditAge{}
@@ -118,14 +124,17 @@ func (k ageKeeper) carryAges(ctx context.Context, name string, old, next *Integr
 			}
 			continue
 		}
+
 		if i := slices.IndexFunc(old.passwords(), p.samePassword); i >= 0 {
 			p.Age = ages[i]
 		} else if p.Age, err = k.earlierAge(ctx, name, old, p); err != nil {
 			return nil, err
 		}
+
 		p.Age.HeldSince = cmp.Or(p.Age.HeldSince, now)
 		p.Age = p.Age.WithDate(p.PasswordSetTime, p.PasswordSetSource, now).WithDirectoryDate(k.verifiedDate(ctx, next.ServerURL, p))
 	}
+
 	return former, nil
 }
 
@@ -155,6 +164,7 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 	if p.Own && old.Rotation.Progress != nil && old.Rotation.Progress.Password.Equal(p.Password) { // the running rotation generated it
 		return account.AuditAge{}, nil
 	}
+
 	for _, owner := range ownersOnAnyPod(k.store.cache, p.anyPod(), name) {
 		other, err := k.store.Integration(ctx, owner)
 		if StorageFailed(err) {
@@ -164,10 +174,12 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 			return other.ageOf(other.passwords()[i]), nil
 		}
 	}
+
 	fingerprint, err := k.store.fingerprints.of(ctx, p.anyPod(), p.Password.Value)
 	if err != nil {
 		return account.AuditAge{}, err
 	}
+
 	for _, event := range slices.Backward(old.Audit) { // a crash may have kept these events from being copied
 		for _, former := range event.FormerPasswords {
 			if former.Fingerprint == fingerprint && event.Time.After(k.store.auditCutoff()) {
@@ -175,6 +187,7 @@ func (k ageKeeper) earlierAge(ctx context.Context, name string, old *Integration
 			}
 		}
 	}
+
 	var entry formerPasswordEntry
 	if _, err := k.store.disk.get(ctx, formerPasswordPrefix+string(fingerprint), &entry); StorageFailed(err) {
 		return account.AuditAge{}, err
@@ -224,17 +237,19 @@ func (k ageKeeper) deleteFormerPasswords(ctx context.Context, id string) error {
 	if _, err := k.store.disk.get(ctx, auditPrefix+id, &audit); StorageFailed(err) {
 		return err
 	}
+
 	for _, former := range audit.Event.FormerPasswords {
 		var entry formerPasswordEntry
 		key := formerPasswordPrefix + string(former.Fingerprint)
 		_, err := k.store.disk.get(ctx, key, &entry)
-		if errors.Is(err, ErrDamaged) || err == nil && entry.EventID <= id {
+		if errors.Is(err, ErrDamaged) || (err == nil && entry.EventID <= id) {
 			err = k.store.disk.write(ctx, key, nil)
 		}
 		if err != nil {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -245,7 +260,9 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []accou
 	for i, age := range currentAges(&entry, user, false) {
 		rules := user.Rules()
 		facts := account.UserFacts{
-			Username: passwords[i].Username, MaxAgeSeconds: int64(rules.MaxAge / time.Second), MaxAgeFromDirectory: rules.FromDirectory,
+			Username:            passwords[i].Username,
+			MaxAgeSeconds:       int64(rules.MaxAge / time.Second),
+			MaxAgeFromDirectory: rules.FromDirectory,
 		}
 		if !age.HeldSince.IsZero() {
 			facts.SetTime = age.SetTime()
@@ -255,9 +272,11 @@ func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) (users []accou
 			facts.Unverified = !entry.NoPassword && !passwords[i].LoggedIn
 			facts.Retired = entry.NoPassword
 		}
+
 		users = append(users, facts)
 		user = cmp.Or(user.Standby, user)
 	}
+
 	return users
 }
 
@@ -267,6 +286,7 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	if !found {
 		return account.PasswordFacts{}
 	}
+
 	snapshot := c.SnapshotOfCached(name, cached)
 	facts := snapshot.Policy.Limits(cached.Entry.Policy)
 	facts.ServerURL = cached.Entry.ServerURL
@@ -276,6 +296,7 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	if cached.Entry.NoPassword {
 		return facts
 	}
+
 	for _, user := range facts.Users {
 		if facts.SetTime.IsZero() || user.SetTime.Before(facts.SetTime) {
 			facts.SetTime = user.SetTime
@@ -285,5 +306,6 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 			facts.SetSource = user.SetSource
 		}
 	}
+
 	return facts
 }

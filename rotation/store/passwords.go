@@ -39,6 +39,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	if !e.Previous.IsZero() {
 		e.Previous = secret.NewStored(redacted)
 	}
+
 	candidates := e.Candidates
 	e.Candidates = make([]candidateEntry, len(candidates))
 	for i, c := range candidates {
@@ -48,6 +49,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 			e.Candidates[i].Password = secret.Stored{}
 		}
 	}
+
 	e.Password = secret.Stored{}
 	return e
 }
@@ -66,12 +68,24 @@ func (e PasswordsEntry) CandidateCount() int {
 // ToAccount converts the entry to an account.Passwords.
 func (e PasswordsEntry) ToAccount() account.Passwords {
 	passwords := account.Passwords{
-		Username: e.Username, LoginRevision: e.LoginRevision, Stored: e.Password.Value, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,
-		Previous: e.Previous.Value, PreviousSet: e.PreviousSet, Set: e.PasswordSetTime, SetByUs: e.PasswordSetSource == setByEngine,
+		Username:      e.Username,
+		LoginRevision: e.LoginRevision,
+		Stored:        e.Password.Value,
+		LoggedIn:      e.LoggedIn,
+		KnownUser:     e.KnownUser,
+		Own:           e.Own,
+		Previous:      e.Previous.Value,
+		PreviousSet:   e.PreviousSet,
+		Set:           e.PasswordSetTime,
+		SetByUs:       e.PasswordSetSource == setByEngine,
 	}
+
 	for _, c := range e.Candidates {
 		passwords.Candidates = append(passwords.Candidates, account.Candidate{
-			Password: c.Password.Value, Deadline: c.Deadline, Own: c.Own, Acknowledged: c.Acknowledged,
+			Password:     c.Password.Value,
+			Deadline:     c.Deadline,
+			Own:          c.Own,
+			Acknowledged: c.Acknowledged,
 		})
 	}
 	return passwords
@@ -88,6 +102,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 			e.PasswordSetSource = setByEngine
 		}
 	}
+
 	e.Username = passwords.Username
 	e.LoginRevision = passwords.LoginRevision
 	e.Password = secret.Stored{Value: passwords.Stored}
@@ -99,6 +114,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	for _, c := range passwords.Candidates {
 		e.Candidates = append(e.Candidates, candidateEntry{secret.Stored{Value: c.Password}, c.Deadline, c.Own, c.Acknowledged})
 	}
+
 	return e
 }
 
@@ -170,10 +186,25 @@ func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
 	return account.RotationStatus{
-		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
-		Retry: e.Retry, CandidateWait: e.CandidateWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
-		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Own: passwords.Own, Previous: !passwords.Previous.IsZero(),
-		Candidates: passwords.CandidateCount(), FullUntil: account.FullUntil(passwords.ToAccount().Candidates),
+		Phase:         t.InPhase(),
+		Served:        t.Served,
+		Deadline:      t.Deadline,
+		Sends:         t.Sends,
+		Begun:         t.Began,
+		Refusals:      t.Refusals,
+		RefusedAt:     t.RefusedAt,
+		Retry:         e.Retry,
+		CandidateWait: e.CandidateWait,
+		Wait:          t.Wait,
+		Last:          e.LastRotation,
+		Error:         e.LastError,
+		Detail:        e.LastErrorDetail,
+		KnownUser:     passwords.KnownUser,
+		LoggedIn:      passwords.LoggedIn,
+		Own:           passwords.Own,
+		Previous:      !passwords.Previous.IsZero(),
+		Candidates:    passwords.CandidateCount(),
+		FullUntil:     account.FullUntil(passwords.ToAccount().Candidates),
 	}
 }
 
@@ -184,11 +215,18 @@ func (e rotationEntry) with(cred account.Credential) rotationEntry {
 }
 
 func (e rotationEntry) credential(owner account.Owner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
-	cred := account.Credential{Owner: owner, ID: id, Current: current.ToAccount(), Progress: e.progress(), Rotations: e.Rotations}
+	cred := account.Credential{
+		Owner:     owner,
+		ID:        id,
+		Current:   current.ToAccount(),
+		Progress:  e.progress(),
+		Rotations: e.Rotations,
+	}
 	if standby != nil {
 		other := standby.ToAccount()
 		cred.Standby = &other
 	}
+
 	return cred
 }
 
@@ -224,6 +262,7 @@ func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time)
 		next.LoggedIn = false
 		next.KnownUser = false
 	}
+
 	if !same {
 		next.Previous = secret.Stored{}
 		next.PreviousSet = time.Time{}
@@ -231,17 +270,25 @@ func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time)
 		next.Own = false
 		return next
 	}
+
 	if next.Password.Equal(old.Password) {
 		return next
 	}
+
 	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool { return c.Password.Equal(next.Password) })
 	switch {
 	case old.LoggedIn:
 		next.Previous = old.Password
 		next.PreviousSet = old.PasswordSetTime
 	case old.Own: // the engine set this password in Oracle, and nobody else has a copy
-		next.Candidates = append(next.Candidates, candidateEntry{Password: old.Password, Deadline: now, Own: true, Acknowledged: true})
+		next.Candidates = append(next.Candidates, candidateEntry{
+			Password:     old.Password,
+			Deadline:     now,
+			Own:          true,
+			Acknowledged: true,
+		})
 	}
+
 	next.LoggedIn = false
 	next.Own = false
 	return next

@@ -17,6 +17,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if err := CheckEntry(c, next); err != nil {
 		return err
 	}
+
 	directory, hasDirectory := c.Directory(next.Directory)
 	for i, login := range next.Logins() {
 		field := "signer"
@@ -28,10 +29,12 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 		if i > 0 {
 			field = login.UserField
 		}
+
 		if err != nil {
 			return usererror.New(cmp.Or(usererror.CodeOf(err), usererror.NotPermitted), "%s: %v", field, err)
 		}
 	}
+
 	return nil
 }
 
@@ -41,14 +44,16 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
+
 	signer := c.signers[next.Signer].Signer
 	isNew := AddsSignedUser(old, next, username)
-	if next.Signer == "" || !isNew && username != next.Username {
+	if next.Signer == "" || (!isNew && username != next.Username) {
 		return nil
 	}
 	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
 		return err
 	}
+
 	// The tokens are valid on the signer's own pod (signer.Pod), whatever this integration's URL is. So also reject a user that another
 	// integration has on that pod, even if that integration uses only a password.
 	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
@@ -106,6 +111,7 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 	if slices.Equal(before, after) {
 		return nil
 	}
+
 	for _, user := range before {
 		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
 		others = append(others, index[user]...)
@@ -113,6 +119,7 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 			delete(index, user)
 		}
 	}
+
 	for _, user := range after {
 		index[user] = append(index[user], name)
 		slices.Sort(index[user])

@@ -17,17 +17,20 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 	text = strings.TrimRight(strings.TrimSpace(text), "/")
 	_, authority, _ := strings.Cut(text, "://")
 	canonical, syntaxErr := oracle.ParseServerURL("https://" + authority)
+
 	address, err := url.Parse(text)
-	if cmp.Or(err, syntaxErr) != nil || len(text) > maxLength || address.Scheme != "http" && address.Scheme != "https" {
+	if cmp.Or(err, syntaxErr) != nil || len(text) > maxLength || (address.Scheme != "http" && address.Scheme != "https") {
 		return nil, usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: " +
 			"scheme, host and port, such as http://127.0.0.1:9721")
 	}
+
 	proxy := url.URL{Host: oracle.Host(canonical)}
 	pod := url.URL{Host: oracle.Host(serverURL)}
 	same := proxy.Hostname() == pod.Hostname()
 	if IsLoopback(pod.Hostname()) { // a local simulator or tunnel has the same host as the proxy, so compare ports
 		same = IsLoopback(proxy.Hostname()) && proxy.Port() == pod.Port()
 	}
+
 	if same {
 		return nil, usererror.BadRequest("proxy_url must not be the pod, which would count the proxy's password as a failed login: " +
 			"send the proxy's own address")

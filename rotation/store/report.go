@@ -32,10 +32,12 @@ type Listing struct {
 func (c *Cache) Changed(since string) (Listing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
+
 	from, err := c.parseRevision(since)
 	if err != nil {
 		return Listing{}, err
 	}
+
 	all := Listing{Full: from < 0, Token: c.epoch + "-" + strconv.FormatInt(c.revision, 10), Deleted: []string{}}
 	if all.Full {
 		all.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
@@ -48,6 +50,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 			}
 		}
 	}
+
 	slices.Sort(all.Names)
 	slices.Sort(all.Deleted)
 	return all, nil
@@ -58,6 +61,7 @@ func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
 	}
+
 	epoch, number, found := strings.Cut(text, "-")
 	revision, parseErr := strconv.ParseInt(number, 10, 64)
 	if !found || parseErr != nil || revision < 0 {
@@ -89,8 +93,10 @@ type counted struct {
 func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	c.mu.RLock()
 	defer c.mu.RUnlock()
+
 	changed := c.since(t.revision)
 	if t.epoch != c.epoch {
 		t.counted = make(map[string]counted, len(c.integrations))
@@ -98,9 +104,11 @@ func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (st
 		t.access = map[account.Access]int{}
 		changed = slices.Collect(maps.Keys(c.integrations))
 	}
+
 	for _, name := range changed {
 		t.count(c, name, judge)
 	}
+
 	t.epoch = c.epoch
 	t.revision = c.revision
 	return numbers(t.states), numbers(t.access)
@@ -124,6 +132,7 @@ func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) accoun
 		t.states[before.state]--
 		t.access[before.access]--
 	}
+
 	if k, found := c.integrations[name]; found {
 		snapshot := c.snapshotOf(name, k)
 		as := counted{judge(snapshot), snapshot.Access()}

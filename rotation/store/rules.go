@@ -28,6 +28,7 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 		return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes: if nobody knows it, %s",
 			after.SecretField, to.Field, after.UserField, advice)
 	}
+
 	return nil
 }
 
@@ -45,6 +46,7 @@ func LostLogin(old, next Entry) (Login, bool) {
 			return before, true
 		}
 	}
+
 	return Login{}, false
 }
 
@@ -129,9 +131,11 @@ func (c *Cache) findLocked(match func(Entry) bool) []Reference {
 	for name, cached := range c.integrations {
 		add(integrationPrefix, name, cached.Entry)
 	}
+
 	for name, cached := range c.directories {
 		add(directoryPrefix, name, cached.Entry)
 	}
+
 	for name, entry := range c.signers {
 		add(signerPrefix, name, entry)
 	}
@@ -162,11 +166,12 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {
-		if !existsLocked(c, ref) || ref.Kind == policyPrefix && c.damagedPolicies[ref.Name] {
+		if !existsLocked(c, ref) || (ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]) {
 			found = append(found, fmt.Sprintf("The %s %s is damaged or missing, and has to be created again.", ref.Noun(), ref.Name),
 				fmt.Sprintf("To remove what is left of the %s first, run `vault delete MOUNT/%s`.", ref.Noun(), ref.Path()))
 		}
 	}
+
 	add := func(err error) {
 		if err != nil {
 			found = append(found, fmt.Sprintf("The integration is served, but %v.", err))
@@ -176,9 +181,11 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 		_, err := ParseProxyURL(entry.ProxyURL, entry.ServerURL)
 		add(err)
 	}
+
 	for _, user := range entry.signedUsers() {
 		add(checkSoleUser(name, c.signedUsers[user]...))
 	}
+
 	if entry.Signer != "" && !entry.StrictAddress {
 		add(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
 	}

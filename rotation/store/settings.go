@@ -19,7 +19,9 @@ const (
 // DefaultSettings returns the settings of a new mount.
 func DefaultSettings() Settings {
 	return Settings{
-		AllowedHosts: []string{"*.oraclecloud.com"}, MaxChecks: defaultMaxChecks, MaxChecksPerHost: defaultMaxChecksPerHost,
+		AllowedHosts:     []string{"*.oraclecloud.com"},
+		MaxChecks:        defaultMaxChecks,
+		MaxChecksPerHost: defaultMaxChecksPerHost,
 	}
 }
 
@@ -63,6 +65,7 @@ func (s *Store) ResetSettings(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return s.ChangeSettings(ctx, func(old Settings) (Settings, error) {
 		settings := DefaultSettings()
 		if old.AuditRetention > DefaultAuditRetention { // shortening the retention would delete audit events
@@ -103,6 +106,7 @@ func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Setti
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	ref := Reference{Kind: kindSettings}
 	return s.Update(ctx, ref, func(tx *Tx) error {
 		settings, err := change(s.cache.Settings())
@@ -119,6 +123,7 @@ func (s *Store) ChangePolicy(ctx context.Context, name string, change func(old a
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	return s.Update(ctx, PolicyRef(name), func(tx *Tx) error {
 		old, found := s.cache.Policy(name)
 		if !found {

@@ -75,6 +75,7 @@ func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 			keys = append(keys, k)
 		}
 	}
+
 	s.Keys = nil
 	e.Signer = s
 	e.Keys = keys

@@ -158,8 +158,14 @@ type recordEntry struct {
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
 	return checkResults{
-		Record: e.Record, other: e.Standby, Token: e.Token, readers: e.Readers, tokenRead: e.TokenRead, Recent: recent,
-		ReadsSince: e.ReadsSince, Roles: e.Roles,
+		Record:     e.Record,
+		other:      e.Standby,
+		Token:      e.Token,
+		readers:    e.Readers,
+		tokenRead:  e.TokenRead,
+		Recent:     recent,
+		ReadsSince: e.ReadsSince,
+		Roles:      e.Roles,
 	}
 }
 
@@ -247,12 +253,26 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 	for module, probe := range e.Probes {
 		probes[oracle.Module(module)] = probe
 	}
+
 	return account.Integration{
-		Name: name, ID: e.ID, CredentialVersion: e.CredentialVersion, LoginRevision: e.LoginRevision, ServerURL: e.ServerURL,
-		Username: e.Username, NoPassword: e.NoPassword,
-		BecameCurrent: e.BecameCurrent, Modules: e.Modules, Probes: probes, PasswordSet: e.PasswordSetTime, Directory: e.Directory,
-		PausedUntil: e.PausedUntil, PauseReason: e.PauseReason, Modified: e.Modified, Rotation: e.rotationState(),
-		Disabled: e.Disabled, NoAutoRotate: e.NoAutoRotate,
+		Name:              name,
+		ID:                e.ID,
+		CredentialVersion: e.CredentialVersion,
+		LoginRevision:     e.LoginRevision,
+		ServerURL:         e.ServerURL,
+		Username:          e.Username,
+		NoPassword:        e.NoPassword,
+		BecameCurrent:     e.BecameCurrent,
+		Modules:           e.Modules,
+		Probes:            probes,
+		PasswordSet:       e.PasswordSetTime,
+		Directory:         e.Directory,
+		PausedUntil:       e.PausedUntil,
+		PauseReason:       e.PauseReason,
+		Modified:          e.Modified,
+		Rotation:          e.rotationState(),
+		Disabled:          e.Disabled,
+		NoAutoRotate:      e.NoAutoRotate,
 	}
 }
 
@@ -288,6 +308,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	if e.Standby != nil {
 		passwords = *e.Standby
 	}
+
 	state := e.Rotation.state(passwords)
 	state.Method = e.Method()
 	state.Pair = e.Standby != nil

@@ -45,7 +45,12 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
 	d := disk{storage, creds}
 	return &Store{
-		vault: vault, disk: d, creds: creds, onChange: onChange, started: time.Now().UTC(), writeFailed: make(chan struct{}, 1),
+		vault:        vault,
+		disk:         d,
+		creds:        creds,
+		onChange:     onChange,
+		started:      time.Now().UTC(),
+		writeFailed:  make(chan struct{}, 1),
 		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
 		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},
 	}

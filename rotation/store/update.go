@@ -66,10 +66,12 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference)
 		}
 		defer unlock()
 	}
+
 	err := change(tx)
 	for _, ref := range slices.Compact(tx.stale) {
 		tx.refresh(ctx, ref)
 	}
+
 	if err := tx.store.copyEvents(ctx, tx.audit...); err != nil {
 		tx.store.vault.Logger().Warn("an event could not be copied to the audit record yet", "error", err)
 	}
@@ -96,6 +98,7 @@ func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cach
 	if StorageFailed(err) {
 		return err
 	}
+
 	for _, target := range addedReferences(old, value) {
 		unlock, err := tx.store.referenced.Lock(ctx, target)
 		if err != nil {
@@ -106,10 +109,12 @@ func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cach
 			return err
 		}
 	}
+
 	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
 	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
 	}
+
 	tx.publish(edit)
 	return nil
 }
@@ -130,9 +135,11 @@ func (tx *Tx) publish(edit cacheEdit) { tx.changed = append(tx.changed, tx.store
 func (tx *Tx) refresh(ctx context.Context, ref Reference) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
 	defer cancel()
+
 	if ref.Kind == KindIntegration {
 		tx.store.creds.forgetOne(ref.Name)
 	}
+
 	edit, err := tx.store.cache.readKey(ctx, ref.key())
 	if err != nil {
 		tx.store.cache.invalidate()
@@ -161,9 +168,11 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		return err
 	}
 	defer unlock()
+
 	if err := CheckUnused(tx.store.cache, ref); err != nil {
 		return err
 	}
+
 	keys := []string{ref.key()}
 	name := ref.Name
 	var edit cacheEdit
@@ -183,10 +192,12 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 	case kindMove:
 		edit = noEdit
 	}
+
 	deleted, err := tx.store.auditDeletion(ctx, ref)
 	if err != nil {
 		return err
 	}
+
 	_, existed := tx.store.cache.EntryOf(name)
 	for _, key := range keys {
 		if err := tx.write(ctx, ref, key, nil); err != nil {
@@ -194,6 +205,7 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		}
 		tx.audit = deleted
 	}
+
 	tx.publish(edit)
 	if ref.Kind == KindIntegration {
 		tx.store.cache.usage.forget(name)
@@ -218,6 +230,7 @@ func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after 
 	if err == nil {
 		tx.store.sendEvent(ctx, eventWritten, name, after.Record.Reported)
 	}
+
 	return err
 }
 
@@ -240,6 +253,7 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
 		cached.checkResults = checkResults{}
 	}
+
 	change.Entity = EntityOf(ctx, change.Actor)
 	events := account.EventsOf(before, after, after.Record.Reported, change)
 	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)
@@ -255,9 +269,14 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 			return checkResults{}, err
 		}
 	}
+
 	entry := recordEntry{
-		Record: after.Record, Readers: s.cache.PasswordReaders(name), TokenRead: after.Usage.Token, Events: recent.Events,
-		ReadsSince: cmp.Or(cached.ReadsSince, change.At), Roles: roles,
+		Record:     after.Record,
+		Readers:    s.cache.PasswordReaders(name),
+		TokenRead:  after.Usage.Token,
+		Events:     recent.Events,
+		ReadsSince: cmp.Or(cached.ReadsSince, change.At),
+		Roles:      roles,
 	}
 	if after.Standby != nil {
 		entry.Standby = new(after.Standby.Record)
@@ -265,9 +284,11 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 	if after.Token != nil {
 		entry.Token = new(after.Token.Record)
 	}
+
 	if err := tx.write(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
 		return checkResults{}, err
 	}
+
 	s.announce(ctx, name, before.Current().Reported, after.Record.Reported)
 	results := entry.results()
 	results.Recent = recent

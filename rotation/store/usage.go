@@ -41,6 +41,7 @@ func withReader(readers []Reader, one Reader) []Reader {
 			readers[oldest] = one
 		}
 	}
+
 	return readers
 }
 
@@ -76,16 +77,19 @@ func (c *Cache) HasUnsavedRead(name string) bool {
 func (u *usage) withReaders(name string, stored []Reader) []Reader {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	r, found := u.byName[name]
 	if !found && len(stored) == 0 {
 		return nil
 	}
+
 	all := slices.Clone(stored)
 	if found {
 		for _, reader := range r.readers {
 			all = withReader(all, reader)
 		}
 	}
+
 	slices.SortFunc(all, func(a, z Reader) int { return z.Time.Compare(a.Time) })
 	return all
 }
@@ -138,6 +142,7 @@ type UsageReport struct {
 func (u *usage) recordRead(name, entity, displayName string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	r := u.reads(name, now)
 	first = now.Sub(r.last) > account.Day
 	r.last = now
@@ -147,6 +152,7 @@ func (u *usage) recordRead(name, entity, displayName string, now time.Time) (fir
 	if len(slot.readers) < maxReaders {
 		slot.readers[entity] = true
 	}
+
 	return first
 }
 
@@ -174,8 +180,10 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	for _, reader := range stored.readers {
 		last.Password = clock.Later(last.Password, reader.Time)
 	}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if r, found := u.byName[name]; found {
 		last.Password = clock.Later(last.Password, r.last)
 		last.Token = clock.Later(last.Token, r.token)
@@ -225,6 +233,7 @@ func (r *reads) counter(hour int64) *hourOfReads {
 			free = i
 		}
 	}
+
 	fresh := hourOfReads{hour: hour, readers: map[string]bool{}}
 	if free == len(r.hours) && free < usageHours {
 		r.hours = append(r.hours, fresh)
@@ -245,12 +254,14 @@ func (u *usage) start(now time.Time) {
 func (u *usage) report(name string, now time.Time) UsageReport {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	u.start(now)
 	report := UsageReport{Since: u.since}
 	r, found := u.byName[name]
 	if !found {
 		return report
 	}
+
 	report.LastRead = r.last
 	readers := map[string]bool{}
 	for _, slot := range r.hours {
@@ -261,6 +272,7 @@ func (u *usage) report(name string, now time.Time) UsageReport {
 			}
 		}
 	}
+
 	report.Readers24h = len(readers)
 	return report
 }
@@ -298,9 +310,11 @@ func (s *Store) ServedUntil(name string, version int) (until time.Time) {
 			until = clock.Later(until, reader.Time.Add(account.MaxCredentialTTL))
 		}
 	}
+
 	u := &s.cache.usage
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	if r, found := u.byName[name]; found && r.served[version%2].version == version {
 		until = clock.Later(until, r.served[version%2].until)
 	}

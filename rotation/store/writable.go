@@ -28,14 +28,17 @@ func (s *Store) noteWrite(ctx context.Context, key string, err error) {
 func (c *Cache) setWriteResult(key string, failed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	if c.writeFailing != failed {
 		c.writeFailing = failed
 		c.markChangedLocked(sortedKeys(c.integrations))
 	}
+
 	name, isRecord := strings.CutPrefix(key, recordPrefix)
 	if !isRecord || c.unstored[name] == failed {
 		return
 	}
+
 	delete(c.unstored, name)
 	if failed {
 		c.unstored[name] = true

@@ -46,7 +46,7 @@ func (e *entry) checkDue(now time.Time) bool {
 func (t Times) earliest() time.Time {
 	first := t.Due
 	for _, at := range []time.Time{t.Wake, t.Slot} {
-		if first.IsZero() || !at.IsZero() && at.Before(first) {
+		if first.IsZero() || (!at.IsZero() && at.Before(first)) {
 			first = at
 		}
 	}

@@ -58,6 +58,7 @@ func (h timeHeap) upTo(now time.Time) []string {
 		names = append(names, h[i].entry.name)
 		next = append(next, 2*i+1, 2*i+2)
 	}
+
 	return names
 }
 

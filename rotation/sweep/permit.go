@@ -45,7 +45,7 @@ func (p *permits) admits(total int, now time.Time) bool {
 	if p.ready+p.asking+p.storing >= 2*total {
 		return false
 	}
-	return p.ready+p.asking < total || p.ready < maxAhead && now.Sub(p.freed) < aheadWindow
+	return p.ready+p.asking < total || (p.ready < maxAhead && now.Sub(p.freed) < aheadWindow)
 }
 
 // pass hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
@@ -74,23 +74,29 @@ type permit struct {
 func (p *permit) Take(ctx context.Context) error {
 	p.take.Lock()
 	defer p.take.Unlock()
+
 	if p.sweeper.stopping() {
 		return ErrNoPermit
 	}
+
 	free, turn := p.sweeper.tryAcquire(p)
 	if free {
 		return nil
 	}
+
 	limited, cancel := context.WithTimeout(ctx, maxPermitWait)
 	defer cancel()
+
 	select {
 	case <-turn:
 	case <-limited.Done():
 	case <-p.sweeper.ending:
 	}
+
 	if p.sweeper.cancelWait(turn) {
 		return ErrNoPermit
 	}
+
 	p.sweeper.noteTaken(p)
 	if p.sweeper.stopping() {
 		return ErrNoPermit
@@ -115,9 +121,11 @@ func (s *Sweeper) stopping() bool {
 func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if !p.took.IsZero() {
 		return true, nil
 	}
+
 	if s.permits.asking < s.work.Limits().Total {
 		p.took = time.Now()
 		s.permits.ready--
@@ -125,6 +133,7 @@ func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 		s.wake() // another job may start preparing
 		return true, nil
 	}
+
 	turn = make(chan struct{})
 	s.permits.waiting = append(s.permits.waiting, turn)
 	return false, turn
@@ -151,9 +160,11 @@ func (s *Sweeper) noteTaken(p *permit) {
 func (s *Sweeper) leave(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	if p.left {
 		return
 	}
+
 	p.left = true
 	now := time.Now()
 	if p.took.IsZero() { // the job sent no request, so the host's speed is unknown
@@ -166,6 +177,7 @@ func (s *Sweeper) leave(p *permit) {
 		}
 		s.permits.pass(s.work.Limits().Total, now)
 	}
+
 	s.running[p.host]--
 	if s.running[p.host] == 0 {
 		delete(s.running, p.host)

@@ -27,14 +27,17 @@ type Progress struct {
 func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	now := time.Now()
 	if s.current == nil {
 		s.open(now)
 	}
+
 	sweep := s.current
 	if limit == 0 {
 		s.awaitRunning(now)
 	}
+
 	checks := 0
 	for _, p := range planned {
 		if p.Action == account.ActionSkip {
@@ -43,16 +46,20 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 			}
 			continue
 		}
+
 		s.reschedule(p.Name, now)
 		e, known := s.entries[p.Name]
 		full := limit > 0 && checks >= limit
+
 		done := known && !e.queued && !e.running && !e.checkDue(now) // the job ran after the plan was made
 		if !known || full || done {
 			continue
 		}
+
 		checks++
 		sweep.await(p)
 	}
+
 	s.finishIfDone(now)
 	s.wake()
 	return sweep
@@ -100,8 +107,11 @@ func (s *Sweeper) Backlog(now time.Time) (due int, lag time.Duration) {
 func (s *Sweeper) open(now time.Time) {
 	s.last.Started = now
 	s.current = &Sweep{
-		sweeper: s, started: now, done: make(chan struct{}),
-		outstanding: map[string]Result{}, results: map[string]Result{},
+		sweeper:     s,
+		started:     now,
+		done:        make(chan struct{}),
+		outstanding: map[string]Result{},
+		results:     map[string]Result{},
 	}
 }
 
@@ -110,10 +120,12 @@ func (s *Sweeper) record(result Result, now time.Time) {
 	if s.current == nil {
 		return
 	}
+
 	awaited, found := s.current.outstanding[result.Name]
 	if !found {
 		return
 	}
+
 	result.DueSince = awaited.DueSince
 	s.current.results[result.Name] = result
 	delete(s.current.outstanding, result.Name)
@@ -142,6 +154,7 @@ func (sw *Sweep) Done() <-chan struct{} { return sw.done }
 func (sw *Sweep) Progress() Progress {
 	sw.sweeper.mu.Lock()
 	defer sw.sweeper.mu.Unlock()
+
 	p := Progress{Remaining: len(sw.outstanding)}
 	for _, r := range sw.results {
 		switch {
@@ -156,6 +169,7 @@ func (sw *Sweep) Progress() Progress {
 		}
 		p.Results = append(p.Results, r)
 	}
+
 	p.Due = p.Checked + p.Rotated + p.Failed + p.Remaining
 	sort.Slice(p.Results, func(i, j int) bool { return p.Results[i].Name < p.Results[j].Name })
 	return p

@@ -75,8 +75,12 @@ type LastSweep struct{ Started, Finished time.Time }
 // NewSweeper returns a Sweeper for work. It starts no job before Run is called.
 func NewSweeper(work Work) *Sweeper {
 	return &Sweeper{
-		work: work, queues: map[string][]*entry{}, running: map[string]int{}, slow: map[string]bool{},
-		entries: map[string]*entry{}, changed: make(chan struct{}, 1),
+		work:    work,
+		queues:  map[string][]*entry{},
+		running: map[string]int{},
+		slow:    map[string]bool{},
+		entries: map[string]*entry{},
+		changed: make(chan struct{}, 1),
 	}
 }
 
@@ -130,6 +134,7 @@ const maxSleep = time.Minute
 func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.handleClockStep(now)
 	limits := s.work.Limits()
 	for {
@@ -139,6 +144,7 @@ func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 		}
 		s.admit(e, limits, now)
 	}
+
 	s.startQueues(ctx, limits, now)
 	return s.queue.untilNext(now)
 }
@@ -152,6 +158,7 @@ func (s *Sweeper) admit(e *entry, limits Limits, now time.Time) {
 	if !limits.Automated && (s.current == nil || !s.current.awaits(e.name)) {
 		return // Begin or Reschedule queues the entry again
 	}
+
 	if s.current == nil {
 		s.open(now)
 	}
@@ -180,6 +187,7 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time)
 			skipped++
 			continue
 		}
+
 		skipped = 0
 		line := s.queues[host]
 		e := line[0]
@@ -189,6 +197,7 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time)
 		} else {
 			delete(s.queues, host)
 		}
+
 		s.launch(ctx, e, host)
 	}
 }
@@ -210,6 +219,7 @@ func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
 	s.running[host]++
 	s.permits.ready++
 	s.jobs.Add(1)
+
 	go func() {
 		defer s.jobs.Done()
 		taken := &permit{sweeper: s, host: host}
@@ -222,11 +232,13 @@ func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
 func (s *Sweeper) ended(e *entry, result Result) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	now := time.Now()
 	s.permits.storing--
 	e.running = false
 	s.record(result, now)
 	s.reschedule(e.name, now)
+
 	if !e.inQueue.at.IsZero() && !e.at().After(now) {
 		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
@@ -236,6 +248,7 @@ func (s *Sweeper) ended(e *entry, result Result) {
 		}
 		s.queue.set(&e.inQueue, e.at())
 	}
+
 	s.wake()
 }
 
@@ -258,6 +271,7 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 	if known && (e.running || e.queued) {
 		return // the entry is rescheduled when its job ends
 	}
+
 	times, found := s.work.TimesOf(name, now)
 	switch {
 	case !found:
@@ -272,6 +286,7 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		e = newEntry(name)
 		s.entries[name] = e
 	}
+
 	s.schedule.set(&e.inSchedule, times.earliest())
 	e.times = times
 	e.notBefore = time.Time{}

@@ -23,23 +23,28 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	if err != nil {
 		return err
 	}
+
 	key, found := signer.Key(account.KeyNext)
 	if !found {
 		return nil
 	}
+
 	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
 	done := answer.Outcome == oracle.OK
 	if !done && interrupted(ctx) {
 		return nil
 	}
+
 	failure := ""
 	if !done {
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
 		m.vault.Logger().Warn("a certificate could not be imported into the identity domain",
 			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
@@ -54,6 +59,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	if usererror.Is(err) && done { // the signer was deleted during the import, so do not leave its certificate behind
 		m.removeCertificate(ctx, signer, key)
 	}
+
 	return err
 }
 
@@ -63,6 +69,7 @@ const certRemovalTimeout = 20 * time.Second
 func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEntry) LeftoverCertificates {
 	limited, cancel := context.WithTimeout(ctx, certRemovalTimeout)
 	defer cancel()
+
 	var result LeftoverCertificates
 	asks := signer.Signer.Directory != ""
 	for _, key := range signer.Keys {
@@ -76,6 +83,7 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 		}
 		result.Left = append(result.Left, key.Alias)
 	}
+
 	return result
 }
 
@@ -93,6 +101,7 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 	if err == nil {
 		err = store.CheckSameDomain(signer, stored)
 	}
+
 	if err != nil {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
@@ -102,9 +111,14 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 	if answer := m.directories.LogIn(ctx, signer.Signer.Directory); answer.Outcome != oracle.OK && answer.Outcome != oracle.NoRows {
 		return answer
 	}
+
 	answer, _ := do(ctx, directory, certificate)
 	if answer.Outcome == "" {
-		return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.NotSent, Detail: "the directory got no token in time"}
+		return oracle.Answer{
+			Outcome:  oracle.Timeout,
+			Delivery: oracle.NotSent,
+			Detail:   "the directory got no token in time",
+		}
 	}
 	return answer
 }

@@ -51,6 +51,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		case !errors.As(err, &none):
 			return token, err
 		}
+
 		t.results[key.Alias] = account.KeyResult{User: username, Refusal: none.Refusal, Answer: none.Answer}
 		switch {
 		case none.Refusal == oracle.NotRefused:
@@ -63,8 +64,10 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		default:
 			t.keys = slices.DeleteFunc(t.keys, func(k store.SigningKey) bool { return k.Alias == key.Alias })
 		}
+
 		refused = cmp.Or(refused, err)
 	}
+
 	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
 }
 
@@ -83,6 +86,7 @@ func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -103,6 +107,7 @@ func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates fun
 		t.dropUserRefusals()
 		return token, err
 	}
+
 	users := candidates()
 	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
 	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
@@ -125,6 +130,7 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		if _, listed := last[username]; listed {
 			return
 		}
+
 		result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
 		switch {
 		case found || stored == nil:
@@ -133,9 +139,11 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		default:
 			result.issued = stored.LastSuccess
 		}
+
 		users = append(users, username)
 		last[username] = result
 	}
+
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
 	for _, name := range append(mount.UsersOfSigner(signerName), others...) {
 		cached, found := mount.Cached(name)
@@ -147,11 +155,13 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		}
 		add(cached.Entry.Username, cached.Token)
 	}
+
 	for _, pattern := range t.signer.Signer.AllowedUsernames {
 		if !strings.Contains(pattern, "*") {
 			add(pattern, nil)
 		}
 	}
+
 	slices.SortStableFunc(users, func(a, b string) int {
 		return cmp.Or(last[a].refused.Compare(last[b].refused), last[b].issued.Compare(last[a].issued))
 	})
@@ -159,13 +169,23 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 }
 
 func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
-	return oracle.Endpoint{ServerURL: s.Signer.URL, CACert: s.CACert, AllowedHosts: m.cache.Settings().AllowedHosts, Timeout: s.Timeout}
+	return oracle.Endpoint{
+		ServerURL:    s.Signer.URL,
+		CACert:       s.CACert,
+		AllowedHosts: m.cache.Settings().AllowedHosts,
+		Timeout:      s.Timeout,
+	}
 }
 
 func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
 	return oracle.TokenRequest{
-		Endpoint: m.signerEndpoint(s), ClientID: s.Signer.ClientID, Scope: s.Signer.Scope, Audience: s.Signer.Audience,
-		Key: oracle.SigningKey{Alias: key.Alias, Private: key.Private.Value}, Username: username, Life: s.Signer.TokenTTL,
+		Endpoint: m.signerEndpoint(s),
+		ClientID: s.Signer.ClientID,
+		Scope:    s.Signer.Scope,
+		Audience: s.Signer.Audience,
+		Key:      oracle.SigningKey{Alias: key.Alias, Private: key.Private.Value},
+		Username: username,
+		Life:     s.Signer.TokenTTL,
 	}
 }
 
@@ -184,12 +204,17 @@ func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEnt
 // newKeyTrial returns a trial of the keys in the given phases.
 func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPhase) *keyTrial {
 	t := &keyTrial{
-		signer: signer, cache: &m.tokens, request: m.tokenRequest, results: map[string]account.KeyResult{}, sequence: m.tokens.sequence.Add(1),
-		client: pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
+		signer:   signer,
+		cache:    &m.tokens,
+		request:  m.tokenRequest,
+		results:  map[string]account.KeyResult{},
+		sequence: m.tokens.sequence.Add(1),
+		client:   pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
 	}
 	if signer.Signer.Health.State == account.SignerUnreachable { // quick retries do not help during a known outage
 		t.client.attempts = 1
 	}
+
 	for _, phase := range phases {
 		if key, found := signer.Key(phase); found {
 			t.keys = append(t.keys, key)

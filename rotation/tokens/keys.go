@@ -54,26 +54,41 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("make a signing key: %w", err)
 	}
+
 	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("number a certificate: %w", err)
 	}
+
 	ends := now.Add(ttl).UTC().Truncate(time.Second)
 	template := &x509.Certificate{
-		SerialNumber: serial, Subject: pkix.Name{CommonName: alias}, NotBefore: now.Add(-certificateBackdate), NotAfter: ends,
-		KeyUsage: x509.KeyUsageDigitalSignature, BasicConstraintsValid: true,
+		SerialNumber:          serial,
+		Subject:               pkix.Name{CommonName: alias},
+		NotBefore:             now.Add(-certificateBackdate),
+		NotAfter:              ends,
+		KeyUsage:              x509.KeyUsageDigitalSignature,
+		BasicConstraintsValid: true,
 	}
+
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("sign a certificate: %w", err)
 	}
+
 	sealed, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("store a signing key: %w", err)
 	}
+
 	sum := sha256.Sum256(der)
 	return store.SigningKey{
-		SigningKey:  account.SigningKey{Alias: alias, Phase: account.KeyNext, SHA256: hex.EncodeToString(sum[:]), NotAfter: ends},
-		Certificate: base64.StdEncoding.EncodeToString(der), Private: secret.NewStored(base64.StdEncoding.EncodeToString(sealed)),
+		SigningKey: account.SigningKey{
+			Alias:    alias,
+			Phase:    account.KeyNext,
+			SHA256:   hex.EncodeToString(sum[:]),
+			NotAfter: ends,
+		},
+		Certificate: base64.StdEncoding.EncodeToString(der),
+		Private:     secret.NewStored(base64.StdEncoding.EncodeToString(sealed)),
 	}, nil
 }

@@ -40,5 +40,12 @@ type Manager struct {
 
 // NewManager returns a Manager with an empty token cache.
 func NewManager(vault Node, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryLogins) *Manager {
-	return &Manager{vault: vault, store: entries, cache: entries.Cache(), jobs: group, oracle: domain, directories: directories}
+	return &Manager{
+		vault:       vault,
+		store:       entries,
+		cache:       entries.Cache(),
+		jobs:        group,
+		oracle:      domain,
+		directories: directories,
+	}
 }

@@ -50,6 +50,7 @@ type pacer struct {
 func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	at := clock.Later(now, p.pausedUntil)
 	n := len(p.slots)
 	if n >= burstSize {
@@ -58,9 +59,11 @@ func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	if n == perMinute {
 		at = clock.Later(at, p.slots[0].Add(time.Minute))
 	}
+
 	if at.After(now) && at.Add(minResponseTime).After(deadline) {
 		return at, p.delayErrorLocked(now, at)
 	}
+
 	p.slots = append(p.slots[max(0, n+1-perMinute):], at)
 	return at, nil
 }
@@ -92,6 +95,7 @@ func (p *pacer) paused(now time.Time) bool {
 func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	pause := answer.RetryAfter
 	switch {
 	case answer.Outcome != oracle.Throttled:
@@ -99,6 +103,7 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 	case p.throttledSince.IsZero():
 		p.throttledSince = now
 	}
+
 	if answer.Outcome == oracle.Throttled && pause == 0 {
 		pause = min(max(time.Second, now.Sub(p.throttledSince)), requestInterval)
 	}
@@ -123,6 +128,7 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 		if err := c.wait(ctx); err != nil {
 			return oracle.UserToken{}, err
 		}
+
 		token, refusal, answer := c.send(ctx, request)
 		c.pacer.observe(answer, time.Now())
 		if answer.Outcome == oracle.OK {
@@ -131,6 +137,7 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 		if answer.Outcome == oracle.Throttled {
 			continue
 		}
+
 		failures++
 		outage := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout
 		damaged := answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a truncated body
@@ -157,10 +164,12 @@ func (c pacedClient) wait(ctx context.Context) error {
 		if err != nil || !at.After(now) {
 			return err
 		}
+
 		err = c.pacer.delayError(now, at)
 		if c.onDelay != nil {
 			c.onDelay(at, err)
 		}
+
 		if !jobs.Sleep(ctx, at.Sub(now)) {
 			return err
 		}

@@ -25,11 +25,13 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 		if !found {
 			return nil
 		}
+
 		now := time.Now().UTC()
 		step, at := signer.ToAccount().Next(now)
 		if step == account.SignerIdle || at.After(now) {
 			return nil
 		}
+
 		limited, cancel := m.jobs.LoginContext(ctx) // each step gets its own timeout, so that a slow step cannot starve the next
 		err := m.runStep(limited, name, step, now)
 		cancel()
@@ -37,6 +39,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -53,6 +56,7 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 		return m.importKey(ctx, name, now)
 	case account.SignerIdle:
 	}
+
 	return nil
 }
 
@@ -63,9 +67,11 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 		if hasNext && !s.Signer.Stale(next.SigningKey, now) {
 			return s, ErrSignerChanged
 		}
+
 		if !next.ImportTried.IsZero() { // the stale key's certificate may have been imported, so schedule its removal
 			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
 		}
+
 		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k store.SigningKey) bool { return k.Phase == account.KeyNext })
 		m.vault.Logger().Info("a signer was given its next key", "signer", name)
 		s, err := withNewKey(s, name, now)
@@ -74,6 +80,7 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 		}
 		return s, err
 	})
+
 	return err
 }
 
@@ -83,6 +90,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 	if err := m.cache.Load(ctx); err != nil {
 		return "", err
 	}
+
 	now := time.Now().UTC()
 	if !discard {
 		if err := m.makeNextKey(ctx, name, now); !errors.Is(err, ErrSignerChanged) {
@@ -90,6 +98,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 		}
 		return "", nil
 	}
+
 	_, err = m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		if next, hasNext := s.Key(account.KeyNext); hasNext {
 			discarded = next.Alias
@@ -117,12 +126,14 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	if err != nil {
 		return err
 	}
+
 	var gone []string
 	failures := map[string]string{}
 	for _, k := range signer.Keys {
 		if !k.Destroyed {
 			continue
 		}
+
 		removed := false
 		if signer.Signer.Directory != "" {
 			answer := m.removeCertificate(ctx, signer, k)
@@ -133,15 +144,19 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 					"and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
 		}
+
 		if removed || signer.Signer.MayForget(k.SigningKey, now) {
 			gone = append(gone, k.Alias)
 		}
 	}
+
 	if len(gone)+len(failures) == 0 {
 		return nil
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
 		for i, k := range s.Keys {
@@ -152,6 +167,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		}
 		return s, nil
 	})
+
 	return err
 }
 
@@ -175,19 +191,23 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	if err != nil || !signer.Signer.Configured() {
 		return SignerTrial{}, err
 	}
+
 	trial := m.newKeyTrial(signer, account.KeyNext, account.KeyCurrent)
 	users := trial.candidates(m.cache, name)
 	if user != "" {
 		users = slices.Insert(users, 0, user)
 	}
+
 	if len(users) == 0 {
 		advice := account.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
 		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 			return s.WithoutUser(clock.Now()), true
 		})
 	}
+
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
+
 	var result SignerTrial
 	var paced PacedError
 	var notBefore time.Time // delays the retry of an unfinished trial, which would otherwise run in a busy loop
@@ -197,14 +217,17 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	} else if err != nil {
 		notBefore = clock.Now().Add(time.Minute)
 	}
+
 	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial says nothing about the domain
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
+
 	for _, key := range signer.Keys {
 		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.OK {
 			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
 		}
 	}
+
 	m.store.NoteTokenRequests(ctx, name, signer.ToAccount(), trial.results)
 	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 		s = s.AfterTrial(trial.results, clock.Now())

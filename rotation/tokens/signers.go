@@ -18,11 +18,13 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 	if err := m.cache.Load(ctx); err != nil {
 		return err
 	}
+
 	return m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		old, found, err := store.Optional(m.store.Signer(ctx, name))
 		if err != nil {
 			return err
 		}
+
 		next, err := change(old.Clone(), found)
 		if err != nil {
 			return err
@@ -30,15 +32,18 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
 			return err
 		}
+
 		if next.Signer.URL != old.Signer.URL {
 			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.
 			next.Keys = nil
 		}
+
 		if len(next.Keys) == 0 {
 			if next, err = withNewKey(next, name, time.Now()); err != nil {
 				return err
 			}
 		}
+
 		next.Modified = time.Now().UTC()
 		return tx.PutSigner(ctx, name, next)
 	})
@@ -65,6 +70,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	if err := m.cache.Load(ctx); err != nil {
 		return LeftoverCertificates{}, err
 	}
+
 	var left LeftoverCertificates
 	err := m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
@@ -77,6 +83,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 		left = m.removeCertificates(ctx, signer)
 		return tx.Delete(ctx, store.SignerRef(name))
 	})
+
 	return left, err
 }
 
@@ -87,6 +94,7 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
 		return nil
 	}
+
 	for _, integration := range m.cache.UsersOfSigner(name) {
 		if snapshot, _ := m.cache.Snapshot(integration); !snapshot.TokenRecord().LastSuccess.IsZero() {
 			_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
@@ -96,6 +104,7 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -113,6 +122,7 @@ func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
 		return
 	}
+
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		s.Signer.Pod = move.To
 		return s, nil

@@ -71,6 +71,7 @@ func (m *Manager) userToken(
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
+
 		owner := ownerOf(signer, entry)
 		cached := m.tokens.entryFor(owner)
 		if known := m.tokens.peek(cached); known.serves(atLeast) {
@@ -79,10 +80,12 @@ func (m *Manager) userToken(
 		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
+
 		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast), givesUp)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
+
 		// Start over if the signer was changed while waiting for the token.
 		if signer, err = m.permittedSigner(ctx, name, entry); err == nil && ownerOf(signer, entry) == owner {
 			return token, nil
@@ -117,11 +120,14 @@ func (t *userTokens) await(
 		}
 		limit = refreshWait
 	}
+
 	if deadline, bounded := ctx.Deadline(); bounded {
 		limit = min(limit, max(time.Until(deadline)-replyTime, time.Millisecond))
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	err := resultOf(ctx, flight, func() bool { return givesUp != nil && givesUp(t.peek(cached)) })
 	switch known := t.peek(cached); {
 	case known.valid():
@@ -130,8 +136,13 @@ func (t *userTokens) await(
 	case time.Since(known.delayedUntil) < minResponseTime:
 		err = known.delayErr
 	default:
-		err = NoTokenError{Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}}
+		err = NoTokenError{Answer: oracle.Answer{
+			Outcome:  oracle.Timeout,
+			Delivery: oracle.Unanswered,
+			Detail:   "the identity domain did not answer in time",
+		}}
 	}
+
 	return oracle.UserToken{}, err
 }
 
@@ -177,6 +188,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	if known := m.tokens.peek(cached); time.Since(known.failed) < requestInterval {
 		return known.err
 	}
+
 	signer, err := m.store.Signer(ctx, entry.Signer)
 	if err != nil {
 		return err
@@ -184,6 +196,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil { // the signer may have changed since the caller's check
 		return usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
+
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	trial.client.onDelay = func(until time.Time, err error) {
 		m.tokens.set(cached, func(k *cachedToken) {
@@ -191,6 +204,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 			k.delayErr = err
 		})
 	}
+
 	left := answerWait
 	trial.client.onSend = func() func() {
 		overdueAt := time.Now().Add(left)
@@ -200,6 +214,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 			m.tokens.set(cached, func(k *cachedToken) { k.overdueAt = time.Time{} })
 		}
 	}
+
 	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
 	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
@@ -212,6 +227,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 			k.err = err
 		}
 	})
+
 	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
@@ -244,16 +260,20 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 	if trial.issued {
 		m.tokens.dropFailures(asked.ID)
 	}
+
 	if !m.vault.WriteSafeReplicationState() {
 		return nil
 	}
+
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+
 	_, err := m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, changed := decide(s.ToAccount())
 		if s.Signer.ID != asked.ID || s.Signer.Revision != asked.Revision || !changed {
 			return s, ErrSignerChanged
 		}
+
 		latest := m.tokens.claimLatest(asked.ID, trial.sequence)
 		atStart, _ := trial.signer.Key(account.KeyCurrent)
 		stored, _ := s.Key(account.KeyCurrent)
@@ -263,11 +283,13 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 		} else if !latest || promotedMeanwhile { // a newer request has already updated the signer's health
 			next.Health = s.Signer.Health
 		}
+
 		if next.Health.State != s.Signer.Health.State {
 			m.vault.Logger().Info("signer changed state", "signer", name, "from", string(s.Signer.Health.State), "to", string(next.Health.State))
 		}
 		return s.WithState(next), nil
 	})
+
 	return err
 }
 
@@ -318,6 +340,7 @@ func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.
 	if err := m.cache.Load(ctx); err != nil {
 		return store.SignerEntry{}, err
 	}
+
 	signer, found := m.cache.Signer(entry.Signer)
 	if !found {
 		return signer, usererror.New(usererror.NoSigner,

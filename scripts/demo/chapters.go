@@ -34,13 +34,15 @@ func allChapters(url string) []chapter {
 		}},
 		{"An application reads it", []step{{
 			run:  "vault read oracle-financials/creds/gl-prod",
-			show: []string{"password", "server_url", "username"}, want: []string{"password " + stage.Password, "username GL_USER"},
+			show: []string{"password", "server_url", "username"},
+			want: []string{"password " + stage.Password, "username GL_USER"},
 		}}},
 		{"The user is locked in Oracle, and a scheduled check finds it", []step{
 			{run: simulator + "user lock GL_USER", show: []string{"locked"}, want: []string{"locked true"}},
 			{
 				say:  "Waiting up to a minute for the next check, and for the agent's mail ...",
-				mail: "[critical] gl-prod: locked", want: []string{"unlock the user", checkCommand},
+				mail: "[critical] gl-prod: locked",
+				want: []string{"unlock the user", checkCommand},
 			},
 		}},
 		{"Follow the mail: with the applications stopped, unlock the user and run a check", []step{
@@ -48,7 +50,9 @@ func allChapters(url string) []chapter {
 			{run: checkCommand, show: []string{"reason"}, want: []string{"no login was sent", "reason unlocked_waiting"}},
 			{
 				say:  "The engine waits, and then logs in by itself. Applications can start again after this mail:",
-				mail: "[resolved] gl-prod", show: []string{"Subject:"}, want: []string{"Applications can log in"},
+				mail: "[resolved] gl-prod",
+				show: []string{"Subject:"},
+				want: []string{"Applications can log in"},
 			},
 		}},
 		{"Another user's password is about to expire, and is rotated", []step{
@@ -56,8 +60,10 @@ func allChapters(url string) []chapter {
 			{say: "The agent sends a mail:", mail: "[warning] ap-prod", show: []string{"Subject:"}, want: []string{"password_expiring"}},
 			{run: agent + "status ap-prod", exit: 1, want: []string{rotateCommand}},
 			{
-				say: "No program keeps a copy of this password, so let the engine set a new one:",
-				run: rotateCommand, show: []string{"credential_version", "state"}, want: []string{"credential_version 2", "state ok"},
+				say:  "No program keeps a copy of this password, so let the engine set a new one:",
+				run:  rotateCommand,
+				show: []string{"credential_version", "state"},
+				want: []string{"credential_version 2", "state ok"},
 			},
 		}},
 		{"Both users work", []step{{run: agent + "status", want: []string{"ap-prod ok ok", "gl-prod ok ok"}}}},

@@ -23,10 +23,12 @@ func run(ctx context.Context, t *printer, chaptersFor func(url string) []chapter
 	began := time.Now()
 	t.say(opening)
 	t.say("Building the programs and starting the servers ...")
+
 	s, err := stage.Open(ctx, "demo")
 	if err != nil {
 		return t.ended(ctx, err)
 	}
+
 	err = play(ctx, t, s, chaptersFor(s.OracleURL()))
 	if closeErr := s.Close(); closeErr != nil {
 		t.fail(fmt.Errorf("some programs could not be stopped: %w", closeErr))
@@ -35,6 +37,7 @@ func run(ctx context.Context, t *printer, chaptersFor func(url string) []chapter
 	if err != nil {
 		return t.ended(ctx, err)
 	}
+
 	fmt.Fprintln(t.out)
 	t.say(fmt.Sprintf("The demo took %.0f seconds. %s", time.Since(began).Seconds(), closing))
 	t.say("To try it yourself, run `make dev` and follow docs/tutorial.md.")

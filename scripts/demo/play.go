@@ -41,9 +41,11 @@ func play(ctx context.Context, t *printer, s *stage.Stage, chapters []chapter) e
 		return err
 	}
 	defer stopMail()
+
 	if err := prepare(ctx, s, smtpServer); err != nil {
 		return err
 	}
+
 	for i, c := range chapters {
 		t.chapter(i+1, c.title)
 		for _, sc := range c.steps {
@@ -53,6 +55,7 @@ func play(ctx context.Context, t *printer, s *stage.Stage, chapters []chapter) e
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -60,6 +63,7 @@ func (s step) play(ctx context.Context, t *printer, on *stage.Stage, inbox <-cha
 	if s.say != "" {
 		t.say(s.say)
 	}
+
 	var result stage.Result
 	if s.mail != "" {
 		result.Stdout, err = awaitMail(ctx, t, inbox, s.mail)
@@ -67,6 +71,7 @@ func (s step) play(ctx context.Context, t *printer, on *stage.Stage, inbox <-cha
 		t.command(s.run)
 		result, err = on.Run(ctx, s.run)
 	}
+
 	if err != nil {
 		return err
 	}
@@ -74,6 +79,7 @@ func (s step) play(ctx context.Context, t *printer, on *stage.Stage, inbox <-cha
 		t.output(result, nil)
 		return fmt.Errorf("the last step did not have the expected result: %s", fault)
 	}
+
 	t.output(result, s.show)
 	return nil
 }
@@ -85,6 +91,7 @@ const mailLimit = 2 * time.Minute
 func awaitMail(ctx context.Context, t *printer, inbox <-chan mailbox.Message, prefix string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, mailLimit)
 	defer cancel()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -106,12 +113,14 @@ func (s step) fault(result stage.Result) string {
 	if result.Code != s.exit {
 		return fmt.Sprintf("expected exit code %d, got %d", s.exit, result.Code)
 	}
+
 	output := spaced(result.Stderr + " " + result.Stdout)
 	for _, want := range s.want {
 		if !strings.Contains(output, want) {
 			return fmt.Sprintf("expected %q in its output", want)
 		}
 	}
+
 	if len(pick(splitLines(result.Stdout), s.show)) < len(s.show) {
 		return fmt.Sprintf("expected a line that begins with each of %q", s.show)
 	}

@@ -41,11 +41,13 @@ func prepare(ctx context.Context, s *stage.Stage, smtpServer string) error {
 	if err := s.Mount(ctx); err != nil {
 		return err
 	}
+
 	for name, text := range map[string]string{"policy.json": policy, "agent.yaml": fmt.Sprintf(agentConfig, smtpServer)} {
 		if err := os.WriteFile(filepath.Join(s.WorkDir(), name), []byte(text), 0o600); err != nil {
 			return fmt.Errorf("write the configuration: %w", err)
 		}
 	}
+
 	err := s.RunAll(ctx,
 		simulator+"user add GL_USER --access GL=granted --password-file "+stage.PasswordFile,
 		simulator+"user add AP_USER --access AP=granted --password-age 80d --password-file "+stage.PasswordFile,
@@ -59,5 +61,6 @@ func prepare(ctx context.Context, s *stage.Stage, smtpServer string) error {
 	if err != nil {
 		return err
 	}
+
 	return s.Start(ctx, agent+"run --config agent.yaml", agentLog)
 }

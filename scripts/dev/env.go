@@ -26,6 +26,7 @@ func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
 	if taken(ctx, pageAddress) {
 		lines = append(lines, []string{"ORACLE_FINANCIALS_AGENT_LISTEN=127.0.0.1:0"})
 	}
+
 	var script strings.Builder
 	script.WriteString("unset VAULT_AGENT_ADDR VAULT_NAMESPACE\n") // they would direct commands to another Vault
 	for _, variables := range lines {
@@ -36,6 +37,7 @@ func envScript(ctx context.Context, s *stage.Stage, smtpServer string) string {
 		}
 		script.WriteString("\n")
 	}
+
 	fmt.Fprintf(&script, "export PATH=%s:\"$PATH\"\ncd %s\n", shell.Quote(s.BinDir()), shell.Quote(s.WorkDir()))
 	return script.String()
 }

@@ -20,11 +20,13 @@ func serveMail(ctx context.Context, out io.Writer, path string) (address string,
 	if err != nil {
 		return "", nil, fmt.Errorf("create the inbox: %w", err)
 	}
+
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		_ = inbox.Close() // nothing was written
 		return "", nil, fmt.Errorf("start the mail server: %w", err)
 	}
+
 	server := mailbox.Serve(listener, mailbox.Options{Receive: func(m mailbox.Message) {
 		fmt.Fprintf(io.MultiWriter(out, inbox), "\n%s\n%s", strings.Repeat("=", 72), m.Text())
 	}})

@@ -74,14 +74,17 @@ func serve(ctx context.Context, out io.Writer, envFile string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, s.Close()) }()
+
 	if err := prepare(ctx, s); err != nil {
 		return err
 	}
+
 	smtpServer, stopMail, err := serveMail(ctx, out, filepath.Join(s.WorkDir(), inboxFile))
 	if err != nil {
 		return err
 	}
 	defer stopMail()
+
 	script := envScript(ctx, s, smtpServer)
 	if err := writeEnv(envFile, script); err != nil {
 		return err
@@ -91,6 +94,7 @@ func serve(ctx context.Context, out io.Writer, envFile string) (err error) {
 	indented := regexp.MustCompile(`(?m)^.`).ReplaceAllString(script, "  $0")
 	fmt.Fprintf(out, greeting, s.VaultAddress(), stage.EngineName, s.OracleURL(), s.ControlAddress(), smtpServer, inboxFile,
 		envFile, indented, commandsFile)
+
 	select {
 	case <-ctx.Done():
 		return nil
@@ -109,6 +113,7 @@ func prepare(ctx context.Context, s *stage.Stage) error {
 	if err := os.WriteFile(filepath.Join(s.WorkDir(), commandsFile), commands, 0o600); err != nil {
 		return fmt.Errorf("write the commands to try: %w", err)
 	}
+
 	const simulator = "oracle-financials-sim "
 	return s.RunAll(ctx,
 		simulator+"user add "+tutorialUser+" --access GL=granted --password-file "+stage.PasswordFile,

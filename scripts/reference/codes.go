@@ -32,6 +32,7 @@ func codesPage(root string) (string, error) {
 		}
 		page.WriteString("\n" + text)
 	}
+
 	return page.String(), nil
 }
 
@@ -41,10 +42,12 @@ func table[T ~string](root, file string, list []T, head, columns string, row fun
 	if err != nil {
 		return "", err
 	}
+
 	known, err := described(found, list)
 	if err != nil {
 		return "", err
 	}
+
 	text := head + "\n\n" + columns + "\n" + strings.Repeat("|---", strings.Count(columns, "|")-1) + "|\n"
 	for i, value := range list {
 		text += "| " + row(value, cell(known[i].comment)) + " |\n"
@@ -98,6 +101,7 @@ func severities(root string) (string, error) {
 		"| severity | exit code | meaning |", func(s account.Severity, meaning string) string {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
+
 	return text + `
 [Bulk commands](fleet.md#results-and-exit-codes), including a rotation of several integrations, have other codes.
 

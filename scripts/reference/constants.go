@@ -21,12 +21,14 @@ func constants(root, file string) ([]constant, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the constants of %s: %w", file, err)
 	}
+
 	var all []constant
 	for _, declaration := range parsed.Decls {
 		block, ok := declaration.(*ast.GenDecl)
 		if !ok || block.Tok != token.CONST {
 			continue
 		}
+
 		for _, spec := range block.Specs {
 			value, ok := spec.(*ast.ValueSpec)
 			if !ok || len(value.Values) != 1 {
@@ -39,6 +41,7 @@ func constants(root, file string) ([]constant, error) {
 			}
 		}
 	}
+
 	return all, nil
 }
 

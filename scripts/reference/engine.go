@@ -28,25 +28,37 @@ type engine struct {
 func loadEngine() (engine, error) {
 	ctx := context.Background()
 	system := logical.StaticSystemView{PluginEnvironment: &logical.PluginEnvironment{}}
-	config := &logical.BackendConfig{Logger: hclog.NewNullLogger(), System: system, StorageView: &logical.InmemStorage{}}
+	config := &logical.BackendConfig{
+		Logger:      hclog.NewNullLogger(),
+		System:      system,
+		StorageView: &logical.InmemStorage{},
+	}
+
 	mounted, err := backend.New(backend.Options{})(ctx, config)
 	if err != nil {
 		return engine{}, err
 	}
 	defer mounted.Cleanup(ctx)
+
 	helpOf := func(path string) (*logical.Response, error) {
 		return mounted.HandleRequest(ctx, &logical.Request{
-			Operation: logical.HelpOperation, Path: path, Storage: config.StorageView, Data: map[string]any{"requestResponsePrefix": prefix},
+			Operation: logical.HelpOperation,
+			Path:      path,
+			Storage:   config.StorageView,
+			Data:      map[string]any{"requestResponsePrefix": prefix},
 		})
 	}
+
 	root, err := helpOf("")
 	if err != nil {
 		return engine{}, fmt.Errorf("ask for the OpenAPI document: %w", err)
 	}
+
 	document, ok := root.Data["openapi"].(*framework.OASDocument)
 	if !ok {
 		return engine{}, errors.New("the help of the mount has no OpenAPI document")
 	}
+
 	e := engine{document, map[string]string{}}
 	for path := range document.Paths {
 		answer, err := helpOf(strings.TrimPrefix(strings.ReplaceAll(path, "{name}", "gl-prod"), "/"))
@@ -60,6 +72,7 @@ func loadEngine() (engine, error) {
 		}
 		e.help[path] = indented(description)
 	}
+
 	return e, nil
 }
 

@@ -47,15 +47,18 @@ func (t *fieldTable) add(operation string, schema *framework.OASSchema, sent boo
 	if schema == nil {
 		return
 	}
+
 	for name, field := range schema.Properties {
 		if sent && readOnly.MatchString(field.Description) {
 			continue // accepted only so that a response can be written back
 		}
+
 		at := slices.IndexFunc(*t, func(row fieldRow) bool { return row.name == name })
 		if at < 0 {
 			at = len(*t)
 			*t = append(*t, fieldRow{name: name, kind: typeOf(field), description: plainDescription(field.Description)})
 		}
+
 		row := &(*t)[at]
 		if sent {
 			row.sent = append(row.sent, operation)
@@ -90,6 +93,7 @@ func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
 			people = append(people, row)
 		}
 	}
+
 	people.writeGroups(page, path, first)
 	if len(programs) > 0 {
 		fmt.Fprintf(page, "\n### %s\n", programFields[path].heading)

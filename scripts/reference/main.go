@@ -32,14 +32,17 @@ func pages(root string) ([]page, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	specification, err := engine.openAPI()
 	if err != nil {
 		return nil, err
 	}
+
 	codes, err := codesPage(root)
 	if err != nil {
 		return nil, err
 	}
+
 	return []page{
 		{filepath.Join("docs", "paths.md"), []byte(engine.pathsPage())},
 		{filepath.Join("docs", "openapi.json"), specification},

@@ -50,6 +50,7 @@ func (e engine) pathsPage() string {
 		links = append(links, link(path))
 		e.section(&sections, path, first)
 	}
+
 	return pathsIntroduction + "\n" + strings.Join(links, ",\n") + "\n\n## Lists\n\nThese return only names, in `keys`.\n\n" +
 		lists.String() + sections.String()
 }
@@ -84,16 +85,19 @@ func (e engine) section(page *strings.Builder, path string, first firstUses) {
 	for _, o := range operationsOf(item) {
 		names = append(names, o.name)
 	}
+
 	help := durationHelp.ReplaceAllString(e.help[path], "")
 	fmt.Fprintf(page, "\n## `%s`\n\n%s Operations: %s.\n\n%s\n", shown(path), item.Description, operations(names), help)
 	if item.Post != nil && item.Delete != nil { // The summaries of other operations repeat the path's description.
 		fmt.Fprintf(page, "\n- POST: %s\n- DELETE: %s\n", item.Post.Summary, item.Delete.Summary)
 	}
+
 	var fields fieldTable
 	elsewhere := map[string][]string{}
 	for _, o := range operationsOf(item) {
 		fields.add(o.name, e.requestSchema(o.described), true)
 	}
+
 	for _, o := range operationsOf(item) {
 		answered := e.answered(o.described)
 		if answered == nil || len(answered.Properties) == 0 {
@@ -105,6 +109,7 @@ func (e engine) section(page *strings.Builder, path string, first firstUses) {
 		}
 		fields.add(o.name, answered, false)
 	}
+
 	fields.write(page, path, first)
 	for _, home := range slices.Sorted(maps.Keys(elsewhere)) {
 		fmt.Fprintf(page, "\nReturned by %s: the fields of %s.\n", operations(elsewhere[home]), link(home))
@@ -116,6 +121,7 @@ func (e engine) requestSchema(o *framework.OASOperation) *framework.OASSchema {
 	if o.RequestBody != nil {
 		return e.schema(o.RequestBody.Content)
 	}
+
 	query := &framework.OASSchema{Properties: map[string]*framework.OASSchema{}}
 	for _, p := range o.Parameters {
 		if p.In == "query" && p.Name != "list" {
@@ -157,12 +163,13 @@ func (e engine) home(schema *framework.OASSchema) string {
 			}
 		}
 	}
+
 	return own
 }
 
 // isNames reports whether an answer is only a list of names.
 func isNames(answered *framework.OASSchema) bool {
-	return answered == nil || len(answered.Properties) == 1 && answered.Properties["keys"] != nil
+	return answered == nil || (len(answered.Properties) == 1 && answered.Properties["keys"] != nil)
 }
 
 func rows(schema *framework.OASSchema) string {
@@ -186,6 +193,7 @@ func typeOf(field *framework.OASSchema) string {
 	case kind == "object":
 		kind = "map"
 	}
+
 	if field.DisplayAttrs != nil && field.DisplayAttrs.Sensitive {
 		kind += ", secret"
 	}

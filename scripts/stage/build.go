@@ -29,6 +29,7 @@ func (s *Stage) installTools(ctx context.Context) (string, error) {
 	if err := os.Symlink(binary, filepath.Join(s.bin, "vault")); err != nil {
 		return "", fmt.Errorf("link vault: %w", err)
 	}
+
 	build := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags", "-s -w",
 		"-o", s.bin+string(filepath.Separator), simulatorPackage, agentPackage, podTestPackage)
 	if out, err := build.CombinedOutput(); err != nil {

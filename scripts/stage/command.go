@@ -29,6 +29,7 @@ type Result struct {
 func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
+
 	cmd := s.command(ctx, line)
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout = &stdout
@@ -41,6 +42,7 @@ func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	case err != nil && !errors.As(err, &exit):
 		return Result{}, fmt.Errorf("run %s: %w", filepath.Base(cmd.Path), err)
 	}
+
 	return Result{Code: cmd.ProcessState.ExitCode(), Stdout: stdout.String(), Stderr: stderr.String()}, nil
 }
 
@@ -51,6 +53,7 @@ func (s *Stage) Start(ctx context.Context, line, log string) error {
 		return fmt.Errorf("create the log: %w", err)
 	}
 	defer file.Close() //nolint:errcheck // the program holds its own copy; this one was never written to
+
 	cmd := s.command(ctx, line)
 	cmd.Stdout = file
 	cmd.Stderr = file
@@ -58,6 +61,7 @@ func (s *Stage) Start(ctx context.Context, line, log string) error {
 	if err := cmd.Start(); err != nil {
 		return fmt.Errorf("start %s: %w", filepath.Base(cmd.Path), err)
 	}
+
 	s.started = append(s.started, cmd)
 	return nil
 }

@@ -18,11 +18,13 @@ func UntilInterrupted(ctx context.Context) (context.Context, context.CancelFunc)
 	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		signals = append(signals, syscall.SIGHUP)
 	}
+
 	ctx, cancel := signal.NotifyContext(ctx, signals...)
 	parent := os.Getppid()
 	go func() {
 		tick := time.NewTicker(parentPoll)
 		defer tick.Stop()
+
 		for {
 			select {
 			case <-ctx.Done():
@@ -34,5 +36,6 @@ func UntilInterrupted(ctx context.Context) (context.Context, context.CancelFunc)
 			}
 		}
 	}()
+
 	return ctx, cancel
 }

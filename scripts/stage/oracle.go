@@ -88,18 +88,22 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) error {
 	ctx, cancel := context.WithTimeout(ctx, oracleStartLimit)
 	defer cancel()
+
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
+
 	var said string
 	for {
 		log, err := os.ReadFile(logPath)
 		if err != nil {
 			return fmt.Errorf("read the simulator's log: %w", err)
 		}
+
 		said = string(log)
 		if strings.Contains(said, oracleReady) {
 			break
 		}
+
 		select {
 		case <-o.exited:
 			return fmt.Errorf("%w: %s", errOracleEnded, strings.TrimSpace(said))
@@ -108,15 +112,18 @@ func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) erro
 		case <-tick.C:
 		}
 	}
+
 	for line := range strings.Lines(said) {
 		if words := strings.Fields(line); len(words) == 2 && words[0] == "scope" {
 			o.scope = words[1]
 		}
 	}
+
 	ready, err := os.ReadFile(readyPath)
 	if err != nil {
 		return fmt.Errorf("read the simulator's addresses: %w", err)
 	}
+
 	for line := range strings.Lines(string(ready)) {
 		switch key, value, _ := strings.Cut(strings.TrimSpace(line), "="); key {
 		case "url":
@@ -127,6 +134,7 @@ func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) erro
 			o.control = value
 		}
 	}
+
 	return nil
 }
 
@@ -139,9 +147,11 @@ func (o *oracle) stop() error {
 		case <-time.After(oracleStopLimit):
 		}
 	}
+
 	if err := o.guardInput.Close(); err != nil {
 		return fmt.Errorf("end the simulator's guard: %w", err)
 	}
+
 	_ = o.guard.Wait() // the guard kills itself with its group
 	<-o.exited
 	return nil

@@ -64,6 +64,7 @@ func (s *Stage) open(ctx context.Context, name string) error {
 	if err := s.writePasswords(); err != nil {
 		return err
 	}
+
 	binary, err := s.installTools(ctx)
 	if err != nil {
 		return err
@@ -74,6 +75,7 @@ func (s *Stage) open(ctx context.Context, name string) error {
 	if err := s.buildPlugin(ctx); err != nil {
 		return err
 	}
+
 	s.oracle, err = startOracle(ctx, s.work, filepath.Join(s.bin, simulatorName), filepath.Join(s.dir, "oracle.log"))
 	return err
 }
@@ -84,6 +86,7 @@ func (s *Stage) Close() error {
 		_ = cmd.Process.Kill() // it may have ended already
 		_ = cmd.Wait()         // it was killed
 	}
+
 	var errs []error
 	if s.oracle != nil {
 		errs = append(errs, s.oracle.stop())
@@ -94,6 +97,7 @@ func (s *Stage) Close() error {
 	if s.dir != "" {
 		errs = append(errs, os.RemoveAll(s.dir))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -102,6 +106,7 @@ func (s *Stage) makeDirectories(name string) error {
 	if err != nil {
 		return fmt.Errorf("make a directory: %w", err)
 	}
+
 	s.dir = made
 	s.work = filepath.Join(made, "work")
 	s.bin = filepath.Join(made, "bin")
@@ -115,12 +120,16 @@ func (s *Stage) makeDirectories(name string) error {
 
 func (s *Stage) writePasswords() error {
 	for name, password := range map[string]string{
-		PasswordFile: Password, WrongPasswordFile: WrongPassword, NewPasswordFile: NewPassword, ClientSecretFile: ClientSecret,
+		PasswordFile:      Password,
+		WrongPasswordFile: WrongPassword,
+		NewPasswordFile:   NewPassword,
+		ClientSecretFile:  ClientSecret,
 	} {
 		if err := os.WriteFile(filepath.Join(s.work, name), []byte(password), 0o600); err != nil {
 			return fmt.Errorf("write a password file: %w", err)
 		}
 	}
+
 	return nil
 }
 

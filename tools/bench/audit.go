@@ -26,6 +26,7 @@ func (b *bench) measureAudit(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
+
 	const full = "full" // a plugin with another name gets its own process
 	if err := cmp.Or(
 		s.register(ctx, full, b.engine), s.mountEngine(ctx, full, full),
@@ -34,6 +35,7 @@ func (b *bench) measureAudit(ctx context.Context) error {
 	); err != nil {
 		return err
 	}
+
 	starts := map[string][]float64{}
 	for range b.scale(15) {
 		for _, mount := range []string{full, engineName} {
@@ -44,10 +46,12 @@ func (b *bench) measureAudit(ctx context.Context) error {
 			starts[mount] = append(starts[mount], time.Since(began).Seconds())
 		}
 	}
+
 	reads, err := s.reader().compare(ctx, 1, b.scale(24), full+"/creds/", engineName+"/creds/")
 	if err != nil {
 		return err
 	}
+
 	b.row("audit", "Read rate, relative to the new mount", ratios(reads[0].perSecond, reads[1].perSecond)...)
 	b.row("audit", "Start time, relative to the new mount", ratios(starts[full], starts[engineName])...)
 	var export usage
@@ -73,14 +77,24 @@ func (s *testbed) fillAudit(ctx context.Context, mount string, count int) error 
 	if err := s.read(ctx, "sys/mounts/"+mount, &info); err != nil {
 		return err
 	}
+
 	return forEach(ctx, count, writers, func(ctx context.Context, n int) error {
 		at := time.Now().UTC().AddDate(0, 0, -n%auditDays)
 		user := n % auditIntegrations
 		id := fmt.Sprintf("%s-%08x", at.Format(time.DateOnly+"/150405.000000000"), n)
+
 		event, err := json.Marshal(account.AuditEvent{
-			ID: id, Time: at, Kind: account.AuditRotation, Result: account.ResultRotated, Actor: account.ActorEngine,
-			EntryType: "integration", Name: integrationName(user), Account: userName(user), ServerURL: s.pods.url(user),
+			ID:        id,
+			Time:      at,
+			Kind:      account.AuditRotation,
+			Result:    account.ResultRotated,
+			Actor:     account.ActorEngine,
+			EntryType: "integration",
+			Name:      integrationName(user),
+			Account:   userName(user),
+			ServerURL: s.pods.url(user),
 		})
+
 		entry := fmt.Sprintf(`{"storage_version":1,"event":%s}`, event)
 		return cmp.Or(err, s.write(ctx, "sys/raw/logical/"+info.UUID+"/audit/"+id, map[string]any{"value": entry}))
 	})

@@ -22,12 +22,14 @@ func (r *reader) get(ctx context.Context, path string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	request.Header.Set("X-Vault-Token", r.token)
 	response, err := r.client.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer response.Body.Close()
+
 	body, err := io.ReadAll(response.Body)
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("read %s: %s: %s", path, response.Status, body)
@@ -70,6 +72,7 @@ func (r *reader) round(ctx context.Context, clients int, prefix string, s *serie
 	if err := forEach(ctx, readNames, clients, read); err != nil {
 		return err
 	}
+
 	byClient := make([][]float64, clients)
 	began := time.Now()
 	err := forEach(ctx, clients, clients, func(ctx context.Context, c int) error {
@@ -82,6 +85,7 @@ func (r *reader) round(ctx context.Context, clients int, prefix string, s *serie
 		}
 		return nil
 	})
+
 	elapsed := time.Since(began)
 	latencies := slices.Concat(byClient...)
 	s.perSecond = append(s.perSecond, float64(len(latencies))/elapsed.Seconds())

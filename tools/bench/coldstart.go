@@ -48,11 +48,13 @@ func (b *bench) measureColdStart(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	b.row("coldstart", "Failed reads with 100 readers", failed)
 	failed, requests, err := b.coldStart(ctx, 1000)
 	if err != nil {
 		return err
 	}
+
 	b.row("coldstart", "Token requests with 1,000 readers", requests)
 	b.set("coldRepeats", failed)
 	return nil
@@ -67,12 +69,15 @@ func (b *bench) coldStart(ctx context.Context, readers int) (failed, requests fl
 		return 0, 0, err
 	}
 	defer s.close()
+
 	if err := s.fillTokens(ctx, engineName, b.scale(readers)); err != nil {
 		return 0, 0, err
 	}
+
 	var repeated atomic.Int64
 	before := s.pods.tokens.Load()
 	began := time.Now()
+
 	err = forEach(ctx, b.scale(readers), readers, func(ctx context.Context, n int) error {
 		for {
 			_, err := s.reader().get(ctx, engineName+"/token/"+integrationName(n))
@@ -88,6 +93,7 @@ func (b *bench) coldStart(ctx context.Context, readers int) (failed, requests fl
 			}
 		}
 	})
+
 	b.set(fmt.Sprint("coldSeconds", readers), time.Since(began).Seconds())
 	return float64(repeated.Load()), float64(s.pods.tokens.Load() - before), err
 }

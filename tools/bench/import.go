@@ -16,6 +16,7 @@ func (b *bench) measureImport(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
+
 	var imports, exports [2]usage
 	for i, size := range []int{b.scale(100), b.scale(1000)} {
 		mount := fmt.Sprint("users-", size)
@@ -24,6 +25,7 @@ func (b *bench) measureImport(ctx context.Context) error {
 		for n := range size {
 			sheet = fmt.Appendf(sheet, "%s,%s,%s,%s\n", integrationName(n), s.pods.url(n%3), userName(n), passwordOf(n))
 		}
+
 		s.pods.logins.Store(0)
 		if err := cmp.Or(
 			s.mountEngine(ctx, mount, engineName), os.WriteFile(file, sheet, 0o600),
@@ -32,17 +34,20 @@ func (b *bench) measureImport(ctx context.Context) error {
 		); err != nil {
 			return err
 		}
+
 		for range b.scale(5) {
 			if err := b.export(ctx, s, mount, size, &exports[i]); err != nil {
 				return err
 			}
 		}
 	}
+
 	report := func(command string, small, large usage) {
 		b.row("import", "`"+command+"`: time for 1,000 users, relative to 100 users", ratios(large.seconds, small.seconds)...)
 		b.row("import", "`"+command+"`: peak memory for 1,000 users, in MiB", large.peak)
 		b.set(command+"Seconds", median(large.seconds))
 	}
+
 	report("import", imports[0], imports[1])
 	report("export", exports[0], exports[1])
 	return nil

@@ -60,10 +60,12 @@ func runInFakeTime[Result faketime.Locks | faketime.Traffic | faketime.Load](
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return result, fmt.Errorf("run %s with %d integrations: %w: %s", test, size, err, output)
 	}
+
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return result, err
 	}
+
 	err = json.Unmarshal(text, &result)
 	return result, err
 }

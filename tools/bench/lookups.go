@@ -71,7 +71,9 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 // startDomain starts a simulator with the client and the application that fillDomain needs.
 func startDomain() (*oraclesim.Server, error) {
 	return oraclesim.Start(oraclesim.Config{
-		Domain: true, Clients: []oraclesim.Client{{ID: "vault", Secret: passwordOf(0)}}, Applications: []oraclesim.Application{{ID: "app"}},
+		Domain:       true,
+		Clients:      []oraclesim.Client{{ID: "vault", Secret: passwordOf(0)}},
+		Applications: []oraclesim.Application{{ID: "app"}},
 	})
 }
 
@@ -84,27 +86,44 @@ func (s *testbed) fillDomain(ctx context.Context, sim *oraclesim.Server, size in
 		s.write(ctx, engineName+"/config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": false}),
 		s.write(ctx, engineName+"/policies/default", map[string]any{"check_period": "24h"}),
 		s.write(ctx, engineName+"/directories/domain", map[string]any{
-			"type": "identity_domain", "url": sim.DomainURL(), "ca_cert": ca, "client_id": "vault", "client_secret": passwordOf(0),
-			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
+			"type":                 "identity_domain",
+			"url":                  sim.DomainURL(),
+			"ca_cert":              ca,
+			"client_id":            "vault",
+			"client_secret":        passwordOf(0),
+			"allowed_usernames":    "API_*",
+			"allowed_server_hosts": "localhost",
 		}),
 		s.write(ctx, engineName+"/signers/fin", map[string]any{
-			"url": sim.DomainURL(), "ca_cert": ca, "client_id": "app", "scope": domain.FusionScope(), "token_ttl": "1h",
-			"allowed_usernames": "API_*", "allowed_server_hosts": "localhost",
+			"url":                  sim.DomainURL(),
+			"ca_cert":              ca,
+			"client_id":            "app",
+			"scope":                domain.FusionScope(),
+			"token_ttl":            "1h",
+			"allowed_usernames":    "API_*",
+			"allowed_server_hosts": "localhost",
 		}),
 		s.read(ctx, engineName+"/signers/fin/certificate", &key),
 	); err != nil {
 		return err
 	}
+
 	return cmp.Or(
 		domain.ImportCertificate(key.Alias, []byte(key.Certificate)),
 		domain.AssignCertificate("app", key.Alias, []byte(key.Certificate)),
 		forEach(ctx, size, 4, func(ctx context.Context, n int) error {
 			fields := map[string]any{
-				"server_url": sim.URL(), "ca_cert": ca, "username": userName(n), "password": passwordOf(n), "directory": "domain", "modules": "GL",
+				"server_url": sim.URL(),
+				"ca_cert":    ca,
+				"username":   userName(n),
+				"password":   passwordOf(n),
+				"directory":  "domain",
+				"modules":    "GL",
 			}
 			if n < readNames+2*newTokens {
 				fields["signer"] = "fin"
 			}
+
 			return cmp.Or(
 				sim.Pod().AddUser(oraclesim.User{Name: userName(n), Password: passwordOf(n)}),
 				s.write(ctx, engineName+"/integrations/"+integrationName(n), fields),
@@ -134,6 +153,7 @@ func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Serve
 	if _, err := s.Client().Sys().ReloadPluginWithContext(ctx, &api.ReloadPluginInput{Mounts: []string{engineName}}); err != nil {
 		return err
 	}
+
 	during := readTimes{firstNew: readNames}
 	after := readTimes{firstNew: readNames + newTokens}
 	for done := false; !done; done = len(sortRequests(sim).lookUps) >= size {
@@ -144,11 +164,13 @@ func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Serve
 			return err
 		}
 	}
+
 	for range b.scale(newTokens) {
 		if err := after.round(ctx, s.reader()); err != nil {
 			return err
 		}
 	}
+
 	log := sortRequests(sim)
 	b.set("lookUpSeconds", log.lookUps[size-1].Sub(began).Seconds())
 	b.set("lookUpRequests", float64(len(log.admin)))
@@ -180,6 +202,7 @@ func (t *readTimes) round(ctx context.Context, r *reader) error {
 	if err != nil || len(t.newToken) == newTokens {
 		return err
 	}
+
 	sent := time.Now()
 	_, err = r.get(ctx, engineName+"/token/"+integrationName(t.firstNew+len(t.newToken)))
 	t.newToken = append(t.newToken, time.Since(sent).Seconds())
@@ -207,6 +230,7 @@ func sortRequests(sim *oraclesim.Server) (log requestLog) {
 		default:
 			log.admin = append(log.admin, r.Time)
 		}
+
 		for _, user := range userNamePattern.FindAllString(r.Query, -1) {
 			if r.Domain && !seen[user] {
 				seen[user] = true
@@ -214,5 +238,6 @@ func sortRequests(sim *oraclesim.Server) (log requestLog) {
 			}
 		}
 	}
+
 	return log
 }

@@ -64,24 +64,29 @@ func run(ctx context.Context, only string, quick bool) error {
 	if err != nil {
 		return err
 	}
+
 	began := time.Now()
 	b := &bench{page: newPage(os.Stdout), quick: quick}
 	if b.dir, err = os.MkdirTemp("", "bench-"); err != nil {
 		return err
 	}
 	defer b.close()
+
 	if err := b.build(ctx); err != nil {
 		return err
 	}
+
 	for _, p := range chosen {
 		fmt.Fprintf(os.Stderr, "%s: %s\n", time.Since(began).Round(time.Second), p.name)
 		if err := p.measure(b, ctx); err != nil {
 			return fmt.Errorf("measure %s: %w", p.name, err)
 		}
 	}
+
 	if only != "" {
 		return nil
 	}
+
 	b.Machine = machine(ctx)
 	b.set("minutes", math.Round(time.Since(began).Minutes()))
 	benchmarks, pageErr := b.render(pageTemplate)
@@ -98,10 +103,12 @@ func choose(names string) ([]part, error) {
 	if names == "" {
 		return parts(), nil
 	}
+
 	var known []string
 	for _, p := range parts() {
 		known = append(known, p.name)
 	}
+
 	chosen := strings.Split(names, ",")
 	for _, name := range chosen {
 		if !slices.Contains(known, name) {
@@ -121,6 +128,7 @@ func (b *bench) build(ctx context.Context) (err error) {
 			return fmt.Errorf("build %s: %w: %s", source, err, output)
 		}
 	}
+
 	b.engine, err = vaultdev.BuildPlugin(ctx, b.dir, "v0.0.1")
 	return err
 }

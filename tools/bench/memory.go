@@ -19,6 +19,7 @@ func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 	if err := f.write(ctx, engineName+"/policies/default", map[string]any{"check_period": "24h"}); err != nil {
 		return err
 	}
+
 	agent, err := program{"the agent", func(ctx context.Context, address string) (*exec.Cmd, error) {
 		path := filepath.Join(b.dir, "agent.yaml")
 		config := fmt.Appendf(nil, "vault:\n  address: %s\nmounts: [%s]\ninterval: 5s\nlisten: %s\n", f.Address(), engineName, address)
@@ -30,6 +31,7 @@ func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 		return err
 	}
 	defer agent.stop()
+
 	r := reader{client: http.DefaultClient, address: agent.url}
 	for range b.scale(5) {
 		if err := poll(ctx, time.Second, func() error {
@@ -39,6 +41,7 @@ func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 			return err
 		}
 	}
+
 	for name, pid := range map[string]int{"agentMemory": agent.cmd.Process.Pid, "pluginMemory": plugin} {
 		peak, err := peakResident(pid)
 		if err != nil {

@@ -57,6 +57,7 @@ func nginxProxy(ctx context.Context, dir string, server *upstream) (program, err
 	if err != nil {
 		return program{}, fmt.Errorf("find nginx: %w", err)
 	}
+
 	binary := strings.TrimSpace(string(output))
 	command := func(ctx context.Context, args ...string) *exec.Cmd {
 		cmd := exec.CommandContext(ctx, binary, args...)
@@ -69,6 +70,7 @@ func nginxProxy(ctx context.Context, dir string, server *upstream) (program, err
 	if output, err = command(ctx, "-v").CombinedOutput(); err != nil {
 		return program{}, fmt.Errorf("run nginx: %w: %s", err, output)
 	}
+
 	_, version, _ := strings.Cut(strings.TrimSpace(string(output)), "/")
 	return program{"nginx " + version, func(ctx context.Context, address string) (*exec.Cmd, error) {
 		login := base64.StdEncoding.EncodeToString([]byte("API_GL:" + passwordOf(1)))

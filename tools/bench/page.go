@@ -73,11 +73,13 @@ func writeManual(benchmarks, planning string) error {
 	if err != nil {
 		return err
 	}
+
 	before, rest, _ := strings.Cut(string(old), planningBegin)
 	_, after, found := strings.Cut(rest, planningEnd)
 	if !found {
 		return fmt.Errorf("%s needs the lines %q and %q around its planning figures", guaranteesPath, planningBegin, planningEnd)
 	}
+
 	guarantees := before + planningBegin + "\n\n" + planning + "\n" + planningEnd + after
 	if err := os.WriteFile(guaranteesPath, []byte(guarantees), 0o644); err != nil { //nolint:gosec // G306: documentation
 		return err

@@ -41,11 +41,13 @@ func startPods(dir string) (*pods, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p := &pods{caFile: filepath.Join(dir, rand.Text()+".pem")}
 	p.server = http.Server{Handler: p, ReadHeaderTimeout: time.Minute, ErrorLog: log.New(io.Discard, "", 0)}
 	if err := os.WriteFile(p.caFile, authority, 0o600); err != nil {
 		return nil, err
 	}
+
 	// The pods share their session keys, because a client caches one session for each host and they differ only in the port.
 	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}
 	for range podCount {
@@ -57,6 +59,7 @@ func startPods(dir string) (*pods, error) {
 		go p.server.Serve(listener) //nolint:errcheck // it returns when the server is closed
 		p.urls = append(p.urls, "https://"+listener.Addr().String())
 	}
+
 	return p, nil
 }
 
@@ -71,12 +74,14 @@ func (p *pods) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		p.serveToken(w)
 		return
 	}
+
 	user, password, _ := r.BasicAuth()
 	var n int
 	if _, err := fmt.Sscanf(user, "API_USER_%d", &n); err != nil || password != passwordOf(n) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
+
 	w.Header().Set("Content-Type", "application/vnd.oracle.adf.resourcecollection+json")
 	fmt.Fprint(w, `{"items":[{"LedgerId":300000000000001,"Name":"Ledger 1"}],"count":1,"hasMore":true,"limit":1,"offset":0,"links":[]}`)
 	p.logins.Add(1)
@@ -85,30 +90,46 @@ func (p *pods) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // podCertificate returns a certificate for 127.0.0.1, and its authority in PEM.
 func podCertificate() (certificate tls.Certificate, roots []byte, err error) {
 	authority := &x509.Certificate{
-		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "bench CA"}, NotBefore: time.Now().Add(-time.Hour),
-		NotAfter: time.Now().Add(24 * time.Hour), BasicConstraintsValid: true, IsCA: true, KeyUsage: x509.KeyUsageCertSign,
+		SerialNumber:          big.NewInt(1),
+		Subject:               pkix.Name{CommonName: "bench CA"},
+		NotBefore:             time.Now().Add(-time.Hour),
+		NotAfter:              time.Now().Add(24 * time.Hour),
+		BasicConstraintsValid: true,
+		IsCA:                  true,
+		KeyUsage:              x509.KeyUsageCertSign,
 	}
+
 	leaf := &x509.Certificate{
-		SerialNumber: big.NewInt(2), Subject: pkix.Name{CommonName: "pod"}, NotBefore: authority.NotBefore,
-		NotAfter: authority.NotAfter, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+		SerialNumber:          big.NewInt(2),
+		Subject:               pkix.Name{CommonName: "pod"},
+		NotBefore:             authority.NotBefore,
+		NotAfter:              authority.NotAfter,
+		BasicConstraintsValid: true,
+		KeyUsage:              x509.KeyUsageDigitalSignature,
+		ExtKeyUsage:           []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+		IPAddresses:           []net.IP{net.IPv4(127, 0, 0, 1)},
 	}
+
 	authorityKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return certificate, nil, fmt.Errorf("make a key: %w", err)
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return certificate, nil, fmt.Errorf("make a key: %w", err)
 	}
+
 	signed, err := x509.CreateCertificate(rand.Reader, authority, authority, &authorityKey.PublicKey, authorityKey)
 	if err != nil {
 		return certificate, nil, fmt.Errorf("sign a certificate: %w", err)
 	}
+
 	served, err := x509.CreateCertificate(rand.Reader, leaf, authority, &key.PublicKey, authorityKey)
 	if err != nil {
 		return certificate, nil, fmt.Errorf("sign a certificate: %w", err)
 	}
+
 	certificate = tls.Certificate{Certificate: [][]byte{served}, PrivateKey: key}
 	return certificate, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: signed}), nil
 }

@@ -34,16 +34,19 @@ func (p program) start(ctx context.Context) (*process, error) {
 		return nil, err
 	}
 	defer port.Close()
+
 	cmd, err := p.command(ctx, port.Address())
 	if err != nil {
 		return nil, err
 	}
+
 	if cmd.Stderr == nil {
 		cmd.Stderr = os.Stderr
 	}
 	if err := cmd.Start(); err != nil {
 		return nil, fmt.Errorf("start %s: %w", p.name, err)
 	}
+
 	running := &process{cmd: cmd, url: "http://" + port.Address()}
 	if err := poll(ctx, 50*time.Millisecond, func() error {
 		conn, err := new(net.Dialer).DialContext(ctx, "tcp", port.Address())
@@ -55,6 +58,7 @@ func (p program) start(ctx context.Context) (*process, error) {
 		running.stop()
 		return nil, fmt.Errorf("start %s: %w", p.name, err)
 	}
+
 	return running, nil
 }
 
@@ -89,9 +93,11 @@ func (u *usage) run(cmd *exec.Cmd) error {
 	cmd.Stdout = &output
 	cmd.Stderr = &output
 	began := time.Now()
+
 	if err := cmd.Start(); err != nil {
 		return err
 	}
+
 	for {
 		<-time.After(2 * time.Millisecond)
 		peak, err := peakResident(cmd.Process.Pid)
@@ -100,9 +106,11 @@ func (u *usage) run(cmd *exec.Cmd) error {
 		}
 		u.peak = max(u.peak, peak)
 	}
+
 	if err := cmd.Wait(); err != nil {
 		return fmt.Errorf("run %s: %w: %s", cmd, err, &output)
 	}
+
 	u.seconds = append(u.seconds, time.Since(began).Seconds())
 	return nil
 }
@@ -121,8 +129,10 @@ func startCPUTimer(pids ...int) func() float64 {
 				seconds += ticks / 100
 			}
 		}
+
 		return seconds
 	}
+
 	start := total()
 	return func() float64 { return total() - start }
 }

@@ -46,6 +46,7 @@ func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent 
 		}
 		b.row("proxy", load.name+": peak memory, in MiB", peak)
 	}
+
 	return nil
 }
 
@@ -53,11 +54,13 @@ func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent 
 func (p program) peakUnder(ctx context.Context, load proxyLoad) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
+
 	running, err := p.start(ctx)
 	if err != nil {
 		return 0, err
 	}
 	defer running.stop()
+
 	if err := load(ctx, running.url); err != nil {
 		return 0, err
 	}
@@ -74,6 +77,7 @@ func (u *upstream) sendWhileHeld(ctx context.Context, url string, send proxyLoad
 	errs := make([]error, waitingRequests)
 	u.uploads.Lock()
 	sent.Add(len(errs))
+
 	for i := range errs {
 		answered.Go(func() {
 			// A proxy need not read the body of a waiting request, so a request counts as sent after its header.
@@ -82,11 +86,13 @@ func (u *upstream) sendWhileHeld(ctx context.Context, url string, send proxyLoad
 			errs[i] = send(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: markSent}), url)
 		})
 	}
+
 	sent.Wait()
 	select {
 	case <-ctx.Done():
 	case <-time.After(waitingTime):
 	}
+
 	u.uploads.Unlock()
 	answered.Wait()
 	return cmp.Or(errs...)
@@ -101,11 +107,13 @@ func upload(ctx context.Context, url string, size int64) error {
 			`</s:Header><s:Body><importBulkData><document><Content>`
 		suffix = `</Content></document></importBulkData></s:Body></s:Envelope>`
 	)
+
 	url = fmt.Sprintf("%s/fscmService/ErpIntegrationService?size=%d", url, size)
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, withFile(prefix, size, suffix))
 	if err != nil {
 		return fmt.Errorf("make a request: %w", err)
 	}
+
 	request.ContentLength = int64(len(prefix+suffix)) + size
 	request.Header.Set("Content-Type", "text/xml")
 	return transfer(request, 0)
@@ -126,6 +134,7 @@ func reportUpload(size int64, compressed bool) proxyLoad {
 	} else {
 		_, _ = body.ReadFrom(envelope)
 	}
+
 	return func(ctx context.Context, url string) error {
 		url = fmt.Sprintf("%s/xmlpserver/services/v2/ReportService?size=%d", url, size)
 		request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body.Bytes()))

@@ -25,15 +25,18 @@ func (b *bench) measureReads(ctx context.Context) error {
 		return err
 	}
 	defer s.close()
+
 	if err := cmp.Or(
 		s.mount(ctx, "kv", "kv-v2"), s.register(ctx, "empty", b.empty), s.mount(ctx, "empty", "empty"),
 		s.fillPasswords(ctx, engineName, checkedNames), s.mountEngine(ctx, "tokens", engineName), s.fillTokens(ctx, "tokens", readNames),
 	); err != nil {
 		return err
 	}
+
 	if err := b.measureKV(ctx, s); err != nil {
 		return err
 	}
+
 	if err := b.compareReads(ctx, s, func(kind string, clients int, engine, empty series) {
 		b.row("reads", readLabel(kind, clients)+": rate, relative to the empty plugin", ratios(engine.perSecond, empty.perSecond)...)
 		b.set(fmt.Sprint(kind, "Rate", clients), median(engine.perSecond))
@@ -42,6 +45,7 @@ func (b *bench) measureReads(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
+
 	began := time.Now()
 	stop := s.startChecks(ctx)
 	err = b.compareReads(ctx, s, func(kind string, clients int, engine, empty series) {
@@ -49,6 +53,7 @@ func (b *bench) measureReads(ctx context.Context) error {
 		b.row("reads", readLabel(kind, clients)+", during checks: p99, relative to the empty plugin", p99/quantile(empty.latencies, 0.99))
 		b.set(fmt.Sprint(kind, "BusyTail", clients), p99)
 	})
+
 	b.set("busyChecks", math.Round(float64(s.pods.logins.Load())/time.Since(began).Seconds()))
 	return cmp.Or(err, stop())
 }
@@ -65,6 +70,7 @@ func (b *bench) compareReads(ctx context.Context, s *testbed, report func(kind s
 			report(kind, clients, results[0], results[1])
 		}
 	}
+
 	return nil
 }
 
@@ -85,6 +91,7 @@ func (b *bench) measureKV(ctx context.Context, s *testbed) error {
 			return err
 		}
 	}
+
 	results, err := s.reader().compare(ctx, 1, b.scale(8), engineName+"/creds/", "kv/data/")
 	if err == nil {
 		b.set("kvRatio", median(ratios(results[0].p50, results[1].p50)))
@@ -97,6 +104,7 @@ func (s *testbed) startChecks(ctx context.Context) (stop func() error) {
 	var group errgroup.Group
 	var stopped atomic.Bool
 	group.SetLimit(checksPerSecond) // a slow machine gets fewer checks instead of a backlog
+
 	group.Go(func() error {
 		tick := time.Tick(time.Second / checksPerSecond)
 		for n := 0; !stopped.Load(); n++ {
@@ -105,6 +113,7 @@ func (s *testbed) startChecks(ctx context.Context) (stop func() error) {
 		}
 		return nil
 	})
+
 	return func() error {
 		stopped.Store(true)
 		return group.Wait()

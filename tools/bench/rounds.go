@@ -39,10 +39,12 @@ func (b *bench) measureRounds(ctx context.Context) (err error) {
 		return err
 	}
 	defer m.close()
+
 	if m.sim, err = startDomain(); err != nil {
 		return err
 	}
 	defer m.sim.Close()
+
 	if err := cmp.Or(m.setPeriod(ctx, 0), m.fillDomain(ctx, m.sim, max(b.scale(watchedSize), minWatchedSize))); err != nil {
 		return err
 	}
@@ -52,6 +54,7 @@ func (b *bench) measureRounds(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	b.row("rounds", "Accounts looked up in a second", median(m.lookUpsPerSecond))
 	b.row("rounds", "`creds`: median latency", m.creds...)
 	b.row("rounds", "`creds`: p99", m.credsTail...)
@@ -70,10 +73,12 @@ func (m *watchedMount) compareWithRound(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	var with, without readTimes
 	if err := cmp.Or(m.awaitQuiet(ctx), m.timeWithout(ctx, &without), m.setPeriod(ctx, shortestPeriod)); err != nil {
 		return err
 	}
+
 	m.began = time.Now()
 	total := 0
 	for range phaseTurns {
@@ -83,10 +88,12 @@ func (m *watchedMount) compareWithRound(ctx context.Context) error {
 		}
 		total += lookUps
 	}
+
 	m.lookUpsPerSecond = append(m.lookUpsPerSecond, float64(total)/time.Since(m.began).Seconds())
 	if err := cmp.Or(m.setPeriod(ctx, 0), m.awaitQuiet(ctx), m.timeWithout(ctx, &without)); err != nil {
 		return err
 	}
+
 	m.creds = append(m.creds, median(with.creds.latencies)/median(without.creds.latencies))
 	m.token = append(m.token, median(with.token.latencies)/median(without.token.latencies))
 	m.credsTail = append(m.credsTail, quantile(with.creds.latencies, 0.99)/quantile(without.creds.latencies, 0.99))

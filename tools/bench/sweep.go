@@ -19,6 +19,7 @@ func (b *bench) fillFleets(ctx context.Context) (err error) {
 	if b.fleets != nil {
 		return nil
 	}
+
 	for _, f := range []fleet{{size: 10_000, workers: 64}, {size: 1000, workers: 16}} {
 		if f.testbed, err = b.newTestbed(ctx); err != nil {
 			return err
@@ -32,6 +33,7 @@ func (b *bench) fillFleets(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -40,6 +42,7 @@ func (b *bench) measureSweep(ctx context.Context) error {
 	if err := b.fillFleets(ctx); err != nil {
 		return err
 	}
+
 	for _, f := range b.fleets {
 		plugins, err := f.PluginPIDs(ctx)
 		if err != nil || len(plugins) != 1 {
@@ -52,6 +55,7 @@ func (b *bench) measureSweep(ctx context.Context) error {
 			return err
 		}
 	}
+
 	return nil
 }
 
@@ -64,6 +68,7 @@ func (b *bench) sweep(ctx context.Context, f fleet, plugin int) error {
 	}); err != nil {
 		return err
 	}
+
 	stopPlugin := startCPUTimer(plugin)
 	stopAll := startCPUTimer(plugin, f.PID(), os.Getpid())
 	began := time.Now()
@@ -73,6 +78,7 @@ func (b *bench) sweep(ctx context.Context, f fleet, plugin int) error {
 	if err := poll(ctx, 10*time.Millisecond, func() error { return wantCount("logins", int(f.pods.logins.Load()), size) }); err != nil {
 		return err
 	}
+
 	checks := float64(size)
 	seconds := time.Since(began).Seconds()
 	cpu := stopAll()

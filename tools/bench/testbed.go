@@ -31,11 +31,13 @@ func (b *bench) newTestbed(ctx context.Context) (*testbed, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	server, err := vaultdev.StartDev(ctx, vaultdev.Options{LogLevel: "warn", Env: []string{"SSL_CERT_FILE=" + pods.caFile}})
 	if err != nil {
 		pods.close()
 		return nil, err
 	}
+
 	s := &testbed{server, pods}
 	if err := cmp.Or(s.register(ctx, engineName, b.engine), s.mountEngine(ctx, engineName, engineName)); err != nil {
 		s.close()
@@ -104,7 +106,12 @@ func passwordOf(n int) string      { return fmt.Sprintf("Bench-Horse-9-%06d", n)
 
 // integration returns the fields that store the nth integration without a login.
 func (s *testbed) integration(n int) map[string]any {
-	return map[string]any{"server_url": s.pods.url(n), "username": userName(n), "password": passwordOf(n), "verify_connection": false}
+	return map[string]any{
+		"server_url":        s.pods.url(n),
+		"username":          userName(n),
+		"password":          passwordOf(n),
+		"verify_connection": false,
+	}
 }
 
 // fillPasswords writes integrations with passwords, spread over all pods.
@@ -118,13 +125,20 @@ func (s *testbed) fillPasswords(ctx context.Context, mount string, size int) err
 func (s *testbed) fillTokens(ctx context.Context, mount string, size int) error {
 	return cmp.Or(
 		s.write(ctx, mount+"/signers/fin", map[string]any{
-			"url": s.pods.url(0), "client_id": "app", "scope": "scope", "token_ttl": "1h",
-			"allowed_usernames": userName(0) + ",API_*", "allowed_server_hosts": "127.0.0.1",
+			"url":                  s.pods.url(0),
+			"client_id":            "app",
+			"scope":                "scope",
+			"token_ttl":            "1h",
+			"allowed_usernames":    userName(0) + ",API_*",
+			"allowed_server_hosts": "127.0.0.1",
 		}),
 		s.write(ctx, mount+"/signers/fin/check", nil),
 		forEach(ctx, size, writers, func(ctx context.Context, n int) error {
 			return s.write(ctx, mount+"/integrations/"+integrationName(n), map[string]any{
-				"server_url": s.pods.url(0), "username": userName(n), "signer": "fin", "verify_connection": false,
+				"server_url":        s.pods.url(0),
+				"username":          userName(n),
+				"signer":            "fin",
+				"verify_connection": false,
 			})
 		}),
 	)

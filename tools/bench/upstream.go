@@ -31,11 +31,13 @@ func startUpstream(dir string) (*upstream, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	u := &upstream{roots: x509.NewCertPool(), caFile: filepath.Join(dir, "server-ca.pem")}
 	u.roots.AppendCertsFromPEM(authority)
 	if err := os.WriteFile(u.caFile, authority, 0o600); err != nil {
 		return nil, fmt.Errorf("write the server's authority: %w", err)
 	}
+
 	u.Server = httptest.NewUnstartedServer(u)
 	u.TLS = &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}
 	u.Config.ErrorLog = log.New(io.Discard, "", 0)
@@ -49,6 +51,7 @@ func (u *upstream) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.Method == http.MethodPost:
 		u.uploads.RLock()
 		defer u.uploads.RUnlock()
+
 		body := io.Reader(r.Body)
 		err := error(nil)
 		if r.Header.Get("Content-Encoding") == "gzip" {

@@ -30,12 +30,14 @@ func pack(path string, entries []entry, at time.Time) (err error) {
 			err = closed
 		}
 	}()
+
 	if strings.HasSuffix(path, ".zip") {
 		return packZip(file, entries, at)
 	}
 	if strings.HasSuffix(path, ".tar") {
 		return packTar(file, entries, at)
 	}
+
 	compressed := gzip.NewWriter(file) // the best compression takes three times as long and saves only one percent
 	return errors.Join(packTar(compressed, entries, at), compressed.Close())
 }
@@ -51,7 +53,14 @@ func addFiles(archive *tar.Writer, entries []entry, at time.Time) error {
 		if err != nil {
 			return fmt.Errorf("pack: %w", err)
 		}
-		header := &tar.Header{Name: e.name, Mode: int64(e.mode), Size: int64(len(text)), ModTime: at, Format: tar.FormatUSTAR}
+
+		header := &tar.Header{
+			Name:    e.name,
+			Mode:    int64(e.mode),
+			Size:    int64(len(text)),
+			ModTime: at,
+			Format:  tar.FormatUSTAR,
+		}
 		if err := archive.WriteHeader(header); err != nil {
 			return fmt.Errorf("pack %s: %w", e.name, err)
 		}
@@ -59,6 +68,7 @@ func addFiles(archive *tar.Writer, entries []entry, at time.Time) error {
 			return fmt.Errorf("pack %s: %w", e.name, err)
 		}
 	}
+
 	return nil
 }
 
@@ -69,6 +79,7 @@ func packZip(to io.Writer, entries []entry, at time.Time) error {
 		if err != nil {
 			return fmt.Errorf("pack: %w", err)
 		}
+
 		header := &zip.FileHeader{Name: e.name, Method: zip.Deflate, Modified: at}
 		header.SetMode(e.mode)
 		into, err := archive.CreateHeader(header)
@@ -79,5 +90,6 @@ func packZip(to io.Writer, entries []entry, at time.Time) error {
 			return fmt.Errorf("pack %s: %w", e.name, err)
 		}
 	}
+
 	return archive.Close()
 }

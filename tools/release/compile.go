@@ -16,14 +16,17 @@ func compile(ctx context.Context, source, into, cache string, t target, b build)
 	for _, program := range programs() {
 		args = append(args, "./cmd/"+program)
 	}
+
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = source
+
 	// The builder's own Go settings must not affect a release.
 	cmd.Env = append(without(os.Environ(), "GOFLAGS", "GOEXPERIMENT", "GOAMD64", "GOARM64"),
 		"CGO_ENABLED=0", "GOWORK=off", "GOOS="+t.os, "GOARCH="+t.arch)
 	if cache != "" {
 		cmd.Env = append(cmd.Env, "GOCACHE="+cache)
 	}
+
 	if said, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("build for %s: %w\n%s", t, err, said)
 	}
@@ -42,6 +45,7 @@ func without(environment []string, names ...string) []string {
 			kept = append(kept, variable)
 		}
 	}
+
 	return kept
 }
 
@@ -53,6 +57,7 @@ func copySource(ctx context.Context, source, to string) error {
 	if err != nil {
 		return fmt.Errorf("list the source: %w", err)
 	}
+
 	for name := range bytes.SplitSeq(bytes.TrimRight(names, "\x00"), []byte{0}) {
 		from := filepath.Join(source, string(name))
 		into := filepath.Join(to, string(name))
@@ -67,6 +72,7 @@ func copySource(ctx context.Context, source, to string) error {
 			return fmt.Errorf("copy the source: %w", err)
 		}
 	}
+
 	return nil
 }
 
@@ -86,5 +92,6 @@ func differences(one, other string, files []string) ([]string, error) {
 			unlike = append(unlike, file)
 		}
 	}
+
 	return unlike, nil
 }

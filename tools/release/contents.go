@@ -21,6 +21,7 @@ func (r release) pack(source, into string) (archives []entry, err error) {
 		for i := range files {
 			files[i].name = t.folder(r.version) + "/" + files[i].name
 		}
+
 		name := t.archive(r.version)
 		archive := entry{name, filepath.Join(into, name), 0o644}
 		if err := pack(archive.from, files, r.at); err != nil {
@@ -28,6 +29,7 @@ func (r release) pack(source, into string) (archives []entry, err error) {
 		}
 		archives = append(archives, archive)
 	}
+
 	return archives, nil
 }
 
@@ -38,6 +40,7 @@ func (r release) contents(t target, source string) ([]entry, error) {
 	for _, program := range programs() {
 		files = append(files, entry{"bin/" + t.file(program), filepath.Join(r.out, t.String(), t.file(program)), 0o755})
 	}
+
 	files = append(files, r.terms()...)
 	for _, page := range pages() {
 		err := filepath.WalkDir(filepath.Join(source, page), func(path string, file fs.DirEntry, err error) error {
@@ -56,13 +59,16 @@ func (r release) contents(t target, source string) ([]entry, error) {
 			return nil, fmt.Errorf("collect the pages: %w", err)
 		}
 	}
+
 	if err := r.unlinkSource(source, files); err != nil {
 		return nil, err
 	}
+
 	text, err := sums(files)
 	if err != nil {
 		return nil, err
 	}
+
 	list, err := r.note(sumsFile, text)
 	return append(files, list), err
 }

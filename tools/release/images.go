@@ -33,6 +33,7 @@ func (r release) images() ([]image, error) {
 	if err := write(r.scratch, roots, rootCertificates()); err != nil {
 		return nil, err
 	}
+
 	licence := entry{"licenses/LICENSE", filepath.Join(r.source, "LICENSE"), 0o644}
 	notices := entry{"licenses/" + noticesFile, filepath.Join(r.out, noticesFile), 0o644}
 	return []image{
@@ -81,13 +82,16 @@ func (r release) packImages() ([]entry, error) {
 			linux = append(linux, t)
 		}
 	}
+
 	if len(linux) == 0 {
 		return nil, nil
 	}
+
 	images, err := r.images()
 	if err != nil {
 		return nil, err
 	}
+
 	var archives []entry
 	for _, img := range images {
 		name := img.program + "_" + strings.TrimPrefix(r.version, "v") + ".oci.tar"
@@ -97,5 +101,6 @@ func (r release) packImages() ([]entry, error) {
 		}
 		archives = append(archives, archive)
 	}
+
 	return archives, nil
 }

@@ -30,6 +30,7 @@ func withLicences(all []dependency) ([]dependency, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load the licences that are known: %w", err)
 	}
+
 	found := slices.Clone(all)
 	for i := range found {
 		if err := found[i].classify(known); err != nil {
@@ -44,15 +45,18 @@ func (d *dependency) classify(known *classifier.Classifier) error {
 	if err != nil {
 		return fmt.Errorf("look for the licence of %s: %w", d.Path, err)
 	}
+
 	for _, file := range files {
 		if file.IsDir() || !licenceFile.MatchString(file.Name()) {
 			continue
 		}
+
 		path := filepath.Join(d.Dir, file.Name())
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return fmt.Errorf("read the licence of %s: %w", d.Path, err)
 		}
+
 		d.Texts = append(d.Texts, path)
 		for _, match := range known.Match(text).Matches {
 			if match.MatchType == "License" && match.Confidence >= minConfidence && !slices.Contains(d.Licence, match.Name) {
@@ -60,6 +64,7 @@ func (d *dependency) classify(known *classifier.Classifier) error {
 			}
 		}
 	}
+
 	slices.Sort(d.Licence)
 	if !slices.ContainsFunc(d.Licence, func(name string) bool { return slices.Contains(compatible, name) }) {
 		return fmt.Errorf("%s %s is given under %q (%d files): read it, and decide whether it may be built in", d.Path, d.Version, d.Licence, len(d.Texts))
@@ -81,5 +86,6 @@ func notices(all []dependency) (string, error) {
 			fmt.Fprintf(&text, "\n%s\n", strings.TrimSpace(strings.ReplaceAll(string(said), "\r\n", "\n")))
 		}
 	}
+
 	return text.String(), nil
 }

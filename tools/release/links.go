@@ -23,16 +23,19 @@ func (r release) unlinkSource(source string, files []entry) error {
 		if path.Ext(file.name) != ".md" {
 			continue
 		}
+
 		text, err := os.ReadFile(file.from)
 		if err != nil {
 			return fmt.Errorf("read a page: %w", err)
 		}
+
 		page, err := r.note(fmt.Sprintf("page-%d.md", i), unlink(file.name, string(text), sourceOnly))
 		if err != nil {
 			return err
 		}
 		files[i].from = page.from
 	}
+
 	return nil
 }
 

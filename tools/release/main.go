@@ -38,12 +38,14 @@ func run(ctx context.Context, args []string) error {
 	flags.StringVar(&only, "only", "", "one platform, such as linux_amd64, instead of all")
 	flags.BoolVar(&quick, "quick", false, "build the second time with the same cache: for tests, it compares less")
 	flags.BoolVar(&once, "once", false, "build once, and put the archives into -out beside what is there")
+
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	if once && b.time == "" { // the source may not be a Git checkout
 		b.time = time.Now().Format(time.RFC3339)
 	}
+
 	at, err := time.Parse(time.RFC3339, b.time)
 	switch {
 	case err != nil:
@@ -53,6 +55,7 @@ func run(ctx context.Context, args []string) error {
 	case out == "" || flags.NArg() > 0:
 		return errors.New("-out names the folder for what is made, and there are no other arguments")
 	}
+
 	b.time = at.UTC().Format(time.RFC3339)
 	if source, err = filepath.Abs(source); err != nil {
 		return fmt.Errorf("find the source: %w", err)
@@ -60,12 +63,22 @@ func run(ctx context.Context, args []string) error {
 	if out, err = filepath.Abs(out); err != nil {
 		return fmt.Errorf("find the folder: %w", err)
 	}
+
 	scratch, err := os.MkdirTemp("", "release")
 	if err != nil {
 		return fmt.Errorf("make a folder: %w", err)
 	}
 	defer os.RemoveAll(scratch) //nolint:errcheck // what is left is the system's to clean
-	r := release{build: b, at: at.UTC(), source: source, out: out, scratch: scratch, cache: filepath.Join(scratch, "cache"), targets: targets()}
+
+	r := release{
+		build:   b,
+		at:      at.UTC(),
+		source:  source,
+		out:     out,
+		scratch: scratch,
+		cache:   filepath.Join(scratch, "cache"),
+		targets: targets(),
+	}
 	if quick {
 		r.cache = ""
 	}
@@ -73,6 +86,7 @@ func run(ctx context.Context, args []string) error {
 		system, architecture, _ := strings.Cut(only, "_")
 		r.targets = []target{{system, architecture}}
 	}
+
 	if once {
 		return r.makeOnce(ctx)
 	}
@@ -95,6 +109,7 @@ func (r release) make(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(r.out), os.MkdirAll(r.out, 0o755)); err != nil { //nolint:gosec // G301: it is published
 		return fmt.Errorf("empty the folder: %w", err)
 	}
+
 	again := filepath.Join(r.scratch, "elsewhere", "source")
 	if err := copySource(ctx, r.source, again); err != nil {
 		return err
@@ -104,14 +119,17 @@ func (r release) make(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if err := r.describe(ctx); err != nil {
 		return err
 	}
+
 	// Take the pages from the copy, which has only tracked files and so no private notes.
 	archives, err := r.pack(again, r.out)
 	if err != nil {
 		return err
 	}
+
 	images, err := r.packImages()
 	if err != nil {
 		return err
@@ -128,12 +146,14 @@ func (r release) makeOnce(ctx context.Context) error {
 			return err
 		}
 	}
+
 	if err := r.describe(ctx); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(into, 0o755); err != nil { //nolint:gosec // G301: it is to be given away
 		return fmt.Errorf("make the folder: %w", err)
 	}
+
 	archives, err := r.pack(r.source, into)
 	for _, archive := range archives {
 		fmt.Printf("%s: unpack it where Vault runs, and follow its docs/install.md\n", archive.from)
@@ -151,10 +171,12 @@ func (r release) buildTwice(ctx context.Context, again string, t target) error {
 	if err := compile(ctx, again, second, r.cache, t, r.build); err != nil {
 		return err
 	}
+
 	var files []string
 	for _, program := range programs() {
 		files = append(files, t.file(program))
 	}
+
 	unlike, err := differences(first, second, files)
 	if err != nil {
 		return err
@@ -162,6 +184,7 @@ func (r release) buildTwice(ctx context.Context, again string, t target) error {
 	if len(unlike) > 0 {
 		return fmt.Errorf("two builds for %s are not the same: %s", t, strings.Join(unlike, ", "))
 	}
+
 	fmt.Printf("%s: built twice, the same\n", t)
 	return nil
 }
@@ -203,10 +226,12 @@ func (r release) describe(ctx context.Context) error {
 	if all, err = withLicences(all); err != nil {
 		return err
 	}
+
 	text, err := notices(all)
 	if err != nil {
 		return err
 	}
+
 	file, err := os.Create(filepath.Join(r.out, sbomFile))
 	if err != nil {
 		return fmt.Errorf("write the list of what is built in: %w", err)
@@ -214,6 +239,7 @@ func (r release) describe(ctx context.Context) error {
 	if err := errors.Join(sbom(file, r.build, goVersion, all), file.Close()); err != nil {
 		return err
 	}
+
 	fmt.Printf("%d modules are built in, all with permitted licences\n", len(all))
 	return write(r.out, noticesFile, text)
 }

@@ -38,6 +38,7 @@ func builtIn(files []entry) (all []dependency, goVersion string, err error) {
 			all = append(all, dependency{Path: m.Path, Version: m.Version, Sum: m.Sum})
 		}
 	}
+
 	slices.SortFunc(all, func(a, b dependency) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Version, b.Version))
 	})
@@ -51,12 +52,14 @@ func withDirs(ctx context.Context, source string, all []dependency) ([]dependenc
 	for _, d := range all {
 		args = append(args, d.Path+"@"+d.Version)
 	}
+
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = source
 	said, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("find the source of what is built in: %w", err)
 	}
+
 	found := slices.Clone(all)
 	decoder := json.NewDecoder(strings.NewReader(string(said)))
 	for {
@@ -72,5 +75,6 @@ func withDirs(ctx context.Context, source string, all []dependency) ([]dependenc
 			}
 		}
 	}
+
 	return found, nil
 }

@@ -32,15 +32,18 @@ func (r release) packOCI(file string, img image, targets []target) error {
 		platform := &v1.Platform{OS: t.os, Architecture: t.arch}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: built, Descriptor: v1.Descriptor{Platform: platform}})
 	}
+
 	dir := filepath.Join(r.scratch, "oci", img.program)
 	written, err := layout.Write(dir, empty.Index)
 	if err != nil {
 		return err
 	}
+
 	tag := strings.ReplaceAll(r.version, "+", "_") // a tag cannot contain a plus sign
 	if err := written.AppendIndex(index, layout.WithAnnotations(map[string]string{"org.opencontainers.image.ref.name": tag})); err != nil {
 		return err
 	}
+
 	var files []entry
 	err = fs.WalkDir(os.DirFS(dir), ".", func(name string, found fs.DirEntry, err error) error {
 		if err == nil && !found.IsDir() {
@@ -51,6 +54,7 @@ func (r release) packOCI(file string, img image, targets []target) error {
 	if err != nil {
 		return err
 	}
+
 	return pack(file, files, r.at)
 }
 
@@ -65,14 +69,20 @@ func (r release) buildImage(img image, t target) (v1.Image, error) {
 		"org.opencontainers.image.revision":    r.commit,
 		"org.opencontainers.image.created":     r.time,
 	}
+
 	created := v1.Time{Time: r.at}
 	base := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	base, err := mutate.ConfigFile(base, &v1.ConfigFile{
-		OS: t.os, Architecture: t.arch, Created: created, Config: config, RootFS: v1.RootFS{Type: "layers"},
+		OS:           t.os,
+		Architecture: t.arch,
+		Created:      created,
+		Config:       config,
+		RootFS:       v1.RootFS{Type: "layers"},
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	layer, err := r.buildLayer(img, t)
 	if err != nil {
 		return nil, err

@@ -17,14 +17,23 @@ func sbom(to io.Writer, b build, goVersion string, all []dependency) error {
 	bom.Metadata = &cyclonedx.Metadata{
 		Timestamp: b.time,
 		Component: &cyclonedx.Component{
-			BOMRef: main, Type: cyclonedx.ComponentTypeApplication, Name: module, Version: b.version, PackageURL: main,
+			BOMRef:     main,
+			Type:       cyclonedx.ComponentTypeApplication,
+			Name:       module,
+			Version:    b.version,
+			PackageURL: main,
 		},
 	}
+
 	standard := cyclonedx.Component{
-		BOMRef: "pkg:golang/std@" + strings.TrimPrefix(goVersion, "go"), Type: cyclonedx.ComponentTypeLibrary, Name: "std",
-		Version: goVersion, PackageURL: "pkg:golang/std@" + strings.TrimPrefix(goVersion, "go"),
-		Licenses: &cyclonedx.Licenses{{License: &cyclonedx.License{ID: "BSD-3-Clause"}}},
+		BOMRef:     "pkg:golang/std@" + strings.TrimPrefix(goVersion, "go"),
+		Type:       cyclonedx.ComponentTypeLibrary,
+		Name:       "std",
+		Version:    goVersion,
+		PackageURL: "pkg:golang/std@" + strings.TrimPrefix(goVersion, "go"),
+		Licenses:   &cyclonedx.Licenses{{License: &cyclonedx.License{ID: "BSD-3-Clause"}}},
 	}
+
 	components := []cyclonedx.Component{standard}
 	refs := []string{standard.BOMRef}
 	for _, d := range all {
@@ -35,6 +44,7 @@ func sbom(to io.Writer, b build, goVersion string, all []dependency) error {
 		components = append(components, component)
 		refs = append(refs, component.BOMRef)
 	}
+
 	bom.Components = &components
 	bom.Dependencies = &[]cyclonedx.Dependency{{Ref: main, Dependencies: &refs}}
 	encoder := cyclonedx.NewBOMEncoder(to, cyclonedx.BOMFileFormatJSON).SetPretty(true).SetEscapeHTML(false)
@@ -50,12 +60,19 @@ func (d dependency) component() (cyclonedx.Component, error) {
 	for _, id := range d.Licence {
 		terms = append(terms, cyclonedx.LicenseChoice{License: &cyclonedx.License{ID: id}})
 	}
+
 	digest, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(d.Sum, "h1:"))
 	if err != nil {
 		return cyclonedx.Component{}, fmt.Errorf("read the checksum of %s: %w", d.Path, err)
 	}
+
 	return cyclonedx.Component{
-		BOMRef: at, Type: cyclonedx.ComponentTypeLibrary, Name: d.Path, Version: d.Version, PackageURL: at, Licenses: &terms,
-		Hashes: &[]cyclonedx.Hash{{Algorithm: cyclonedx.HashAlgoSHA256, Value: hex.EncodeToString(digest)}},
+		BOMRef:     at,
+		Type:       cyclonedx.ComponentTypeLibrary,
+		Name:       d.Path,
+		Version:    d.Version,
+		PackageURL: at,
+		Licenses:   &terms,
+		Hashes:     &[]cyclonedx.Hash{{Algorithm: cyclonedx.HashAlgoSHA256, Value: hex.EncodeToString(digest)}},
 	}, nil
 }

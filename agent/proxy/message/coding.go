@@ -45,6 +45,7 @@ func (c Coding) Decode(r io.Reader) (io.Reader, error) {
 		}
 		return flate.NewReader(buffered), nil // .NET omits the zlib header
 	}
+
 	return gzip.NewReader(r)
 }
 
@@ -68,6 +69,7 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 		// The usual compressor holds a megabyte for as long as the body is being sent. This one holds nothing between writes.
 		w, f.err = gzip.NewWriterLevel(&f.out, gzip.StatelessCompression)
 	}
+
 	f.write = func(piece []byte, last bool) error {
 		_, err := w.Write(piece)
 		if last {

@@ -65,6 +65,7 @@ func (f *filter) Read(p []byte) (int, error) {
 			f.keep = 0
 		}
 	}
+
 	if f.out.Len() <= f.keep {
 		return 0, f.err
 	}

@@ -14,6 +14,7 @@ func Fault(requestType, reason string, bySender bool) (contentType, body string)
 		code11 = "Client"
 		code12 = "Sender"
 	}
+
 	const envelope = `<s:Envelope xmlns:s="%s"><s:Body><s:Fault>%s</s:Fault></s:Body></s:Envelope>` + "\n"
 	if strings.Contains(strings.ToLower(requestType), "application/soap+xml") {
 		return "application/soap+xml; charset=utf-8", fmt.Sprintf(envelope, "http://www.w3.org/2003/05/soap-envelope",

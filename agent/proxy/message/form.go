@@ -36,6 +36,7 @@ func (s Service) passwordNames() []string {
 	case s.isREST():
 		return nil
 	}
+
 	return names
 }
 
@@ -79,6 +80,7 @@ func NewForm(s Service, header http.Header) *Form {
 	case media != "application/x-www-form-urlencoded" && (f.Files || s.isREST() || strings.HasPrefix(media, "multipart/")):
 		return nil
 	}
+
 	return f
 }
 
@@ -88,6 +90,7 @@ func (f *Form) HasLogin(piece []byte) bool {
 	if f.boundary != nil {
 		return f.scanParts(piece)
 	}
+
 	for _, c := range piece {
 		switch {
 		case c == '&' || c == ';':
@@ -103,6 +106,7 @@ func (f *Form) HasLogin(piece []byte) bool {
 			f.start = append(f.start, c)
 		}
 	}
+
 	return false
 }
 
@@ -112,6 +116,7 @@ func (f *Form) scanParts(piece []byte) bool {
 		if line[len(line)-1] != '\n' {
 			break
 		}
+
 		switch text := bytes.TrimSpace(f.start); {
 		case bytes.Equal(text, f.boundary):
 			f.header = f.header[:0]
@@ -124,8 +129,10 @@ func (f *Form) scanParts(piece []byte) bool {
 		case f.inHeader && len(f.header) < 4*maxFieldStart:
 			f.header = append(f.header, f.start...)
 		}
+
 		f.start = f.start[:0]
 	}
+
 	return false
 }
 

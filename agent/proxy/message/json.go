@@ -22,8 +22,12 @@ func (l Links) WholeJSON(service Service, text []byte) []byte {
 func (l Links) newTokenizer(service Service, out *bytes.Buffer) *jsonTokenizer {
 	const usualDepth = 6 // of a link in a row of a collection
 	return &jsonTokenizer{
-		links: l, out: out, scim: service.has("/scim/"), description: service.has("/describe") || service.has("openapi"),
-		stack: make([]container, 0, usualDepth), pending: make([]byte, 0, l.lookahead()),
+		links:       l,
+		out:         out,
+		scim:        service.has("/scim/"),
+		description: service.has("/describe") || service.has("openapi"),
+		stack:       make([]container, 0, usualDepth),
+		pending:     make([]byte, 0, l.lookahead()),
 	}
 }
 
@@ -66,10 +70,12 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 			}
 			continue
 		}
+
 		from := i
 		for ; i < len(p) && (t.escaped || p[i] != '"'); i++ {
 			t.escaped = !t.escaped && p[i] == '\\'
 		}
+
 		if t.state != inText {
 			n := min(i-from, t.links.lookahead()-len(t.pending))
 			t.pending = append(t.pending, p[from:from+n]...)
@@ -77,6 +83,7 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 				copied = from + n
 			}
 		}
+
 		if i < len(p) {
 			t.endPending()
 			t.state = betweenStrings
@@ -84,6 +91,7 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 			t.endPending()
 		}
 	}
+
 	if last {
 		t.endPending()
 	}
@@ -107,6 +115,7 @@ func (t *jsonTokenizer) endPending() {
 		}
 	case betweenStrings, inText:
 	}
+
 	t.state = inText
 	t.pending = t.pending[:0]
 }
@@ -148,6 +157,7 @@ func (t *jsonTokenizer) isLink() bool {
 		}
 		return t.stack[len(t.stack)-1-up].name
 	}
+
 	switch name(0) {
 	case "href":
 		return name(2) == "links" || name(2) == "$links"

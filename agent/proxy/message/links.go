@@ -48,6 +48,7 @@ func (l Links) Header(header http.Header) {
 			header[name][i] = l.replace(value)
 		}
 	}
+
 	for i, value := range header["Link"] {
 		header["Link"][i] = linkTarget.ReplaceAllStringFunc(value, func(text string) string {
 			if text[0] != '<' {
@@ -83,6 +84,7 @@ func (s Service) FormatOf(query string, response *http.Response) Format {
 	case strings.HasSuffix(media, "json"):
 		return JSON
 	}
+
 	return Opaque
 }
 
@@ -107,21 +109,25 @@ func (l Links) XML(raw []byte, contentType string) []Edit {
 		if d.depth == 1 && !slices.Contains([]string{"definitions", "description", "schema", "feed"}, start.Name.Local) {
 			break
 		}
+
 		tag := d.text[from:d.offset()]
 		for _, at := range attribute.FindAllSubmatchIndex(tag, -1) {
 			name := string(tag[at[2]:at[3]])
-			if name == "location" || name == "schemaLocation" || name == "address" || name == "href" && start.Name.Local == "link" {
+			if name == "location" || name == "schemaLocation" || name == "address" || (name == "href" && start.Name.Local == "link") {
 				edit(from + at[4] + len(`"`))
 			}
 		}
+
 		if start.Name.Local == "Address" && strings.Contains(start.Name.Space, "addressing") {
 			edit(len(d.text) - len(bytes.TrimLeft(d.text[d.offset():], " \t\r\n")))
 		}
 	}
+
 	var offsets []*int
 	for i := range edits {
 		offsets = append(offsets, &edits[i].From, &edits[i].To)
 	}
+
 	d.rawOffsets(offsets)
 	return edits
 }

@@ -56,15 +56,18 @@ func rootPart(head []byte, contentType string) (part, error) {
 		case start != "" && start != contentID(p.Header.Get("Content-ID")):
 			continue
 		}
+
 		if !slices.Contains([]string{"", "binary", "8bit", "7bit"}, strings.ToLower(p.Header.Get("Content-Transfer-Encoding"))) {
 			return part{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
 		}
+
 		root := part{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
 		if p.Header.Get("Content-Length") != "" {
 			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {
 				root.length = found[2:]
 			}
 		}
+
 		size, err := io.Copy(io.Discard, p)
 		root.size = int(size)
 		root.whole = err == nil

@@ -27,7 +27,7 @@ func (s Service) ends(suffix string) bool { return strings.HasSuffix(string(s), 
 func (s Service) isREST() bool { return s.has("restapi/") || s.has("/rest/") || s.under("/api/") }
 
 // isFile reports whether the path transfers users' files: attachments, or documents in Oracle's content server (UCM).
-func (s Service) isFile() bool { return s.isREST() && s.has("/enclosure/") || s.under("/cs/") }
+func (s Service) isFile() bool { return (s.isREST() && s.has("/enclosure/")) || s.under("/cs/") }
 
 // isContentService reports whether the path runs a service of the content server, instead of naming a document.
 func (s Service) isContentService() bool { return s.under("/cs/idcplg") && !s.has("/webdav") }
@@ -38,6 +38,7 @@ func (s Service) takesFile(header http.Header) bool {
 	if !s.under("/cs/") {
 		return s.isFile()
 	}
+
 	_, action := header["Soapaction"]
 	switch media := MediaType(header.Get("Content-Type")); {
 	case media == "multipart/form-data":
@@ -66,8 +67,8 @@ func (s Service) NeedsWholeBody(header http.Header) bool {
 func (s Service) DeclaresSOAP(header http.Header) bool {
 	_, action := header["Soapaction"]
 	media := MediaType(header.Get("Content-Type"))
-	return !s.takesFile(header) && (action || media == "application/soap+xml" || !s.isREST() &&
-		(strings.HasSuffix(media, "xml") || media == "multipart/related" || strings.Contains(media, "soap") || strings.Contains(media, "fastinfoset")))
+	return !s.takesFile(header) && (action || media == "application/soap+xml" || (!s.isREST() &&
+		(strings.HasSuffix(media, "xml") || media == "multipart/related" || strings.Contains(media, "soap") || strings.Contains(media, "fastinfoset"))))
 }
 
 // MayBeSOAP reports whether a request body may be SOAP, and so must be searched for a login. Outside REST paths it ignores the media type,

@@ -31,6 +31,7 @@ func (s Service) Application() Application {
 	case s.under("/cs/"), s.under("/idcws/"), s.under("/idcnativews/"):
 		return ContentServer
 	}
+
 	return ""
 }
 
@@ -62,6 +63,7 @@ func OpenedSession(contentType string, answer []byte) (secret.Value, bool) {
 			}
 		}
 	}
+
 	return secret.New(id), id != ""
 }
 

@@ -81,6 +81,7 @@ func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOA
 	case cutOff:
 		return nil, errors.New("it has no complete envelope")
 	}
+
 	return nil, err
 }
 
@@ -103,6 +104,7 @@ func (s *SOAP) Edits(login Login) []Edit {
 		text := encode(s.charset, slot.before+escape(values[slot.field])+slot.after)
 		edits = append(edits, Edit{s.root.offset + slot.from, s.root.offset + slot.to, text})
 	}
+
 	if len(edits) > 0 && s.root.length != nil {
 		length := secret.New(strconv.Itoa(s.root.size + Growth(edits)))
 		edits = slices.Insert(edits, 0, Edit{s.root.length[0], s.root.length[1], length})
@@ -137,15 +139,18 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 			return err
 		}
 	}
+
 	if in.doc, err = newDocument(head[in.root.offset:][:in.root.size], in.root.charset); err != nil {
 		return err
 	}
 	if start := bytes.TrimLeft(in.doc.text, "\ufeff \t\r\n"); len(start) > 0 && start[0] != '<' {
 		return errors.New("it does not begin with XML")
 	}
+
 	if in.root.length != nil && !in.root.whole {
 		in.root.size, _ = strconv.Atoi(string(head[in.root.length[0]:in.root.length[1]]))
 	}
+
 	in.readsAll = in.service.hasBodyLogins()
 	for doctype := false; err == nil; {
 		var token xml.Token
@@ -164,6 +169,7 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 			err = in.doc.children(&element{}, in.section)
 		}
 	}
+
 	if errors.Is(err, io.EOF) && in.inEnvelope {
 		return nil
 	}
@@ -186,6 +192,7 @@ func (in *inspection) header(e *element) error {
 	security := e.Name.Local == "Security"
 	others := 0
 	first := len(in.slots)
+
 	err := in.doc.children(e, func(child *element) error {
 		switch name := child.Name.Local; {
 		case name == "UsernameToken", security && name == "Assertion":
@@ -193,6 +200,7 @@ func (in *inspection) header(e *element) error {
 		case security && name == "EncryptedData":
 			return errors.New("its security header is encrypted")
 		}
+
 		others++
 		err := in.header(child)
 		if err == nil && isSessionID(child) {
@@ -203,6 +211,7 @@ func (in *inspection) header(e *element) error {
 	if err == nil && security && others == 0 && len(in.slots) > first {
 		in.slots = append(in.slots[:first], slot{from: e.from, to: e.to})
 	}
+
 	return err
 }
 
@@ -219,6 +228,7 @@ func (in *inspection) token(e *element) error {
 		in.addLogin(fields["Username"], fields["Password"])
 		in.slots = append(in.slots, slot{from: e.from, to: e.to})
 	}
+
 	return err
 }
 
@@ -243,7 +253,11 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
 	switch {
 	case service.isPublisher(), strings.Contains(operation.Space, "xmlns.oracle.com/oxp/service"):
-		parameters = map[string]field{"adminuser": usernameField, "adminusername": usernameField, "adminpassword": passwordField}
+		parameters = map[string]field{
+			"adminuser":     usernameField,
+			"adminusername": usernameField,
+			"adminpassword": passwordField,
+		}
 		if !strings.HasPrefix(name, "createuser") && !strings.HasSuffix(name, "insession") {
 			parameters["userid"] = usernameField
 			parameters["password"] = passwordField
@@ -251,6 +265,7 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 	case session && (service.isAnalytics() || strings.Contains(operation.Space, "oracle.bi.webservices")):
 		parameters = map[string]field{"name": usernameField, "password": passwordField}
 	}
+
 	return parameters, session
 }
 
@@ -262,14 +277,17 @@ func (in *inspection) operation(e *element) error {
 	if parameters == nil && !in.service.isAnalytics() {
 		return nil
 	}
+
 	in.readsAll = in.readsAll || !in.service.ends("wssservice")
 	found := map[field][]*element{}
 	var otherName *element // a few operations name the parameter username instead of userID
+
 	err := in.doc.children(e, func(child *element) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
 			otherName = child
 		}
+
 		if isSessionID(child) {
 			err := in.doc.children(child, nil)
 			if err == nil {
@@ -277,13 +295,16 @@ func (in *inspection) operation(e *element) error {
 			}
 			return err
 		}
+
 		if parameters[name] == noField {
 			return nil
 		}
+
 		found[parameters[name]] = append(found[parameters[name]], child)
 		in.readsAll = true
 		return in.plainText(child)
 	})
+
 	switch {
 	case err == nil && len(found) == 0 && needsPassword && parameters != nil && in.service.hasBodyLogins():
 		return errors.New("its login operation has no parameter named password") // some services take parameters by position
@@ -294,6 +315,7 @@ func (in *inspection) operation(e *element) error {
 	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
 		return errors.New("its operation does not have exactly one login")
 	}
+
 	username := cmp.Or(append(found[usernameField], otherName)...)
 	password := found[passwordField][0]
 	in.addLogin(username, password)
@@ -304,6 +326,7 @@ func (in *inspection) operation(e *element) error {
 	} else if needsPassword {
 		in.OpensSession = true
 	}
+
 	in.fill(password, passwordField)
 	if username != nil {
 		in.fill(username, usernameField)
@@ -322,11 +345,13 @@ func (in *inspection) fill(e *element, f field) {
 	} else {
 		s.to = bytes.LastIndexByte(in.doc.text[:e.to], '<')
 	}
+
 	s.before = attribute.ReplaceAllStringFunc(tag, func(text string) string {
 		if strings.HasSuffix(attribute.FindStringSubmatch(text)[1], ":nil") {
 			return ""
 		}
 		return text
 	})
+
 	in.slots = append(in.slots, s)
 }

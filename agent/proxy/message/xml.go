@@ -52,11 +52,13 @@ func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 	case b[1] == 0, b[0] == 0xff && b[1] == 0xfe:
 		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), nil
 	}
+
 	if declared := declaredEncoding.FindSubmatch(raw); label == "" && declared != nil {
 		label = string(declared[1])
 	}
+
 	label = strings.ToLower(label)
-	if label == "" || strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7") { // .NET labels UTF-8 as UTF-16; real UTF-16 was detected above
+	if label == "" || (strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7")) { // .NET labels UTF-8 as UTF-16; real UTF-16 was detected above
 		return nil, nil
 	}
 	if charset, _ := ianaindex.IANA.Encoding(label); charset != nil {
@@ -65,6 +67,7 @@ func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 	if charset, _ := htmlindex.Get(label); charset != nil && charset != encoding.Replacement {
 		return charset, nil
 	}
+
 	return nil, errors.New("its character set is unknown")
 }
 
@@ -90,6 +93,7 @@ func (d *document) next() (xml.Token, int, error) {
 		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
 		d.unread.Reset(d.text[d.offset()+len(text):])
 	}
+
 	from := d.offset()
 	token, err := d.decoder.Token()
 	d.empty = false
@@ -100,6 +104,7 @@ func (d *document) next() (xml.Token, int, error) {
 	case xml.EndElement:
 		d.depth--
 	}
+
 	switch {
 	case d.depth > maxDepth:
 		err = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
@@ -109,6 +114,7 @@ func (d *document) next() (xml.Token, int, error) {
 	default:
 		err = fmt.Errorf("it is not well-formed XML 1.0 near byte %d", from)
 	}
+
 	return token, from, err
 }
 
@@ -125,18 +131,22 @@ func (d *document) children(e *element, visit func(*element) error) error {
 		if err != nil {
 			return err
 		}
+
 		start, ok := token.(xml.StartElement)
 		if !ok || visit == nil {
 			continue
 		}
+
 		child := &element{StartElement: start, from: from, content: d.offset()}
 		if err = visit(child); err == nil && child.to == 0 {
 			err = d.children(child, nil)
 		}
+
 		if err != nil {
 			return err
 		}
 	}
+
 	e.to = d.offset()
 	return nil
 }
@@ -155,6 +165,7 @@ func (d *document) rawOffsets(offsets []*int) {
 	if d.charset == nil {
 		return
 	}
+
 	decoder := d.charset.NewDecoder()
 	scratch := make([]byte, 4<<10)
 	inText := 0
@@ -191,6 +202,7 @@ func escape(text string) string {
 			b.WriteRune(r)
 		}
 	}
+
 	return b.String()
 }
 

@@ -49,6 +49,7 @@ func (c *control) routes() []route {
 		{"DELETE /faults", "", c.clearFaults},
 		{"POST /faults/late", "", c.releaseLate},
 	}
+
 	return slices.Concat(list, c.userRoutes(), c.domainRoutes(), c.trustRoutes())
 }
 
@@ -61,6 +62,7 @@ func New(p *pod.Pod) http.Handler {
 		fmt.Fprintf(&listing, "%-46s %s\n", r.pattern, r.body)
 		mux.HandleFunc(r.pattern, jsonHandler(r.handle))
 	}
+
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
 		wire.WriteBody(w, http.StatusOK, wire.TypePlain, listing.String())
 	})
@@ -95,6 +97,7 @@ func jsonHandler(handle func(*http.Request) (any, error)) http.HandlerFunc {
 		default:
 			refused = statusError{http.StatusBadRequest, err}
 		}
+
 		wire.WriteJSON(w, refused.status, wire.TypeJSON, map[string]string{"error": refused.Error()})
 	}
 }
@@ -109,6 +112,7 @@ func decode(r *http.Request, v any) error {
 	if len(bytes.TrimSpace(body)) == 0 {
 		return nil
 	}
+
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.DisallowUnknownFields()
 	err = decoder.Decode(v)
@@ -119,6 +123,7 @@ func decode(r *http.Request, v any) error {
 		}
 		return errors.New("the body has more than one JSON value")
 	}
+
 	return decodeError(err)
 }
 
@@ -133,13 +138,18 @@ func decodeError(err error) error {
 	case errors.As(err, &syntax), errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("the body is not valid JSON")
 	}
+
 	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field or an invalid duration
 }
 
 func (c *control) showPod(*http.Request) (any, error) {
 	answer := map[string]any{
-		"url": c.pod.URL(), "ca_cert": string(c.pod.CACertPEM()), "down": c.pod.IsDown(), "now": c.pod.Now(),
+		"url":     c.pod.URL(),
+		"ca_cert": string(c.pod.CACertPEM()),
+		"down":    c.pod.IsDown(),
+		"now":     c.pod.Now(),
 	}
+
 	if c.pod.DomainURL() != "" {
 		answer["domain_url"] = c.pod.DomainURL()
 		answer["domain_down"] = c.pod.IsDomainDown()
@@ -172,6 +182,7 @@ func (c *control) advanceClock(r *http.Request) (any, error) {
 	if body.Advance == 0 {
 		return nil, errors.New(`advance is needed, such as "80d"`)
 	}
+
 	c.pod.AdvanceClock(time.Duration(body.Advance))
 	return c.showClock(r)
 }

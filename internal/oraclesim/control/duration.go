@@ -22,6 +22,7 @@ func ParseDuration(text string) (time.Duration, error) {
 			return time.Duration(n) * day, nil
 		}
 	}
+
 	d, err := time.ParseDuration(text)
 	if err != nil {
 		return 0, fmt.Errorf("%q is not a duration: use one such as 90m, 2h30m or 80d", text)

@@ -30,11 +30,23 @@ func (c *control) listFaults(*http.Request) (any, error) {
 	var faults []faultBody
 	for _, f := range c.pod.Faults() {
 		faults = append(faults, faultBody{
-			Kind: f.Kind, Domain: f.Domain, Method: f.Method, Path: f.Path, User: f.User, Skip: f.Skip, Count: f.Count, AfterLogin: f.AfterLogin,
-			Status: f.Status, Body: f.Body, RetryAfter: f.RetryAfter, Location: f.Location,
-			Delay: textDuration(f.Delay), MiB: f.MiB,
+			Kind:       f.Kind,
+			Domain:     f.Domain,
+			Method:     f.Method,
+			Path:       f.Path,
+			User:       f.User,
+			Skip:       f.Skip,
+			Count:      f.Count,
+			AfterLogin: f.AfterLogin,
+			Status:     f.Status,
+			Body:       f.Body,
+			RetryAfter: f.RetryAfter,
+			Location:   f.Location,
+			Delay:      textDuration(f.Delay),
+			MiB:        f.MiB,
 		})
 	}
+
 	return map[string]any{"faults": neverNull(faults)}, nil
 }
 
@@ -43,14 +55,27 @@ func (c *control) addFault(r *http.Request) (any, error) {
 	if err := decode(r, &b); err != nil {
 		return nil, err
 	}
+
 	err := c.pod.Inject(fault.Fault{
-		Kind: b.Kind, Domain: b.Domain, Method: b.Method, Path: b.Path, User: b.User, Skip: b.Skip, Count: b.Count, AfterLogin: b.AfterLogin,
-		Status: b.Status, Body: b.Body, RetryAfter: b.RetryAfter, Location: b.Location,
-		Delay: time.Duration(b.Delay), MiB: b.MiB,
+		Kind:       b.Kind,
+		Domain:     b.Domain,
+		Method:     b.Method,
+		Path:       b.Path,
+		User:       b.User,
+		Skip:       b.Skip,
+		Count:      b.Count,
+		AfterLogin: b.AfterLogin,
+		Status:     b.Status,
+		Body:       b.Body,
+		RetryAfter: b.RetryAfter,
+		Location:   b.Location,
+		Delay:      time.Duration(b.Delay),
+		MiB:        b.MiB,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	return c.listFaults(r)
 }
 

@@ -54,12 +54,19 @@ func (c *control) userRoutes() []route {
 
 func (b userBody) user(now time.Time) (users.User, error) {
 	u := users.User{
-		Name: b.Name, Password: b.Password, Disabled: b.Disabled, Access: b.Access,
-		IdentityAdmin: b.IdentityAdmin, MustChange: b.MustChange, Federated: b.Federated, Roles: b.Roles,
+		Name:          b.Name,
+		Password:      b.Password,
+		Disabled:      b.Disabled,
+		Access:        b.Access,
+		IdentityAdmin: b.IdentityAdmin,
+		MustChange:    b.MustChange,
+		Federated:     b.Federated,
+		Roles:         b.Roles,
 	}
 	if b.PasswordAge != 0 {
 		u.PasswordSet = now.Add(-time.Duration(b.PasswordAge))
 	}
+
 	switch b.PasswordMaxAge {
 	case "":
 	case never:
@@ -74,6 +81,7 @@ func (b userBody) user(now time.Time) (users.User, error) {
 		}
 		u.PasswordMaxAge = age
 	}
+
 	return u, nil
 }
 
@@ -86,6 +94,7 @@ func (c *control) addUser(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
+
 	u, err := body.user(c.pod.Now())
 	if err != nil {
 		return nil, err
@@ -120,6 +129,7 @@ func (c *control) setPrivilege(r *http.Request) (any, error) {
 	if err := c.pod.SetPrivilege(r.PathValue("name"), body.Module, body.Access); err != nil {
 		return nil, err
 	}
+
 	return c.pod.State(r.PathValue("name"))
 }
 

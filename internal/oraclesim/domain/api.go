@@ -38,11 +38,12 @@ func NewAPI(d *Domain) *API { return &API{domain: d} }
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	a.setECID(w)
 	w.Header().Set("Date", a.domain.users.Now().UTC().Format(http.TimeFormat))
-	if a.domain.throttles() || r.URL.Path == OAuthPath && a.domain.throttlesToken() {
+	if a.domain.throttles() || (r.URL.Path == OAuthPath && a.domain.throttlesToken()) {
 		wire.RetryAfter(w, a.domain.users.Switches())
 		failDomain(w, http.StatusTooManyRequests, "Too many requests.", "")
 		return
 	}
+
 	if r.URL.Path == OAuthPath {
 		a.serveToken(w, r)
 		return
@@ -69,12 +70,15 @@ func (d *Domain) throttlesToken() bool {
 	if limit == 0 {
 		return false
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	d.tokenRequests = slices.DeleteFunc(d.tokenRequests, func(at time.Time) bool { return now.Sub(at).Abs() >= time.Minute })
 	if len(d.tokenRequests) >= limit {
 		return true
 	}
+
 	d.tokenRequests = append(d.tokenRequests, now)
 	return false
 }
@@ -101,6 +105,7 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 		a.authenticate(w, r)
 		return
 	}
+
 	rest, ok := strings.CutPrefix(strings.TrimSuffix(r.URL.Path, "/"), adminRoot)
 	parts := strings.Split(rest, "/")
 	resource, known := domainResources()[parts[0]]
@@ -108,15 +113,18 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 		failDomain(w, http.StatusNotFound, "No such resource.", "")
 		return
 	}
+
 	call := call{domain: a.domain, w: w, r: r, client: id, switches: a.domain.users.Switches()}
 	if len(parts) == 2 {
 		call.id = parts[1]
 	}
+
 	serve, served := resource.operations[r.Method]
 	if !served || !methodFitsID(r.Method, call.id) {
 		failDomain(w, http.StatusMethodNotAllowed, "The simulator does not serve "+r.Method+" here.", "")
 		return
 	}
+
 	switch status := a.domain.denial(id, parts[0], resource.right); status {
 	case 0:
 		serve(&call)
@@ -183,7 +191,9 @@ const (
 // domain have none.
 func failDomain(w http.ResponseWriter, status int, detail, messageID string) {
 	body := map[string]any{
-		"schemas": []string{scimErrorSchema, domainErrorSchema}, "detail": detail, "status": strconv.Itoa(status),
+		"schemas": []string{scimErrorSchema, domainErrorSchema},
+		"detail":  detail,
+		"status":  strconv.Itoa(status),
 	}
 	if messageID != "" {
 		body[domainErrorSchema] = map[string]string{"messageId": messageID}

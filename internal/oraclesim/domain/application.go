@@ -44,15 +44,19 @@ func (d *Domain) AddApplication(a Application) error {
 	if a.ID == "" || strings.Contains(a.ID, ":") {
 		return fmt.Errorf("application id %q must be non-empty and hold no colon", a.ID)
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if _, exists := d.applications[a.ID]; exists {
 		return fmt.Errorf("application %q exists already", a.ID)
 	}
+
 	added := &application{active: !a.Inactive}
 	if a.Secret != "" {
 		added.secret = users.DigestOf(a.Secret)
 	}
+
 	d.applications[a.ID] = added
 	return nil
 }
@@ -80,13 +84,18 @@ func (d *Domain) SetApplicationActive(id string, on bool) error {
 func (d *Domain) Applications() []ApplicationState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	var states []ApplicationState
 	for _, id := range slices.Sorted(maps.Keys(d.applications)) {
 		a := d.applications[id]
 		states = append(states, ApplicationState{
-			ID: id, Active: a.active, HasSecret: a.secret != users.Digest{}, Certificates: append([]string{}, a.aliases...),
+			ID:           id,
+			Active:       a.active,
+			HasSecret:    a.secret != users.Digest{},
+			Certificates: append([]string{}, a.aliases...),
 		})
 	}
+
 	return states
 }
 

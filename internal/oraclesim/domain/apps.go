@@ -19,6 +19,7 @@ func (c *call) apps() {
 	if !ok {
 		return
 	}
+
 	var found []map[string]any
 	c.domain.mu.Lock()
 	for _, name := range slices.Sorted(maps.Keys(c.domain.applications)) {
@@ -26,6 +27,7 @@ func (c *call) apps() {
 			found = append(found, c.app(name))
 		}
 	}
+
 	c.domain.mu.Unlock()
 	c.show(found, part)
 }
@@ -38,9 +40,11 @@ func (c *call) app(name string) map[string]any {
 	certificates := make([]map[string]any, 0, len(a.aliases))
 	for _, alias := range a.aliases {
 		certificates = append(certificates, map[string]any{
-			"certAlias": alias, "sha1Thumbprint": c.domain.clientCertificates.find(alias).sha1(),
+			"certAlias":      alias,
+			"sha1Thumbprint": c.domain.clientCertificates.find(alias).sha1(),
 		})
 	}
+
 	return map[string]any{
 		"id":           appID(name),
 		"schemas":      []string{domainSchema("App")},
@@ -69,6 +73,7 @@ func (c *call) patchApp() {
 	if !c.decode(patchSchema, &body) {
 		return
 	}
+
 	c.domain.mu.Lock()
 	changed, err := c.applyPatch(body.Operations)
 	c.domain.mu.Unlock()
@@ -98,6 +103,7 @@ func (c *call) applyPatch(changes []patchOperation) (map[string]any, error) {
 		a.aliases = changed.aliases
 		return c.app(name), nil
 	}
+
 	return nil, nil
 }
 
@@ -124,5 +130,6 @@ func (o patchOperation) apply(a *application, known certificates) error {
 		a.removeAlias(wanted.Value)
 		return nil
 	}
+
 	return errors.New(`the simulator adds to certificates, and removes certificates[certAlias eq "value"], only`)
 }

@@ -48,10 +48,12 @@ func (d *Domain) checkAssertion(text, domain string) (jwt.Claims, error) {
 		}
 		return claims, errors.New("holds a claim of the wrong type")
 	}
+
 	issuer, ok := d.applications[claims.Issuer]
 	if !ok {
 		return claims, errors.New("is issued by no application of this domain")
 	}
+
 	signer, err := d.signerOf(token.Headers[0], issuer)
 	if err != nil {
 		return claims, err
@@ -72,6 +74,7 @@ func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate
 	if header.KeyID == "" && thumbprint == "" {
 		return nil, errors.New("names no certificate")
 	}
+
 	isNamed := func(c *certificate) bool {
 		return (header.KeyID == "" || header.KeyID == c.alias) && (thumbprint == "" || thumbprint == c.sha1())
 	}
@@ -86,6 +89,7 @@ func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate
 			return nil, errors.New("names a certificate that its application does not have")
 		}
 	}
+
 	return nil, errors.New("names none of the domain's trusted partner certificates")
 }
 
@@ -117,11 +121,13 @@ func (d *Domain) accept(claims jwt.Claims, domain string) error {
 	case now.Before(d.usedAssertions[used]):
 		return errors.New("was used before")
 	}
+
 	for key, end := range d.usedAssertions {
 		if !now.Before(end) {
 			delete(d.usedAssertions, key)
 		}
 	}
+
 	d.usedAssertions[used] = claims.Expiry.Time()
 	return nil
 }

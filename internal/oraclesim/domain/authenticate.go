@@ -23,6 +23,7 @@ func authCode(reason users.Reason) (code, message string) {
 		return "AUTH-3012", "A federated user can't perform local authentication."
 	case users.ReasonWrongPassword, users.ReasonPasswordLoginsEnded, users.ReasonAccepted:
 	}
+
 	return "AUTH-3001", "You entered an incorrect username or password."
 }
 
@@ -41,14 +42,18 @@ func (a *API) authenticate(w http.ResponseWriter, r *http.Request) {
 		failDomain(w, http.StatusBadRequest, "The simulator serves POST with the operation credSubmit only.", "")
 		return
 	}
+
 	reason, known := a.domain.users.LoginAtDomain(body.Credentials.Username, body.Credentials.Password, r)
 	if known && reason == users.ReasonAccepted {
 		wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, map[string]string{"status": "success", "ecid": ecid()})
 		return
 	}
+
 	code, message := authCode(reason)
 	wire.WriteJSON(w, http.StatusUnauthorized, wire.TypeJSON, map[string]any{
-		"status": "failed", "ecid": ecid(), "requestState": body.RequestState,
-		"cause": []map[string]string{{"message": message, "code": code}},
+		"status":       "failed",
+		"ecid":         ecid(),
+		"requestState": body.RequestState,
+		"cause":        []map[string]string{{"message": message, "code": code}},
 	})
 }

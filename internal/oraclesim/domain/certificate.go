@@ -45,6 +45,7 @@ func newCertificate(alias string, der []byte, now time.Time) (*certificate, erro
 	if alias == "" || len(alias) > maxAlias {
 		return nil, fmt.Errorf("certificate alias %q must have 1 to %d characters", alias, maxAlias)
 	}
+
 	parsed, err := x509.ParseCertificate(der)
 	if err != nil {
 		return nil, fmt.Errorf("certificate %q is not one X.509 certificate, as PEM or DER", alias)
@@ -144,18 +145,21 @@ func (d *Domain) AssignCertificate(id, alias string, certificate []byte) error {
 		if err != nil {
 			return err
 		}
+
 		known := d.clientCertificates.find(alias)
 		if known == nil || a.hasAlias(alias) || !known.Equal(assigned.Certificate) {
 			if err := d.clientCertificates.add(assigned); err != nil {
 				return err
 			}
 		}
+
 		if d.users.Switches().ConsoleReplacesCertificate {
 			for _, old := range slices.Clone(a.aliases) {
 				a.removeAlias(old)
 				d.deleteIfUnassigned(old)
 			}
 		}
+
 		a.aliases = append(a.aliases, alias)
 		return nil
 	})
@@ -203,6 +207,7 @@ func (d *Domain) applicationsUsing(alias string) []string {
 func (d *Domain) Certificates() []CertificateState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	var states []CertificateState
 	for _, c := range d.partnerCertificates.sorted() {
 		state := c.state()
@@ -212,6 +217,7 @@ func (d *Domain) Certificates() []CertificateState {
 		}
 		states = append(states, state)
 	}
+
 	for _, c := range d.clientCertificates.sorted() {
 		if partner := d.partnerCertificates.find(c.alias); partner != nil && partner.Equal(c.Certificate) {
 			continue // listed above
@@ -220,6 +226,7 @@ func (d *Domain) Certificates() []CertificateState {
 		state.Applications = d.applicationsUsing(c.alias)
 		states = append(states, state)
 	}
+
 	slices.SortStableFunc(states, func(a, b CertificateState) int {
 		return strings.Compare(strings.ToLower(a.Alias), strings.ToLower(b.Alias))
 	})
@@ -228,6 +235,10 @@ func (d *Domain) Certificates() []CertificateState {
 
 func (c *certificate) state() CertificateState {
 	return CertificateState{
-		Alias: c.alias, SHA1: c.sha1(), SHA256: c.sha256(), NotAfter: c.NotAfter.UTC(), Applications: []string{},
+		Alias:        c.alias,
+		SHA1:         c.sha1(),
+		SHA256:       c.sha256(),
+		NotAfter:     c.NotAfter.UTC(),
+		Applications: []string{},
 	}
 }

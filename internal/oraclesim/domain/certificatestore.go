@@ -21,16 +21,20 @@ type certificateStore struct {
 // partnerStore returns the store of certificates that are trusted to sign assertions (OCI SDK, OAuthPartnerCertificate).
 func partnerStore() certificateStore {
 	return certificateStore{
-		schema: "OAuthPartnerCertificate", in: func(d *Domain) certificates { return d.partnerCertificates },
-		users: func(*Domain, string) []string { return nil }, add: (*Domain).addPartner,
+		schema: "OAuthPartnerCertificate",
+		in:     func(d *Domain) certificates { return d.partnerCertificates },
+		users:  func(*Domain, string) []string { return nil },
+		add:    (*Domain).addPartner,
 	}
 }
 
 // clientStore returns the store of certificates that can be assigned to applications (OCI SDK, OAuthClientCertificate).
 func clientStore() certificateStore {
 	return certificateStore{
-		schema: "OAuthClientCertificate", in: func(d *Domain) certificates { return d.clientCertificates },
-		users: (*Domain).applicationsUsing, add: func(d *Domain, c *certificate) error { return d.clientCertificates.add(c) },
+		schema: "OAuthClientCertificate",
+		in:     func(d *Domain) certificates { return d.clientCertificates },
+		users:  (*Domain).applicationsUsing,
+		add:    func(d *Domain, c *certificate) error { return d.clientCertificates.add(c) },
 	}
 }
 
@@ -63,6 +67,7 @@ func (s certificateStore) list(c *call) {
 	if !ok {
 		return
 	}
+
 	var found []map[string]any
 	c.domain.mu.Lock()
 	for _, known := range s.in(c.domain).sorted() {
@@ -70,6 +75,7 @@ func (s certificateStore) list(c *call) {
 			found = append(found, s.show(known, "https://"+c.r.Host))
 		}
 	}
+
 	c.domain.mu.Unlock()
 	c.show(found, part)
 }
@@ -87,12 +93,14 @@ func (s certificateStore) create(c *call) {
 		c.failMissing("certificateAlias,x509Base64Certificate")
 		return
 	}
+
 	der, _ := base64.StdEncoding.DecodeString(body.Certificate) // if decoding stops early, newCertificate rejects the partial DER
 	c.domain.mu.Lock()
 	created, err := newCertificate(body.Alias, der, c.domain.users.Now())
 	if err == nil {
 		err = s.add(c.domain, created)
 	}
+
 	c.domain.mu.Unlock()
 	switch {
 	case errors.Is(err, errAliasTaken):

@@ -48,6 +48,7 @@ func (c *call) decode(schema string, body any) bool {
 		c.failMissing("schemas")
 		return false
 	}
+
 	return true
 }
 
@@ -67,10 +68,12 @@ func (c *call) change(id, schema string, status int, f func(*users.Account, time
 		c.notFound()
 		return
 	}
+
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "The password does not meet the password policy: "+err.Error()+".", "")
 		return
 	}
+
 	shown["schemas"] = []string{domainSchema(schema)}
 	c.answer(status, shown)
 }
@@ -86,6 +89,7 @@ func (c *call) changePassword() {
 		c.failMissing("password")
 		return
 	}
+
 	rules := c.domain.policyRules()
 	c.change(c.id, name, http.StatusOK, func(a *users.Account, now time.Time) (map[string]any, error) {
 		if err := rules.Allow(body.Password, a.Name, c.switches); err != nil {
@@ -119,6 +123,7 @@ func (c *call) changeLock() {
 		c.failMissing("userId,locked")
 		return
 	}
+
 	c.change(body.UserID, name, http.StatusCreated, func(a *users.Account, now time.Time) (map[string]any, error) {
 		if *body.Locked {
 			a.LockByAdmin(now, c.switches)
@@ -140,6 +145,7 @@ func (c *call) changeStatus() {
 		c.failMissing("active")
 		return
 	}
+
 	c.change(c.id, name, http.StatusOK, func(a *users.Account, now time.Time) (map[string]any, error) {
 		a.Disabled = !*body.Active
 		a.Modified = now

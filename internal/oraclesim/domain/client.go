@@ -81,11 +81,13 @@ func (d *Domain) AddClient(c Client) error {
 	case c.Secret == "":
 		return fmt.Errorf("client %q needs a secret", c.ID)
 	}
+
 	for _, right := range c.Rights {
 		if err := right.validate(); err != nil {
 			return fmt.Errorf("client %q: %w", c.ID, err)
 		}
 	}
+
 	switch {
 	case c.Roles != nil && c.Rights != nil:
 		return fmt.Errorf("client %q can have rights or app roles, but not both", c.ID)
@@ -97,12 +99,19 @@ func (d *Domain) AddClient(c Client) error {
 	case c.Rights == nil:
 		c.Rights = Rights()
 	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if _, exists := d.clients[c.ID]; exists {
 		return fmt.Errorf("client %q exists already", c.ID)
 	}
-	d.clients[c.ID] = &client{secret: users.DigestOf(c.Secret), rights: slices.Clone(c.Rights), roles: slices.Clone(c.Roles)}
+
+	d.clients[c.ID] = &client{
+		secret: users.DigestOf(c.Secret),
+		rights: slices.Clone(c.Rights),
+		roles:  slices.Clone(c.Roles),
+	}
 	return nil
 }
 
@@ -113,6 +122,7 @@ var ErrUnknownClient = errors.New("the domain has no such client")
 func (d *Domain) SetClientSecret(id, secret string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	c, ok := d.clients[id]
 	if !ok {
 		return fmt.Errorf("client %q: %w", id, ErrUnknownClient)
@@ -120,6 +130,7 @@ func (d *Domain) SetClientSecret(id, secret string) error {
 	if secret == "" {
 		return fmt.Errorf("client %q needs a secret", id)
 	}
+
 	c.secret = users.DigestOf(secret)
 	return nil
 }
@@ -128,9 +139,11 @@ func (d *Domain) SetClientSecret(id, secret string) error {
 func (d *Domain) RemoveClient(id string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	if _, ok := d.clients[id]; !ok {
 		return fmt.Errorf("client %q: %w", id, ErrUnknownClient)
 	}
+
 	delete(d.clients, id)
 	for key, t := range d.tokens {
 		if t.client == id {
@@ -144,15 +157,18 @@ func (d *Domain) RemoveClient(id string) error {
 func (d *Domain) Clients() []ClientState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	d.deleteExpiredTokens()
 	tokens := make(map[string]int)
 	for _, t := range d.tokens {
 		tokens[t.client]++
 	}
+
 	var states []ClientState
 	for id, c := range d.clients {
 		states = append(states, ClientState{ID: id, Rights: slices.Clone(c.rights), Tokens: tokens[id]})
 	}
+
 	slices.SortFunc(states, func(a, b ClientState) int { return strings.Compare(a.ID, b.ID) })
 	return states
 }

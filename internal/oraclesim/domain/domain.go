@@ -44,6 +44,7 @@ func New(accounts *users.Users) (*Domain, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make the key of access tokens: %w", err)
 	}
+
 	return &Domain{
 		users:               accounts,
 		clients:             make(map[string]*client),
@@ -76,6 +77,7 @@ func (d *Domain) JudgePassword(user, password string) error {
 	s := d.users.Switches()
 	rules := d.policyRules()
 	var refused error
+
 	known := d.users.Visit(scim.ByName(user), nil, func(a *users.Account, now time.Time) {
 		refused = rules.Allow(password, a.Name, s)
 		if refused == nil {
@@ -85,5 +87,6 @@ func (d *Domain) JudgePassword(user, password string) error {
 	if !known {
 		return fmt.Errorf("%w: %q", users.ErrUnknownUser, user)
 	}
+
 	return refused
 }

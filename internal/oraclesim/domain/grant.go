@@ -42,11 +42,15 @@ type tokenRequest struct {
 
 func newTokenRequest(r *http.Request) tokenRequest {
 	q := tokenRequest{
-		domain:          "https://" + r.Host,
-		clientAssertion: r.PostFormValue("client_assertion"), clientAssertionType: r.PostFormValue("client_assertion_type"),
-		clientID: r.PostFormValue("client_id"),
-		grant:    r.PostFormValue("grant_type"), scope: r.PostFormValue("scope"), assertion: r.PostFormValue("assertion"),
+		domain:              "https://" + r.Host,
+		clientAssertion:     r.PostFormValue("client_assertion"),
+		clientAssertionType: r.PostFormValue("client_assertion_type"),
+		clientID:            r.PostFormValue("client_id"),
+		grant:               r.PostFormValue("grant_type"),
+		scope:               r.PostFormValue("scope"),
+		assertion:           r.PostFormValue("assertion"),
 	}
+
 	q.id, q.secret, q.basic = ClientLogin(r)
 	return q
 }
@@ -70,13 +74,16 @@ func (a *API) serveToken(w http.ResponseWriter, r *http.Request) {
 		failToken(w, http.StatusMethodNotAllowed, grantError{"invalid_request", "The method must be POST."})
 		return
 	}
+
 	request := newTokenRequest(r)
 	value, life, err := a.domain.grant(request)
 	var refused grantError
 	switch {
 	case err == nil:
 		wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, map[string]any{
-			"access_token": value, "token_type": "Bearer", "expires_in": int(life.Seconds()),
+			"access_token": value,
+			"token_type":   "Bearer",
+			"expires_in":   int(life.Seconds()),
 		})
 	case !errors.As(err, &refused):
 		failToken(w, http.StatusInternalServerError, grantError{"server_error", "The token could not be signed."})
@@ -97,6 +104,7 @@ func failToken(w http.ResponseWriter, status int, e grantError) {
 func (d *Domain) grant(q tokenRequest) (value string, life time.Duration, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	id, err := d.authenticateClient(q)
 	if err != nil {
 		return "", 0, err
@@ -107,6 +115,7 @@ func (d *Domain) grant(q tokenRequest) (value string, life time.Duration, err er
 	case assertionGrant:
 		return d.grantToUser(id, q)
 	}
+
 	return "", 0, grantError{"unsupported_grant_type", "The grant type must be client_credentials or " + assertionGrant + "."}
 }
 
@@ -126,11 +135,12 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 		if err != nil {
 			return fail("The client assertion " + err.Error() + ".")
 		}
-		if claims.Subject != claims.Issuer || q.clientID != "" && q.clientID != claims.Issuer {
+		if claims.Subject != claims.Issuer || (q.clientID != "" && q.clientID != claims.Issuer) {
 			return fail("The client assertion names another client.")
 		}
 		id = claims.Issuer
 	}
+
 	if a, ok := d.applications[id]; ok && !a.active {
 		return fail("The application is not active.")
 	}
@@ -152,6 +162,7 @@ func (d *Domain) grantToClient(id, scope string) (value string, life time.Durati
 	case c.roles != nil && len(c.roles) == 0:
 		return "", 0, grantError{"invalid_scope", "The client has no app role."}
 	}
+
 	value, life = d.issueToken(id)
 	return value, life, nil
 }
@@ -161,11 +172,13 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	if _, ok := d.applications[id]; !ok {
 		return "", 0, grantError{"unauthorized_client", "The client may not name users."}
 	}
+
 	scope, expiry, limited := strings.Cut(q.scope, " urn:opc:resource:expiry=")
 	seconds, _ := strconv.ParseInt(expiry, 10, 32) // 0 if malformed
-	if scope != fusionScope || limited && seconds <= 0 {
+	if scope != fusionScope || (limited && seconds <= 0) {
 		return "", 0, grantError{"invalid_scope", "The scope must be " + fusionScope + "."}
 	}
+
 	claims, err := d.checkAssertion(q.assertion, q.domain)
 	if err == nil && claims.Issuer != id {
 		err = errors.New("is issued by another client")
@@ -173,9 +186,11 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	if err == nil {
 		err = d.checkSubject(claims)
 	}
+
 	if err != nil {
 		return "", 0, grantError{"invalid_grant", "The assertion " + err.Error() + "."}
 	}
+
 	asked := min(max(claims.Expiry.Time().Sub(d.users.Now()), minTokenLife), maxTokenLife)
 	life = d.users.Switches().TokenLife(asked)
 	if limited { // the scope can request a shorter lifetime (OCI IAM, Token Expiry Table)
@@ -201,5 +216,6 @@ func (d *Domain) checkSubject(claims jwt.Claims) error {
 			refused = nil
 		}
 	})
+
 	return refused
 }

@@ -68,11 +68,13 @@ func (c *call) queryWith(filter, name string) (scim.Filter, scim.Window, bool) {
 		failDomain(c.w, http.StatusBadRequest, "Invalid filter: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false
 	}
+
 	part, err := scim.ParseWindow(c.r.URL.Query(), domainPage)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid request: "+err.Error()+".", "")
 		return scim.Filter{}, scim.Window{}, false
 	}
+
 	if c.id != "" {
 		wanted = scim.ByID(c.id)
 	}
@@ -85,7 +87,10 @@ func (c *call) show(resources []map[string]any, part scim.Window) {
 	case c.id == "":
 		page := scim.WindowOf(resources, part)
 		c.answer(http.StatusOK, scim.WithResources(page, c.switches, map[string]any{
-			"schemas": []string{listResponseSchema}, "totalResults": len(resources), "startIndex": part.Start, "itemsPerPage": len(page),
+			"schemas":      []string{listResponseSchema},
+			"totalResults": len(resources),
+			"startIndex":   part.Start,
+			"itemsPerPage": len(page),
 		}))
 	case len(resources) == 0:
 		c.notFound()

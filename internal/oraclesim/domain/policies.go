@@ -25,11 +25,13 @@ func (c *call) policies() {
 		failDomain(c.w, http.StatusForbidden, "You do not have permission to perform this operation.", "")
 		return
 	}
+
 	part, err := scim.ParseWindow(c.r.URL.Query(), domainPage)
 	if err != nil {
 		failDomain(c.w, http.StatusBadRequest, "Invalid request: "+err.Error()+".", "")
 		return
 	}
+
 	var policies []map[string]any
 	if c.id == "" || c.id == policyID() {
 		attributes := domainPolicy(c.switches, "https://"+c.r.Host)
@@ -39,6 +41,7 @@ func (c *call) policies() {
 		maps.Copy(attributes, c.domain.policyRules().Attributes())
 		policies = append(policies, attributes)
 	}
+
 	c.show(policies, part)
 }
 
@@ -50,10 +53,12 @@ func domainPolicy(s switches.Switches, host string) map[string]any {
 	if s.PasswordMaxAge > 0 {
 		expiresAfter = int(s.PasswordMaxAge / day)
 	}
+
 	attempts := s.LockThreshold
 	if s.NeverLocks {
 		attempts = 0
 	}
+
 	return map[string]any{
 		"id":                    policyID(),
 		"schemas":               []string{domainSchema("PasswordPolicy")},

@@ -34,6 +34,7 @@ func rightsOf(roles []AppRole) ([]Right, error) {
 			return nil, fmt.Errorf("app role %q is unknown: use user_administrator, security_administrator or identity_domain_administrator", role)
 		}
 	}
+
 	slices.Sort(rights)
 	return slices.Compact(rights), nil
 }
@@ -42,14 +43,17 @@ func rightsOf(roles []AppRole) ([]Right, error) {
 func (d *Domain) denial(id, name string, right Right) int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	c, ok := d.clients[id]
 	if !ok {
 		return http.StatusForbidden
 	}
+
 	allowed := slices.Contains(c.rights, right)
 	if c.roles != nil && name == "PasswordPolicies" {
 		allowed = slices.Contains(c.roles, AppRoleSecurityAdministrator) || slices.Contains(c.roles, AppRoleDomainAdministrator)
 	}
+
 	switch {
 	case allowed:
 		return 0

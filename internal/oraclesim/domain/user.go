@@ -38,16 +38,29 @@ type attribute struct {
 // attributesOf returns a user's attributes by schema. The key of the core schema is "".
 func (c *call) attributesOf(a *users.Account, host string, now time.Time) map[string][]attribute {
 	core := []attribute{
-		{name: "meta", value: map[string]any{
-			"resourceType": "User", "created": domainTime(a.Created), "lastModified": domainTime(a.Modified),
-			"location": host + adminRoot + "Users/" + a.DomainID,
-		}},
+		{
+			name: "meta",
+			value: map[string]any{
+				"resourceType": "User",
+				"created":      domainTime(a.Created),
+				"lastModified": domainTime(a.Modified),
+				"location":     host + adminRoot + "Users/" + a.DomainID,
+			},
+		},
 		{name: "userName", value: a.Name},
 		{name: "displayName", value: "Integration " + a.Name},
-		{name: "name", value: map[string]any{"familyName": a.Name, "givenName": "Integration", "formatted": "Integration " + a.Name}},
+		{
+			name: "name",
+			value: map[string]any{
+				"familyName": a.Name,
+				"givenName":  "Integration",
+				"formatted":  "Integration " + a.Name,
+			},
+		},
 		{name: "emails", value: []map[string]any{{"value": strings.ToLower(a.Name) + "@example.com", "type": "work", "primary": true}}},
 		{name: "active", value: !a.Disabled},
 	}
+
 	state := []attribute{
 		{name: "locked.on", value: a.Locked()},
 		{name: "locked.expired", value: a.Expired(now), onRequest: true},
@@ -57,6 +70,7 @@ func (c *call) attributesOf(a *users.Account, host string, now time.Time) map[st
 		{name: "previousSuccessfulLoginDate", value: domainTime(a.AcceptedEarlier), onRequest: true},
 		{name: "lastFailedLoginDate", value: domainTime(a.Refused), onRequest: true},
 	}
+
 	if a.Locked() {
 		reason := lockReasonFailedLogins
 		if a.LockedByAdmin {
@@ -65,6 +79,7 @@ func (c *call) attributesOf(a *users.Account, host string, now time.Time) map[st
 		state = append(state,
 			attribute{name: "locked.lockDate", value: domainTime(a.LockedAt)}, attribute{name: "locked.reason", value: reason})
 	}
+
 	password := []attribute{
 		{name: "expired", value: a.Expired(now), onRequest: true},
 		{name: "mustChange", value: a.MustChange, onRequest: true},
@@ -73,10 +88,16 @@ func (c *call) attributesOf(a *users.Account, host string, now time.Time) map[st
 		{name: "lastSuccessfulSetDate", value: domainTime(a.PasswordSet), onRequest: true},
 		{name: "lastSuccessfulValidationDate", value: domainTime(a.Accepted), onRequest: true},
 		{name: "lastFailedValidationDate", value: domainTime(a.Refused), onRequest: true},
-		{name: "applicablePasswordPolicy", value: map[string]any{
-			"value": policyID(), "$ref": host + adminRoot + "PasswordPolicies/" + policyID(),
-		}, onRequest: true},
+		{
+			name: "applicablePasswordPolicy",
+			value: map[string]any{
+				"value": policyID(),
+				"$ref":  host + adminRoot + "PasswordPolicies/" + policyID(),
+			},
+			onRequest: true,
+		},
 	}
+
 	return map[string][]attribute{"": core, userStateSchema: state, passwordStateSchema: password}
 }
 
@@ -107,18 +128,21 @@ func (a attribute) isReturned(schema string, wanted []string) bool {
 	if len(wanted) == 0 {
 		return !a.onRequest
 	}
+
 	prefix := ""
 	if schema != "" {
 		prefix = schema + ":"
 	}
+
 	full := prefix + a.name
 	parent, _, nested := strings.Cut(a.name, ".")
 	parent = prefix + parent
+
 	return slices.ContainsFunc(wanted, func(name string) bool {
 		name = strings.TrimPrefix(name, coreUserSchema+":")
 		top, _, _ := strings.Cut(name, ".") // "name.familyName" selects all of "name"
-		return strings.EqualFold(name, full) || schema != "" && strings.EqualFold(name, schema) ||
-			nested && !a.onRequest && strings.EqualFold(name, parent) || schema == "" && strings.EqualFold(top, full)
+		return strings.EqualFold(name, full) || (schema != "" && strings.EqualFold(name, schema)) ||
+			(nested && !a.onRequest && strings.EqualFold(name, parent)) || (schema == "" && strings.EqualFold(top, full))
 	})
 }
 

@@ -53,19 +53,26 @@ type tokenClaims struct {
 func (d *Domain) issueUserToken(t UserToken, kind string, life time.Duration) (string, time.Duration, error) {
 	t.ID = rand.Text()
 	t.Issued = d.users.Now()
+
 	// JWT times are whole seconds. Round up, so that the token does not expire early.
 	t.Expires = t.Issued.Add(life + time.Second - 1).Truncate(time.Second)
 	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: jose.ES256, Key: d.tokenKey}, (&jose.SignerOptions{}).WithType("JWT"))
 	if err != nil {
 		return "", 0, fmt.Errorf("sign the access token: %w", err)
 	}
+
 	value, err := jwt.Signed(signer).Claims(jwt.Claims{
-		Issuer: genericAudience, Subject: t.User, Audience: jwt.Audience{fusionAudience}, ID: t.ID,
-		IssuedAt: jwt.NewNumericDate(t.Issued), Expiry: jwt.NewNumericDate(t.Expires),
+		Issuer:   genericAudience,
+		Subject:  t.User,
+		Audience: jwt.Audience{fusionAudience},
+		ID:       t.ID,
+		IssuedAt: jwt.NewNumericDate(t.Issued),
+		Expiry:   jwt.NewNumericDate(t.Expires),
 	}).Claims(tokenClaims{Client: t.Application, Kind: kind, Scope: "urn:opc:resource:consumer::all"}).Serialize()
 	if err != nil {
 		return "", 0, fmt.Errorf("sign the access token: %w", err)
 	}
+
 	d.deleteExpiredUserTokens()
 	d.userTokens[t.ID] = t
 	return value, life, nil
@@ -126,6 +133,7 @@ func (d *Domain) JudgeToken(value string) users.JudgedToken {
 	claims, kind, issued := d.readUserToken(value)
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	_, administers := d.tokens[users.DigestOf(value)]
 	_, valid := d.userTokens[claims.ID]
 	t := users.JudgedToken{ID: claims.ID, User: claims.Subject, Reason: users.BearerAccepted}
@@ -141,5 +149,6 @@ func (d *Domain) JudgeToken(value string) users.JudgedToken {
 	case kind == subjectClient && !d.users.Switches().ClientCredentialsForFusion:
 		t.Reason = users.BearerClientCredentials
 	}
+
 	return t
 }

@@ -106,6 +106,7 @@ func reset(w http.ResponseWriter) {
 	if err != nil {
 		return // the connection is already closed
 	}
+
 	raw := conn
 	if secure, ok := conn.(*tls.Conn); ok {
 		raw = secure.NetConn() // closing the TLS layer would send close_notify first
@@ -123,11 +124,13 @@ func streamHuge(w http.ResponseWriter, mib int) {
 	out := bufio.NewWriterSize(w, 64<<10)
 	chunk := strings.Repeat("x", 1<<20)
 	_, _ = out.WriteString(`{"items":[{"Description":"`)
+
 	for range mib {
 		if _, err := out.WriteString(chunk); err != nil {
 			return // the client has disconnected
 		}
 	}
+
 	_, _ = fmt.Fprintf(out, `"}],"count":1,"hasMore":false,"limit":%d,"offset":0,"links":[]}`, wire.DefaultPage)
 	_ = out.Flush()
 }

@@ -109,6 +109,7 @@ func (i *Injector) Inject(f Fault) error {
 func (i *Injector) Faults() []Fault {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+
 	var faults []Fault
 	for _, armed := range i.faults {
 		f := armed.Fault
@@ -118,6 +119,7 @@ func (i *Injector) Faults() []Fault {
 		}
 		faults = append(faults, f)
 	}
+
 	return faults
 }
 
@@ -145,6 +147,7 @@ func (i *Injector) DropsConnection(domain bool) bool {
 func (i *Injector) takeFault(matches func(Fault) bool) (Fault, bool) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+
 	for at, armed := range i.faults {
 		switch {
 		case !matches(armed.Fault):
@@ -158,6 +161,7 @@ func (i *Injector) takeFault(matches func(Fault) bool) (Fault, bool) {
 			return armed.Fault, true
 		}
 	}
+
 	return Fault{}, false
 }
 
@@ -211,6 +215,7 @@ func (f Fault) validateKind() error {
 		return errors.New("the kind is unknown: use status, sso_page, maintenance_page, redirect, truncated, huge, " +
 			"slow, hang, reset, lost_reply, late or drop")
 	}
+
 	return nil
 }
 
@@ -232,6 +237,7 @@ func (f Fault) refuseUnused() error {
 			return fmt.Errorf("it takes no %s", field.name)
 		}
 	}
+
 	return nil
 }
 

@@ -30,6 +30,7 @@ func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	if a.rejectEarly(w, r, switches) {
 		return
 	}
+
 	target := a.locate(r.URL.Path)
 	_, isDescription := serviceDescription(r)
 	switch {

@@ -32,11 +32,13 @@ func newAttachments(host, self string) []attachment {
 	deepLink := "https://" + host + "/fscmUI/faces/deeplink?id=7"
 	items := []attachment{
 		{
-			FileName: "invoice.xml", ContentType: "application/xml",
-			content: `<Invoice><Source location="` + deepLink + `"/><URI>` + deepLink + `</URI></Invoice>`,
+			FileName:    "invoice.xml",
+			ContentType: "application/xml",
+			content:     `<Invoice><Source location="` + deepLink + `"/><URI>` + deepLink + `</URI></Invoice>`,
 		},
 		{FileName: "export.json", ContentType: wire.TypeJSON, content: `{"links":[{"rel":"self","href":"` + deepLink + `"}]}`},
 	}
+
 	for i := range items {
 		href := self + "/" + strconv.Itoa(i+1)
 		items[i].ID = i + 1
@@ -46,6 +48,7 @@ func newAttachments(host, self string) []attachment {
 			{Rel: "enclosure", Href: href + enclosurePath, Name: "FileContents", Kind: "other"},
 		}
 	}
+
 	return items
 }
 
@@ -64,7 +67,9 @@ func (a *API) serveAttachments(w http.ResponseWriter, r *http.Request, t target,
 		wire.NotFound(w)
 	case len(t.below) == 0:
 		wire.Answer(w, r, switches, wire.TypeCollection, collection[attachment]{
-			Items: items, Count: len(items), Limit: wire.DefaultPage,
+			Items: items,
+			Count: len(items),
+			Limit: wire.DefaultPage,
 			Links: []link{{Rel: "self", Href: self, Name: "attachments", Kind: "collection"}},
 		})
 	case err != nil || n < 1 || n > len(items):

@@ -48,12 +48,14 @@ func parsePage(q url.Values, res Resource, maxLimit int) (pg page, bad wire.Prob
 		onlyData: q.Get("onlyData") == "true",
 		finder:   q.Get("finder") != "" || q.Get("q") != "",
 	}
+
 	var limitOK, offsetOK bool
 	pg.limit, limitOK = wire.NaturalNumber(q.Get("limit"), wire.DefaultPage)
 	pg.offset, offsetOK = wire.NaturalNumber(q.Get("offset"), 0)
 	if !limitOK || !offsetOK {
 		return page{}, wire.BadRequest("The limit and offset parameters must be whole numbers of 0 or more."), false
 	}
+
 	pg.limit = min(pg.limit, maxLimit)
 	if q.Get("fields") != "" {
 		if q.Get("expand") != "" {
@@ -61,6 +63,7 @@ func parsePage(q url.Values, res Resource, maxLimit int) (pg page, bad wire.Prob
 		}
 		pg.fields = strings.Split(q.Get("fields"), ",")
 	}
+
 	for _, field := range pg.fields {
 		if !slices.Contains(res.Attributes, field) {
 			return page{}, wire.BadRequest(fmt.Sprintf("The resource %s has no attribute %s.", res.Name, field)), false
@@ -80,6 +83,7 @@ func newCollection(res Resource, rows []int, pg page, self string) collection[ma
 	total := len(rows)
 	first := min(pg.offset, total)
 	last := min(first+pg.limit, total)
+
 	c := collection[map[string]any]{
 		Items:   make([]map[string]any, 0, last-first), // non-nil, so that an empty page is encoded as []
 		Count:   last - first,
@@ -91,6 +95,7 @@ func newCollection(res Resource, rows []int, pg page, self string) collection[ma
 	if pg.total {
 		c.TotalResults = &total
 	}
+
 	for _, row := range rows[first:last] {
 		c.Items = append(c.Items, newItem(res, row, pg, self))
 	}
@@ -122,6 +127,7 @@ func newItem(res Resource, row int, pg page, self string) map[string]any {
 			item[attribute] = res.cell(row, i)
 		}
 	}
+
 	if !pg.onlyData {
 		href := fmt.Sprintf("%s/%d", self, firstKey+row)
 		item["links"] = []link{{Rel: "self", Href: href, Name: res.Name, Kind: "item"}}

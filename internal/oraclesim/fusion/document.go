@@ -70,6 +70,7 @@ func readUpload(m *message) ([]byte, error) {
 			} `xml:"http://www.w3.org/2004/08/xop/include Include"`
 		} `xml:"document>Content"`
 	}
+
 	switch err := m.decoder.DecodeElement(&request, &m.operation); {
 	case err != nil:
 		return nil, err
@@ -78,10 +79,12 @@ func readUpload(m *message) ([]byte, error) {
 	case request.Content.Include == nil:
 		return base64.StdEncoding.DecodeString(strings.Join(strings.Fields(request.Content.Text), ""))
 	}
+
 	id, err := url.PathUnescape(strings.TrimPrefix(request.Content.Include.Href, "cid:"))
 	if err != nil {
 		return nil, err
 	}
+
 	part, err := m.findPart(id)
 	if err != nil {
 		return nil, err
@@ -95,6 +98,7 @@ func (s *documentStore) serveDownload(w http.ResponseWriter, m *message) {
 		ID string `xml:"documentId"`
 	}
 	err := m.decoder.DecodeElement(&request, &m.operation)
+
 	content, ok := s.get(request.ID)
 	if err != nil || !ok {
 		writeFault(w, "env:Client", "There is no document with this ID.")

@@ -30,6 +30,7 @@ func parseQ(res Resource, q string) []condition {
 	if q == "" {
 		return nil
 	}
+
 	syntax := regexp.MustCompile(`^(\w+)\s*(!=|<=|>=|[=<>]|(?i:\bLIKE\b))\s*(.*)$`)
 	var conditions []condition
 	for term := range strings.SplitSeq(strings.TrimSuffix(q, ";"), ";") {
@@ -39,6 +40,7 @@ func parseQ(res Resource, q string) []condition {
 		}
 		conditions = append(conditions, newCondition(res, slices.Index(res.Attributes, m[1]), m[2], strings.Trim(m[3], `'"`)))
 	}
+
 	return conditions
 }
 
@@ -56,6 +58,7 @@ func parseFinder(res Resource, finder string) []condition {
 			conditions = append(conditions, newCondition(res, column, "=", value))
 		}
 	}
+
 	return conditions
 }
 
@@ -65,11 +68,13 @@ func newCondition(res Resource, column int, operator, operand string) condition 
 		pattern, err := regexp.Compile("^" + strings.NewReplacer("%", ".*", `\*`, ".*").Replace(regexp.QuoteMeta(operand)) + "$")
 		return func(row int) bool { return err == nil && pattern.MatchString(res.cell(row, column)) }
 	}
+
 	return func(row int) bool {
 		order := strings.Compare(res.cell(row, column), operand)
 		if key, err := strconv.Atoi(operand); err == nil && column == 0 {
 			order = cmp.Compare(firstKey+row, key)
 		}
+
 		switch {
 		case operator == "!=":
 			return order != 0

@@ -16,7 +16,7 @@ const firewallText = "W4S-101: Blocked by WAF4SaaS"
 // throttles counts a request and reports whether it exceeds the rate limit.
 func (a *API) throttles(s switches.Switches) bool {
 	all, inSecond := a.counter.Add(a.users.Now)
-	return s.RateLimit > 0 && inSecond > s.RateLimit || s.RateLimitEvery > 0 && all%s.RateLimitEvery == 0
+	return (s.RateLimit > 0 && inSecond > s.RateLimit) || (s.RateLimitEvery > 0 && all%s.RateLimitEvery == 0)
 }
 
 // rejectEarly rejects a request because of the firewall, maintenance, the rate limit or location-based access.
@@ -44,6 +44,7 @@ func (a *API) rejectEarly(w http.ResponseWriter, r *http.Request, s switches.Swi
 	default:
 		return false
 	}
+
 	return true
 }
 

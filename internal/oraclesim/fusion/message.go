@@ -42,12 +42,14 @@ func readMessage(contentType string, body io.Reader) *message {
 		}
 		body = root
 	}
+
 	m.decoder = xml.NewDecoder(body)
 	for inBody := false; ; {
 		next, err := m.decoder.Token()
 		if err != nil {
 			return m
 		}
+
 		switch element, ok := next.(xml.StartElement); {
 		case ok && inBody:
 			m.operation = element
@@ -83,6 +85,7 @@ func (m *message) findPart(id string) (io.Reader, error) {
 	if m.parts == nil {
 		return nil, fmt.Errorf("find part %q: %w", id, http.ErrNotMultipart)
 	}
+
 	for {
 		part, err := m.parts.NextPart()
 		if err != nil {

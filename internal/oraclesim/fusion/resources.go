@@ -40,20 +40,26 @@ func standardResources() []Resource {
 		// A balance is identified by ledger, account combination, period and currency, so a GET needs a "finder" parameter
 		// (ledgerBalances, Get all ledger balances).
 		{
-			Name: "ledgerBalances", Module: users.GeneralLedger, NeedsFinder: true,
-			Attributes: []string{"LedgerId", "LedgerName", "PeriodName", "Currency"},
+			Name:        "ledgerBalances",
+			Module:      users.GeneralLedger,
+			NeedsFinder: true,
+			Attributes:  []string{"LedgerId", "LedgerName", "PeriodName", "Currency"},
 		},
 		{Name: "invoices", Module: users.Payables, Attributes: []string{"InvoiceId", "InvoiceNumber", "Supplier"}},
 		{Name: "payablesPayments", Module: users.Payables, Attributes: []string{"CheckId", "PaymentNumber"}},
 		{Name: "receivablesInvoices", Module: users.Receivables, Attributes: []string{"CustomerTransactionId", "TransactionNumber"}},
 		{Name: "standardReceipts", Module: users.Receivables, Attributes: []string{"StandardReceiptId", "ReceiptNumber"}},
 		{
-			Name: "receivablesCustomerAccountActivities", Module: users.Receivables, NeedsFinder: true,
-			Attributes: []string{"AccountId", "AccountNumber"},
+			Name:        "receivablesCustomerAccountActivities",
+			Module:      users.Receivables,
+			NeedsFinder: true,
+			Attributes:  []string{"AccountId", "AccountNumber"},
 		},
 		{
-			Name: "receivablesCustomerAccountSiteActivities", Module: users.Receivables, NeedsFinder: true,
-			Attributes: []string{"BillToSiteUseId", "BillToSiteNumber"},
+			Name:        "receivablesCustomerAccountSiteActivities",
+			Module:      users.Receivables,
+			NeedsFinder: true,
+			Attributes:  []string{"BillToSiteUseId", "BillToSiteNumber"},
 		},
 		{Name: "fixedAssetBooksLOV", Module: users.FixedAssets, Attributes: []string{"BookControlId", "BookTypeName"}},
 		{Name: "cashBankAccounts", Module: users.CashManagement, Attributes: []string{"BankAccountId", "BankAccountName"}},
@@ -96,8 +102,10 @@ func (c *Catalogue) RemoveModule(module users.Module) error {
 	if err := module.Validate(); err != nil {
 		return err
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for name, r := range c.resources {
 		if r.Module == module {
 			delete(c.resources, name)
@@ -125,11 +133,14 @@ func (c *Catalogue) AddResource(r Resource) error {
 	if err := r.Module.Validate(); err != nil {
 		return fmt.Errorf("resource %q: %w", r.Name, err)
 	}
+
 	if len(r.Attributes) == 0 {
 		r.Attributes = []string{"Id", "Name"}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.resources[r.Name] = r
 	return nil
 }

@@ -49,6 +49,7 @@ func (a *API) locate(path string) target {
 	if isERPService(path) || isPublisher(path) {
 		return target{kind: targetSOAP}
 	}
+
 	rest, ok := strings.CutPrefix(path, restRoot)
 	if !ok {
 		return target{}
@@ -56,10 +57,12 @@ func (a *API) locate(path string) target {
 	if rest == "" {
 		return target{kind: targetCatalogue}
 	}
+
 	parts := strings.Split(strings.TrimPrefix(rest, "/"), "/")
 	if len(parts) < 2 || !slices.Contains(restVersions(), parts[0]) {
 		return target{}
 	}
+
 	res, known := a.resources.resource(parts[1])
 	t := target{resource: res, self: strings.Join([]string{restRoot, parts[0], parts[1]}, "/")}
 	switch {
@@ -73,6 +76,7 @@ func (a *API) locate(path string) target {
 		t.self = restRoot + "/" + strings.Join(parts[:5], "/")
 		t.below = parts[5:]
 	}
+
 	return t
 }
 
@@ -106,15 +110,18 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 		wire.Forbidden(w, r, switches, wire.ForbiddenText)
 		return
 	}
+
 	pg, bad, ok := parsePage(queryOf(r), t.resource, switches.PageLimit)
 	if !ok {
 		bad.Write(w, r, switches)
 		return
 	}
+
 	rows := selectRows(t.resource, queryOf(r))
 	if access == users.AccessNoData || t.resource.Empty {
 		rows = nil
 	}
+
 	if t.resource.NeedsFinder && !pg.finder {
 		if !switches.BareFinderEmpty {
 			wire.BadRequest("A finder or a query is required to get "+t.resource.Name+".").Write(w, r, switches)
@@ -122,6 +129,7 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 		}
 		rows = nil
 	}
+
 	page := newCollection(t.resource, rows, pg, "https://"+r.Host+t.self)
 	page.linkNext(queryOf(r))
 	wire.Answer(w, r, switches, wire.TypeCollection, page)
@@ -135,14 +143,21 @@ func (a *API) serveDescribe(w http.ResponseWriter, r *http.Request, t target, us
 		wire.Forbidden(w, r, switches, wire.ForbiddenText)
 		return
 	}
+
 	attributes := make([]map[string]any, 0, len(t.resource.Attributes))
 	for i, name := range t.resource.Attributes {
 		kind := "string"
 		if i == 0 {
 			kind = "integer"
 		}
-		attributes = append(attributes, map[string]any{"name": name, "type": kind, "mandatory": i == 0, "queryable": true})
+		attributes = append(attributes, map[string]any{
+			"name":      name,
+			"type":      kind,
+			"mandatory": i == 0,
+			"queryable": true,
+		})
 	}
+
 	wire.Answer(w, r, switches, wire.TypeDescription, map[string]any{
 		"Resources": map[string]any{
 			t.resource.Name: map[string]any{"title": t.resource.Name, "attributes": attributes},
@@ -156,6 +171,7 @@ func (a *API) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	for v := range frameworkVersions {
 		allowed = append(allowed, strconv.Itoa(v+1))
 	}
+
 	version := restVersions()[0]
 	href := "https://" + r.Host + restRoot
 	wire.Answer(w, r, a.users.Switches(), wire.TypeCollection, map[string]any{

@@ -35,10 +35,12 @@ func locateHCM(path string) (target, bool) {
 		}
 		return target{}, true
 	}
+
 	rest, ok := strings.CutPrefix(path, hcmRoot)
 	if !ok {
 		return target{}, false
 	}
+
 	parts := strings.Split(rest, "/")
 	if len(parts) < 2 || !slices.Contains(restVersions(), parts[0]) || parts[1] != "userAccounts" {
 		return target{}, true
@@ -107,14 +109,17 @@ func (s *scimAPI) list(w http.ResponseWriter, r *http.Request, admin bool) {
 		s.fail(w, http.StatusBadRequest, "Invalid request: "+err.Error())
 		return
 	}
+
 	part, err := scim.ParseWindow(query, scimPage)
 	if err != nil {
 		s.fail(w, http.StatusBadRequest, "Invalid request: "+err.Error())
 		return
 	}
+
 	users := scim.WindowOf(s.find(r, wanted, admin), part)
 	wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, scim.WithResources(users, s.switches, map[string]any{
-		"itemsPerPage": len(users), "startIndex": part.Start,
+		"itemsPerPage": len(users),
+		"startIndex":   part.Start,
 	}))
 }
 
@@ -147,6 +152,7 @@ func pick(user map[string]any, attributes []string) map[string]any {
 	if len(attributes) == 0 {
 		return user
 	}
+
 	picked := make(map[string]any)
 	for name, value := range user {
 		wanted := slices.ContainsFunc(attributes, func(a string) bool {
@@ -157,5 +163,6 @@ func pick(user map[string]any, attributes []string) map[string]any {
 			picked[name] = value
 		}
 	}
+
 	return picked
 }

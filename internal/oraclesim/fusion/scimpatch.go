@@ -47,6 +47,7 @@ func parsePatch(r *http.Request) (userPatch, error) {
 	if patch.Password == nil && patch.Active == nil {
 		return userPatch{}, errors.New("the simulator changes password and active only")
 	}
+
 	return patch, nil
 }
 
@@ -56,6 +57,7 @@ func (s *scimAPI) patch(w http.ResponseWriter, r *http.Request, id string, admin
 		s.fail(w, http.StatusBadRequest, "Invalid request: "+err.Error())
 		return
 	}
+
 	status, refusal := s.apply(id, patch, admin)
 	if refusal != "" {
 		s.fail(w, status, refusal)
@@ -80,11 +82,13 @@ func (s *scimAPI) applyTo(a *users.Account, patch userPatch, admin bool, now tim
 	if patch.Active != nil && !admin {
 		return http.StatusForbidden, wire.ForbiddenText
 	}
+
 	if patch.Password != nil {
 		if err := s.setPassword(a, *patch.Password, now); err != nil {
 			return http.StatusBadRequest, s.switches.ScimRefusalText
 		}
 	}
+
 	if patch.Active != nil {
 		a.SetActive(bool(*patch.Active), now, s.switches)
 	}

@@ -17,10 +17,13 @@ func fusionUser(a *users.Account, host string, s switches.Switches) map[string]a
 	roles := make([]map[string]any, 0, len(a.Roles))
 	for _, role := range a.Roles {
 		roles = append(roles, map[string]any{
-			"id": strings.ToUpper(scim.Identifier("role", role.Code)), "value": role.Code,
-			"displayName": role.Name, "description": role.Name,
+			"id":          strings.ToUpper(scim.Identifier("role", role.Code)),
+			"value":       role.Code,
+			"displayName": role.Name,
+			"description": role.Name,
 		})
 	}
+
 	return map[string]any{
 		"id": a.ID,
 		"meta": map[string]any{
@@ -58,9 +61,12 @@ func fusionSchemas() map[string]any {
 		{"password", "string", "writeOnly"},
 	} {
 		attributes = append(attributes, map[string]any{
-			"name": attribute.name, "type": attribute.kind, "mutability": attribute.mutability,
+			"name":       attribute.name,
+			"type":       attribute.kind,
+			"mutability": attribute.mutability,
 		})
 	}
+
 	schema := map[string]any{"id": fusionUserSchema, "name": "User", "description": "User", "attributes": attributes}
 	return map[string]any{"itemsPerPage": 1, "startIndex": 1, "Resources": []any{schema}}
 }

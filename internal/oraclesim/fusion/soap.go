@@ -52,6 +52,7 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 		wire.Unauthorized(w)
 		return
 	}
+
 	m := peekMessage(r)
 	if m.token != nil {
 		user, accepted = a.users.LoginWith(m.token.Username, m.token.Password, r)
@@ -60,6 +61,7 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 			return
 		}
 	}
+
 	if isPublisher(r.URL.Path) {
 		user, accepted = a.publisherLogin(m, r, user)
 		if !accepted {
@@ -67,6 +69,7 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 			return
 		}
 	}
+
 	if !accepted {
 		wire.Unauthorized(w)
 		return
@@ -87,6 +90,7 @@ func (a *API) publisherLogin(m *message, r *http.Request, caller string) (user s
 	if login.User+login.Password == "" && strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
 		return caller, true
 	}
+
 	return a.users.LoginWith(login.User, login.Password, r)
 }
 
@@ -99,6 +103,7 @@ func (a *API) serveSOAP(w http.ResponseWriter, r *http.Request, user string) {
 		wire.MethodNotAllowed(w, r, a.users.Switches(), "POST")
 		return
 	}
+
 	switch m := peekMessage(r); {
 	case isERPService(r.URL.Path) && m.operation.Name.Local == "uploadFileToUcm":
 		a.documents.serveUpload(w, m)

@@ -68,6 +68,7 @@ func (u *userAccounts) list(w http.ResponseWriter, r *http.Request, t target) {
 		wire.BadRequest("The simulator queries userAccounts by Username only.").Write(w, r, u.switches)
 		return
 	}
+
 	value = strings.Trim(strings.TrimSpace(value), `'"`)
 	self := "https://" + r.Host + t.self
 	items := make([]map[string]any, 0)
@@ -75,9 +76,12 @@ func (u *userAccounts) list(w http.ResponseWriter, r *http.Request, t target) {
 	if q != "" {
 		wanted = scim.ByName(value)
 	}
+
 	u.users.Visit(wanted, users.FusionID, func(a *users.Account, _ time.Time) { items = append(items, u.item(a, self)) })
 	wire.Answer(w, r, u.switches, wire.TypeCollection, collection[map[string]any]{
-		Items: items, Count: len(items), Limit: u.switches.PageLimit,
+		Items: items,
+		Count: len(items),
+		Limit: u.switches.PageLimit,
 		Links: []link{{Rel: "self", Href: self, Name: "userAccounts", Kind: "collection"}},
 	})
 }
@@ -95,6 +99,7 @@ func (u *userAccounts) withAccount(w http.ResponseWriter, r *http.Request, guid,
 		bad.Write(w, r, u.switches)
 		return
 	}
+
 	wire.Answer(w, r, u.switches, native, result)
 }
 
@@ -112,6 +117,7 @@ func (u *userAccounts) patch(w http.ResponseWriter, r *http.Request, t target) {
 		wire.BadRequest("The simulator changes SuspendedFlag only.").Write(w, r, u.switches)
 		return
 	}
+
 	u.withAccount(w, r, t.below[0], wire.TypeItem, func(a *users.Account, now time.Time) (any, *wire.Problem) {
 		a.SetActive(!bool(*body.SuspendedFlag), now, u.switches)
 		return u.item(a, "https://"+r.Host+t.self), nil
@@ -126,10 +132,12 @@ func (u *userAccounts) act(w http.ResponseWriter, r *http.Request, guid, action 
 	}
 	if err := wire.DecodeJSON(r, &body); err != nil || !strings.HasPrefix(r.Header.Get("Content-Type"), typeAction) {
 		wire.Problem{
-			Status: http.StatusUnsupportedMediaType, Detail: "An action takes a JSON object of the type " + typeAction + ".",
+			Status: http.StatusUnsupportedMediaType,
+			Detail: "An action takes a JSON object of the type " + typeAction + ".",
 		}.Write(w, r, u.switches)
 		return
 	}
+
 	switch action {
 	case "resetPassword":
 		u.withAccount(w, r, guid, typeActionResult, func(a *users.Account, now time.Time) (any, *wire.Problem) {

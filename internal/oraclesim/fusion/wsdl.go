@@ -13,6 +13,7 @@ func serviceDescription(r *http.Request) (text string, ok bool) {
 	if r.Method != http.MethodGet || !isERPService(r.URL.Path) {
 		return "", false
 	}
+
 	switch schema := queryOf(r).Get("XSD"); {
 	case strings.EqualFold(r.URL.RawQuery, "wsdl"):
 		text = erpWSDL
@@ -23,6 +24,7 @@ func serviceDescription(r *http.Request) (text string, ok bool) {
 	default:
 		return "", false
 	}
+
 	address := "https://" + html.EscapeString(r.Host) + erpService
 	return xml.Header + strings.NewReplacer("{address}", address, "{namespace}", erpNamespace, "{types}", erpTypes).Replace(text), true
 }

@@ -74,6 +74,7 @@ func (p *Port) HostPort() string {
 func (p *Port) SetDown(down bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	switch {
 	case p.closed:
 		return errors.New("the simulator is closed")
@@ -83,6 +84,7 @@ func (p *Port) SetDown(down bool) error {
 	case !down && p.open == nil:
 		return p.listen()
 	}
+
 	return nil
 }
 
@@ -102,6 +104,7 @@ func (p *Port) Close() {
 	if p.reserved != nil {
 		p.reserved.Close()
 	}
+
 	p.mu.Unlock()
 	if open != nil {
 		open.Close()
@@ -115,6 +118,7 @@ func (p *Port) listen() error {
 		p.open = Serve(p.memory, p.handler)
 		return nil
 	}
+
 	if p.address == "" || p.address == anyPort {
 		reserved, err := ports.Reserve()
 		if err != nil {
@@ -123,10 +127,12 @@ func (p *Port) listen() error {
 		p.reserved = reserved
 		p.address = reserved.Address()
 	}
+
 	listener, err := TCP(p.address)
 	if err != nil {
 		return fmt.Errorf("open the %s's port: %w", p.name, err)
 	}
+
 	p.address = listener.Addr().String() // if port 0 was configured, the real port is known only now
 	secure := tls.NewListener(&droppingListener{Listener: listener, drops: p.drops}, p.identity.serverConfig())
 	p.open = Serve(secure, p.handler)
@@ -178,6 +184,7 @@ func Serve(listener net.Listener, handler func(closing <-chan struct{}) http.Han
 		ReadHeaderTimeout: headerTimeout,
 		ErrorLog:          log.New(io.Discard, "", 0), // faults break handshakes on purpose
 	}
+
 	s.accepting.Go(func() { _ = s.server.Serve(listener) }) // ends with ErrServerClosed
 	return s
 }

@@ -33,6 +33,7 @@ func NewIdentity(now time.Time) (Identity, error) {
 	if err != nil {
 		return Identity{}, fmt.Errorf("make the key of the authority: %w", err)
 	}
+
 	ca := certificateTemplate(now, 1, "oracle-financials-sim CA")
 	ca.IsCA = true
 	ca.KeyUsage = x509.KeyUsageCertSign
@@ -40,10 +41,12 @@ func NewIdentity(now time.Time) (Identity, error) {
 	if err != nil {
 		return Identity{}, fmt.Errorf("sign the certificate of the authority: %w", err)
 	}
+
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return Identity{}, fmt.Errorf("make the key of the server: %w", err)
 	}
+
 	leaf := certificateTemplate(now, 2, "localhost")
 	leaf.KeyUsage = x509.KeyUsageDigitalSignature
 	leaf.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
@@ -53,6 +56,7 @@ func NewIdentity(now time.Time) (Identity, error) {
 	if err != nil {
 		return Identity{}, fmt.Errorf("sign the certificate of the server: %w", err)
 	}
+
 	return Identity{
 		AuthorityPEM: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: caDER}),
 		certificate:  tls.Certificate{Certificate: [][]byte{leafDER, caDER}, PrivateKey: key},

@@ -55,19 +55,26 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h *handler) logEntry(r *http.Request) journal.Request {
 	user, password, _ := r.BasicAuth()
 	entry := journal.Request{
-		Method: r.Method, Path: r.URL.Path, Query: r.URL.RawQuery, User: user, HadPassword: password != "", Domain: h.domain,
-		Multipart: strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/"),
+		Method:      r.Method,
+		Path:        r.URL.Path,
+		Query:       r.URL.RawQuery,
+		User:        user,
+		HadPassword: password != "",
+		Domain:      h.domain,
+		Multipart:   strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/"),
 	}
 	if !h.domain {
 		entry.User = cmp.Or(user, h.pod.Domain.UserOf(r))
 		return entry
 	}
+
 	if id, _, ok := domain.ClientLogin(r); ok {
 		entry.User = id
 	}
 	if r.URL.Path == domain.OAuthPath {
 		entry.Query = ""
 	}
+
 	entry.Client = h.pod.Domain.ClientOf(r)
 	return entry
 }

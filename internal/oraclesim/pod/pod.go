@@ -40,17 +40,24 @@ func New(base func() time.Time, s switches.Switches) (*Pod, error) {
 	if err != nil {
 		return nil, fmt.Errorf("set the switches: %w", err)
 	}
+
 	domain, err := domain.New(users)
 	if err != nil {
 		return nil, err
 	}
+
 	id, err := listen.NewIdentity(time.Now())
 	if err != nil {
 		return nil, err
 	}
+
 	return &Pod{
-		Users: users, Domain: domain, Catalogue: fusion.NewCatalogue(),
-		Injector: new(fault.Injector), Log: journal.NewLog(users.Now), identity: id,
+		Users:     users,
+		Domain:    domain,
+		Catalogue: fusion.NewCatalogue(),
+		Injector:  new(fault.Injector),
+		Log:       journal.NewLog(users.Now),
+		identity:  id,
 	}, nil
 }
 

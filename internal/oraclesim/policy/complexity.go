@@ -42,6 +42,7 @@ func Check(password string, s switches.Switches) error {
 			special++
 		}
 	}
+
 	switch {
 	case password == "" || utf8.RuneCountInString(password) < need.Length:
 		return fmt.Errorf("it has fewer than %d characters", need.Length)

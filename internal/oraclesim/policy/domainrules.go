@@ -65,6 +65,7 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 			specials++
 		}
 	}
+
 	single, most := countRepeats(password, s)
 	letters = lowers + uppers
 	length := utf8.RuneCountInString(password)
@@ -82,6 +83,7 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 			return fmt.Errorf("it has %d characters of a kind and needs %d", low.has, low.needs)
 		}
 	}
+
 	for _, high := range []struct{ has, may int }{{length, r.MaxLength}, {specials, r.MaxSpecialChars}, {most, r.MaxRepeatedChars}} {
 		if high.may > 0 && high.has > high.may {
 			return fmt.Errorf("it has %d characters of a kind and may have %d", high.has, high.may)
@@ -100,8 +102,9 @@ func countRepeats(password string, s switches.Switches) (unique, repeated int) {
 			run = 1
 			before = char
 		}
+
 		times := strings.Count(password, string(char))
-		if times == 1 || s.UniqueIsDifferent && strings.IndexRune(password, char) == i {
+		if times == 1 || (s.UniqueIsDifferent && strings.IndexRune(password, char) == i) {
 			unique++
 		}
 		if s.RepeatedInARow {
@@ -109,6 +112,7 @@ func countRepeats(password string, s switches.Switches) (unique, repeated int) {
 		}
 		repeated = max(repeated, times)
 	}
+
 	return unique, repeated
 }
 
@@ -117,10 +121,12 @@ func parseCharList(list string, s switches.Switches) string {
 	if s.CommaIsCharacter {
 		return list
 	}
+
 	chars := []rune(strings.ReplaceAll(list, " ", ""))
 	if len(chars)%2 == 0 { // not a list like "a,b,c", whose length is always odd
 		return string(chars)
 	}
+
 	var named []rune
 	for i, char := range chars {
 		switch {
@@ -130,6 +136,7 @@ func parseCharList(list string, s switches.Switches) string {
 			return string(chars)
 		}
 	}
+
 	return string(named)
 }
 
@@ -139,22 +146,26 @@ func (r DomainRules) allowContent(password, name string, s switches.Switches) er
 	allowed := parseCharList(r.AllowedChars, s)
 	disallowed := parseCharList(r.DisallowedChars, s)
 	for _, char := range password {
-		if allowed != "" && !strings.ContainsRune(allowed, char) || strings.ContainsRune(disallowed, char) {
+		if (allowed != "" && !strings.ContainsRune(allowed, char)) || strings.ContainsRune(disallowed, char) {
 			return errors.New("it holds a character that is not allowed")
 		}
 	}
+
 	for _, char := range parseCharList(r.RequiredChars, s) {
 		if !strings.ContainsRune(password, char) {
 			return errors.New("it lacks a required character")
 		}
 	}
+
 	if r.StartsWithAlphabet && !unicode.IsLetter(first) {
 		return errors.New("it does not start with a letter")
 	}
+
 	banned := r.DisallowedSubstrings
 	if r.UserNameDisallowed && utf8.RuneCountInString(name) > maxIgnoredName {
 		banned = append([]string{name}, banned...)
 	}
+
 	for _, part := range banned {
 		if strings.Contains(strings.ToLower(password), strings.ToLower(part)) {
 			return errors.New("it holds a text that is not allowed")

@@ -27,10 +27,12 @@ func ParseFilter(text, name string) (Filter, error) {
 	if strings.TrimSpace(text) == "" {
 		return Filter{}, nil
 	}
+
 	parts := filterForm.FindStringSubmatch(text)
 	if parts == nil || !strings.EqualFold(parts[2], "eq") {
 		return Filter{}, errors.New(`the filter is not of the form attribute eq "value"`)
 	}
+
 	f := Filter{Attribute: strings.ToLower(parts[1])}
 	if f.Attribute != strings.ToLower(name) && f.Attribute != "id" {
 		return Filter{}, fmt.Errorf("the attribute %s cannot be filtered by", parts[1])

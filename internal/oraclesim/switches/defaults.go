@@ -92,6 +92,7 @@ func (s Switches) Validate() error {
 	if s.PasswordMaxAge < 0 && s.PasswordMaxAge != NeverExpires {
 		return errors.New("password max age must be positive, or never")
 	}
+
 	for _, choice := range []interface{ validate() error }{
 		s.PasswordPolicy, s.Maintenance, s.LocationAccess, s.Firewall, s.DomainAudience, s.DomainErrorForm,
 	} {
@@ -99,6 +100,7 @@ func (s Switches) Validate() error {
 			return err
 		}
 	}
+
 	if s.ForbiddenBody == "" {
 		return nil
 	}

@@ -48,6 +48,7 @@ func validateAccess(module Module, access Access) error {
 	if module == Common {
 		return errors.New("resources of COMMON need no privilege, so there is none to set")
 	}
+
 	switch access {
 	case AccessGranted, AccessDenied, AccessNoData:
 		return nil

@@ -154,6 +154,7 @@ func (a *Account) login(password string, now time.Time, s switches.Switches) Rea
 		a.Accepted = now
 		return reason
 	}
+
 	a.refuse(counts(reason, s), now, s)
 	return reason
 }
@@ -165,7 +166,7 @@ func (a *Account) refuse(counts bool, now time.Time, s switches.Switches) {
 		a.Failed++
 	}
 	extend := a.Locked() && s.LockedLoginsExtendLock
-	if extend || !a.Locked() && !s.NeverLocks && a.Failed >= s.LockThreshold {
+	if extend || (!a.Locked() && !s.NeverLocks && a.Failed >= s.LockThreshold) {
 		a.lock(now, s)
 	}
 }
@@ -189,6 +190,7 @@ func (a *Account) judge(password string, now time.Time, s switches.Switches) Rea
 	case a.MustChange && !s.MustChangeAccepted:
 		return ReasonMustChange
 	}
+
 	return ReasonAccepted
 }
 

@@ -91,10 +91,12 @@ func (u *Users) Expire(user string) error {
 func (u *Users) RunExpiryReport() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	var replaced []string
 	if u.switches.ExpiryReportOff {
 		return replaced
 	}
+
 	now := u.now()
 	for _, a := range u.accounts {
 		if a.Expired(now) {
@@ -102,6 +104,7 @@ func (u *Users) RunExpiryReport() []string {
 			replaced = append(replaced, a.Name)
 		}
 	}
+
 	slices.Sort(replaced)
 	return replaced
 }

@@ -77,6 +77,7 @@ type JudgedToken struct {
 func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, accepted bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	now := u.now()
 	a := u.accounts[accountKey(t.User)]
 	if a != nil {
@@ -86,14 +87,25 @@ func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, acc
 	if t.Reason == BearerAccepted {
 		t.Reason = a.judgeBearer(now, u.switches)
 	}
+
 	accepted = t.Reason == BearerAccepted
 	if !accepted && a != nil && u.switches.BearerRefusalsCount {
 		a.streak.add(false)
 		a.refuse(true, now, u.switches)
 	}
-	u.bearers.Add(bearerEntry{user: accountKey(t.User), BearerRequest: BearerRequest{
-		Time: now, Method: r.Method, Path: r.URL.Path, Accepted: accepted, Reason: t.Reason, TokenID: t.ID,
-	}})
+
+	u.bearers.Add(bearerEntry{
+		user: accountKey(t.User),
+		BearerRequest: BearerRequest{
+			Time:     now,
+			Method:   r.Method,
+			Path:     r.URL.Path,
+			Accepted: accepted,
+			Reason:   t.Reason,
+			TokenID:  t.ID,
+		},
+	})
+
 	return name, accepted
 }
 

@@ -60,16 +60,19 @@ func (u *Users) Login(r *http.Request) (name string, accepted bool) {
 func (u *Users) LoginWith(user, password string, r *http.Request) (name string, accepted bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	a, ok := u.accounts[accountKey(user)]
 	if !ok {
 		return "", false
 	}
+
 	now := u.now()
 	u.refresh(a, now)
 	reason := ReasonPasswordLoginsEnded
 	if !u.switches.PasswordLoginsEnded {
 		reason = a.login(password, now, u.switches)
 	}
+
 	accepted = reason == ReasonAccepted
 	a.logins.Add(Login{Time: now, Accepted: accepted, Reason: reason, Path: r.URL.Path, ClientAgent: r.UserAgent()})
 	return a.Name, accepted
@@ -79,13 +82,22 @@ func (u *Users) LoginWith(user, password string, r *http.Request) (name string, 
 func (u *Users) LoginAtDomain(user, password string, r *http.Request) (reason Reason, known bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	a, known := u.accounts[accountKey(user)]
 	if !known {
 		return ReasonWrongPassword, false
 	}
+
 	now := u.now()
 	u.refresh(a, now)
 	reason = a.InDomain(u.switches).login(password, now, u.switches)
-	a.logins.Add(Login{Time: now, Accepted: reason == ReasonAccepted, Reason: reason, Path: r.URL.Path, ClientAgent: r.UserAgent()})
+
+	a.logins.Add(Login{
+		Time:        now,
+		Accepted:    reason == ReasonAccepted,
+		Reason:      reason,
+		Path:        r.URL.Path,
+		ClientAgent: r.UserAgent(),
+	})
 	return reason, true
 }

@@ -54,6 +54,7 @@ func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.
 	if err := a.Allows(password, now, s); err != nil {
 		return err
 	}
+
 	before := a.effectivePassword(now)
 	a.ReplacePassword(password, by, now)
 	a.previous = before
@@ -63,6 +64,7 @@ func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.
 		a.Unlock(now, s)
 		a.Failed = 0
 	}
+
 	return nil
 }
 
@@ -71,6 +73,7 @@ func (a *Account) Allows(password string, now time.Time, s switches.Switches) er
 	if err := policy.Check(password, s); err != nil {
 		return err
 	}
+
 	remembered := a.history[max(0, len(a.history)-s.PasswordHistory):]
 	if slices.Contains(remembered, DigestOf(password)) {
 		return fmt.Errorf("it is one of the last %d passwords", s.PasswordHistory)

@@ -49,11 +49,13 @@ func (u User) validate() error {
 	case u.Password == "":
 		return fmt.Errorf("user %q needs a password", u.Name)
 	}
+
 	for module, access := range u.Access {
 		if err := validateAccess(module, access); err != nil {
 			return fmt.Errorf("user %q: %w", u.Name, err)
 		}
 	}
+
 	for _, role := range u.Roles {
 		if err := role.validate(); err != nil {
 			return fmt.Errorf("user %q: %w", u.Name, err)
@@ -82,32 +84,44 @@ func (u *Users) newAccount(added User) *Account {
 	u.created++
 	key := accountKey(added.Name)
 	u.generations[key]++
+
 	a := &Account{
-		Name: added.Name, Number: u.created,
-		ID:       strings.ToUpper(scim.Identifier("fusion", key, u.generations[key])),
-		DomainID: scim.Identifier("domain", key, u.generations[key]),
-		Created:  now, Modified: now, Disabled: added.Disabled, identityAdmin: added.IdentityAdmin, federated: added.Federated,
-		access: make(map[Module]Access),
+		Name:          added.Name,
+		Number:        u.created,
+		ID:            strings.ToUpper(scim.Identifier("fusion", key, u.generations[key])),
+		DomainID:      scim.Identifier("domain", key, u.generations[key]),
+		Created:       now,
+		Modified:      now,
+		Disabled:      added.Disabled,
+		identityAdmin: added.IdentityAdmin,
+		federated:     added.Federated,
+		access:        make(map[Module]Access),
 	}
+
 	a.passwordMaxAge = cmp.Or(added.PasswordMaxAge, u.switches.MaxAge())
 	if added.Access == nil {
 		for _, module := range FinancialModules() {
 			a.access[module] = AccessGranted
 		}
 	}
+
 	for module, access := range added.Access {
 		a.access[module] = access
 	}
+
 	if added.Roles == nil {
 		added.Roles = []Role{{Code: RoleFinancialIntegrationSpecialist}}
 	}
+
 	for _, role := range added.Roles {
 		a.addRole(role)
 	}
+
 	set := added.PasswordSet
 	if set.IsZero() {
 		set = now
 	}
+
 	a.setPassword(added.Password, set)
 	a.MustChange = added.MustChange
 	ownCopy := *a

@@ -36,8 +36,12 @@ func New(base func() time.Time, s switches.Switches) (*Users, error) {
 	if base == nil {
 		base = time.Now
 	}
+
 	return &Users{
-		base: base, switches: s.WithDefaults(), accounts: make(map[string]*Account), generations: make(map[string]int),
+		base:        base,
+		switches:    s.WithDefaults(),
+		accounts:    make(map[string]*Account),
+		generations: make(map[string]int),
 	}, nil
 }
 
@@ -142,6 +146,7 @@ func (u *Users) matching(wanted scim.Filter, idOf func(*Account) string) []*Acco
 	default:
 		a = u.accounts[accountKey(wanted.Value)]
 	}
+
 	if a == nil {
 		return nil
 	}
@@ -177,8 +182,10 @@ func (u *Users) AccessTo(module Module, user string) Access {
 	if module == Common {
 		return AccessGranted
 	}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
+
 	a, ok := u.accounts[accountKey(user)]
 	if !ok {
 		return AccessDenied

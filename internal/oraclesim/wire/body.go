@@ -20,6 +20,7 @@ func DecodeJSON(r *http.Request, values ...any) error {
 	if err != nil || !strings.HasSuffix(contentType, "json") {
 		return errors.New("the Content-Type must be application/json")
 	}
+
 	var body json.RawMessage
 	if err := json.NewDecoder(r.Body).Decode(&body); err != nil {
 		return errors.New("the body is not JSON")
@@ -29,6 +30,7 @@ func DecodeJSON(r *http.Request, values ...any) error {
 			return errors.New("the body is no object of the right form")
 		}
 	}
+
 	return nil
 }
 

@@ -39,6 +39,7 @@ func parseAccept(r *http.Request) acceptHeader {
 		}
 		a.types = append(a.types, name)
 	}
+
 	return a
 }
 
@@ -63,6 +64,7 @@ func Answer(w http.ResponseWriter, r *http.Request, s switches.Switches, native 
 		w.WriteHeader(http.StatusOK)
 		return
 	}
+
 	contentType := accept.choose(native)
 	if contentType == "" {
 		Problem{Status: http.StatusNotAcceptable, Detail: "None of the accepted media types can be produced."}.Write(w, r, s)

@@ -55,7 +55,7 @@ func (p Problem) Write(w http.ResponseWriter, r *http.Request, s switches.Switch
 // wantsStructuredErrors reports whether r accepts ADF's error type or requests version 4 or later of the REST framework.
 func wantsStructuredErrors(r *http.Request) bool {
 	version, err := strconv.Atoi(r.Header.Get("REST-Framework-Version"))
-	return err == nil && version >= 4 || slices.Contains(parseAccept(r).types, typeError)
+	return (err == nil && version >= 4) || slices.Contains(parseAccept(r).types, typeError)
 }
 
 // Forbidden writes a 403 in the body format that s.ForbiddenBody selects.

@@ -45,6 +45,7 @@ func factory(ctx context.Context, config *logical.BackendConfig) (logical.Backen
 	if err := b.Setup(ctx, config); err != nil {
 		return nil, fmt.Errorf("set up an empty plugin: %w", err)
 	}
+
 	return &backend{b, &framework.Backend{Paths: b.Paths}}, nil
 }
 
@@ -61,9 +62,15 @@ func path(pattern string, read framework.OperationFunc) *framework.Path {
 // creds returns a response with the fields and size of the engine's creds/.
 func creds(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
-		"server_url": "https://pod-00.fa.us2.oraclecloud.com", "rest_api_url": "https://pod-00.fa.us2.oraclecloud.com/fscmRestApi/resources/latest/",
-		"username": "API_USER_000000", "password": "Constant-Horse-9-Staple", "timeout": 30, "retry_attempts": 3,
-		"modules": []string{"GL"}, "credential_version": 1, "last_vault_rotation": "2026-01-02T03:04:05Z",
+		"server_url":          "https://pod-00.fa.us2.oraclecloud.com",
+		"rest_api_url":        "https://pod-00.fa.us2.oraclecloud.com/fscmRestApi/resources/latest/",
+		"username":            "API_USER_000000",
+		"password":            "Constant-Horse-9-Staple",
+		"timeout":             30,
+		"retry_attempts":      3,
+		"modules":             []string{"GL"},
+		"credential_version":  1,
+		"last_vault_rotation": "2026-01-02T03:04:05Z",
 	}}, nil
 }
 
@@ -73,8 +80,16 @@ var tokenText = strings.Repeat("t", 1200)
 // token returns a response with the fields and size of the engine's token/.
 func token(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
-		"token": tokenText, "token_type": "Bearer", "expires_time": "2026-01-02T03:04:05Z", "ttl": 2000, "rotation_period": 3600,
-		"username": "API_USER_000000", "server_url": "https://127.0.0.1:40000", "rest_api_url": "https://127.0.0.1:40000/fscmRestApi/resources/latest/",
-		"timeout": 30, "retry_attempts": 3, "modules": []string{"GL"},
+		"token":           tokenText,
+		"token_type":      "Bearer",
+		"expires_time":    "2026-01-02T03:04:05Z",
+		"ttl":             2000,
+		"rotation_period": 3600,
+		"username":        "API_USER_000000",
+		"server_url":      "https://127.0.0.1:40000",
+		"rest_api_url":    "https://127.0.0.1:40000/fscmRestApi/resources/latest/",
+		"timeout":         30,
+		"retry_attempts":  3,
+		"modules":         []string{"GL"},
 	}}, nil
 }
