@@ -87,9 +87,10 @@ func (s Snapshot) own() Record {
 		}
 
 		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
+			// The login is verified, but the modules still need a check.
 			r.Slot = at
 			r.SlotBase = at
-			r.SlotKey = s.Policy.ScheduleKey() // the login is verified, but the modules still need a check
+			r.SlotKey = s.Policy.ScheduleKey()
 		}
 	}
 

@@ -20,49 +20,7 @@ import (
 )
 
 func pathCreds(b *backend) *framework.Path {
-	content := map[string]*framework.FieldSchema{
-		"server_url":   {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
-		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
-		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
-		"password": {
-			Type:         framework.TypeString,
-			Required:     true,
-			Description:  "The password.",
-			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
-		},
-		"timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
-		"retry_attempts": {
-			Type:        framework.TypeInt,
-			Required:    true,
-			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
-		},
-		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
-		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
-		"last_vault_rotation": {
-			Type:        framework.TypeString,
-			Required:    true,
-			Description: "Time at which this user name and password became current (RFC 3339).",
-		},
-		"standby_username": {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
-		"password_state": {
-			Type: framework.TypeString,
-			Description: "Only with watch: usable, verified, rotating, replaced or refused. " +
-				"Send the password only in the first two states.",
-		},
-		"failed_logins": {
-			Type: framework.TypeInt,
-			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock. " +
-				"A refused test that a reader has reported counts as one of them.",
-		},
-		"reported_logins": {
-			Type: framework.TypeInt,
-			Description: "Only with watch: the highest refused_logins since the last accepted login, up to 3. " +
-				"A reader that starts must count them as its own.",
-		},
-	}
-
-	maps.Copy(content, rotationSchema())
-	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
+	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", credsSchema(), b.credsRead, `
 The engine returns the credential in every state, without a lease. The other fields tell the
 application how to call the REST API.
 
@@ -115,6 +73,53 @@ application how to call the REST API.
 	}
 
 	return path
+}
+
+// credsSchema returns the fields of a response from creds.
+func credsSchema() map[string]*framework.FieldSchema {
+	content := map[string]*framework.FieldSchema{
+		"server_url":   {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
+		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
+		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
+		"password": {
+			Type:         framework.TypeString,
+			Required:     true,
+			Description:  "The password.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
+		"timeout": {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
+		"retry_attempts": {
+			Type:        framework.TypeInt,
+			Required:    true,
+			Description: "How often to repeat a request after a temporary failure. Never repeat it after a 401.",
+		},
+		"modules":            {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
+		"credential_version": {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
+		"last_vault_rotation": {
+			Type:        framework.TypeString,
+			Required:    true,
+			Description: "Time at which this user name and password became current (RFC 3339).",
+		},
+		"standby_username": {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
+		"password_state": {
+			Type: framework.TypeString,
+			Description: "Only with watch: usable, verified, rotating, replaced or refused. " +
+				"Send the password only in the first two states.",
+		},
+		"failed_logins": {
+			Type: framework.TypeInt,
+			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock. " +
+				"A refused test that a reader has reported counts as one of them.",
+		},
+		"reported_logins": {
+			Type: framework.TypeInt,
+			Description: "Only with watch: the highest refused_logins since the last accepted login, up to 3. " +
+				"A reader that starts must count them as its own.",
+		},
+	}
+
+	maps.Copy(content, rotationSchema())
+	return content
 }
 
 func pathCredsList(b *backend) *framework.Path {

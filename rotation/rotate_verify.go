@@ -22,8 +22,9 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
 	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson && noFailures}
 	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
+		// Use the engine's login budget, because the operator may need their only login for a repair.
 		p.by = account.BySettling
-		p.twice = false // use the engine's login budget; the operator may need their only login for a repair
+		p.twice = false
 	}
 
 	if cred.Standby != nil || p.twice {

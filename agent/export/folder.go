@@ -29,8 +29,9 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 	files := map[string]*os.File{}
 	defer func() {
 		for _, file := range files {
+			// Both calls fail harmlessly after the rename.
 			_ = file.Close()
-			_ = os.Remove(file.Name()) // both fail harmlessly after the rename
+			_ = os.Remove(file.Name())
 		}
 	}()
 

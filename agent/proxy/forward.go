@@ -120,8 +120,9 @@ func rewrite(r *httputil.ProxyRequest) {
 	// Restore the original query and path: ReverseProxy drops parameters with a semicolon or a bad escape, and url.URL re-encodes some
 	// paths. URL.Opaque is sent unchanged, unless it starts with two slashes.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
+	// The request line may have had the proxy's own URL.
 	r.Out.URL.Scheme = ""
-	r.Out.URL.Host = "" // the request line may have had the proxy's own URL
+	r.Out.URL.Host = ""
 	if path := rawPath(r.In); !strings.HasPrefix(path, "//") {
 		r.Out.URL.Opaque = path
 	}
@@ -143,8 +144,9 @@ func rewrite(r *httputil.ProxyRequest) {
 	}
 
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
+	// Package client and upstream.RoundTrip set these later.
 	r.Out.Host = ""
-	r.Out.Body = nil // set later by package client and by upstream.RoundTrip
+	r.Out.Body = nil
 }
 
 // roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a

@@ -73,6 +73,11 @@ func applicationCommands() []command {
 				return c.certificates(ctx, s, http.MethodDelete, path, nil)
 			},
 		},
+	}
+}
+
+func certificateCommands() []command {
+	return []command{
 		{
 			name:    "certificate import",
 			args:    "ALIAS",

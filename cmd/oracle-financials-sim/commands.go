@@ -13,7 +13,7 @@ import (
 
 // commands returns all commands in the order of the help text.
 func commands() []command {
-	return slices.Concat([]command{serveCommand()}, userCommands(), administratorCommands(), domainCommands(), applicationCommands(),
+	return slices.Concat([]command{serveCommand()}, userCommands(), administratorCommands(), domainCommands(), applicationCommands(), certificateCommands(),
 		tokenCommands(), logCommands(), faultCommands(), podCommands(), switchCommands())
 }
 
