@@ -115,6 +115,7 @@ linters:
             - "${base-path}/backend/*.go"
             - "${base-path}/rotation/**"
             - "${base-path}/account/*.go"
+            - "${base-path}/account/lockout/*.go"
             - "${base-path}/oracle/*.go"
             - "!$test"
           deny:
@@ -130,6 +131,7 @@ linters:
             - "${base-path}/backend/*.go"
             - "${base-path}/rotation/**"
             - "${base-path}/account/*.go"
+            - "${base-path}/account/lockout/*.go"
             - "${base-path}/oracle/*.go"
             - "!$test"
           deny:
@@ -147,6 +149,7 @@ linters:
         without-vault:
           files:
             - "${base-path}/account/*.go"
+            - "${base-path}/account/lockout/*.go"
             - "${base-path}/oracle/*.go"
             - "${base-path}/rotation/sweep/*.go"
             - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
@@ -162,6 +165,7 @@ linters:
         without-http:
           files:
             - "${base-path}/account/*.go"
+            - "${base-path}/account/lockout/*.go"
             - "${base-path}/rotation/**"
             - "!$test"
           deny:
@@ -169,10 +173,21 @@ linters:
         without-locks:
           files:
             - "${base-path}/account/*.go"
+            - "${base-path}/account/lockout/*.go"
             - "${base-path}/backend/*.go"
             - "!$test"
           deny:
             - { pkg: sync$, desc: "package rotation owns the locks" }
+        lockout:
+          list-mode: lax
+          files:
+            - "${base-path}/account/lockout/*.go"
+            - "!$test"
+          deny:
+            - { pkg: vault-plugin-secrets-oracle-financials/, desc: "the guard must be readable without the rest of the engine" }
+          allow:
+            - vault-plugin-secrets-oracle-financials/internal/clock
+            - vault-plugin-secrets-oracle-financials/oracle
         client:
           list-mode: lax
           files:

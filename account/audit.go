@@ -94,8 +94,8 @@ type RotationSchedule struct {
 	Window int64  `json:"rotation_window,omitempty"` // in seconds
 }
 
-// Limits returns PasswordFacts with only the policy's name, maximum password age and rotation schedule set.
-func (p Policy) Limits(name string) PasswordFacts {
+// AuditFacts returns PasswordFacts with only the policy's name, maximum password age and rotation schedule set.
+func (p Policy) AuditFacts(name string) PasswordFacts {
 	return PasswordFacts{
 		Policy:           name,
 		MaxAgeSeconds:    int64(p.PasswordMaxAge / time.Second),

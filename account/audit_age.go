@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -86,8 +87,8 @@ func earliest(a, b time.Time) time.Time {
 
 // A FormerPassword identifies a password that an integration stopped holding, so that it keeps its age if it is stored again.
 type FormerPassword struct {
-	Fingerprint Fingerprint `json:"fingerprint"`
-	Age         AuditAge    `json:"age"`
+	Fingerprint lockout.Fingerprint `json:"fingerprint"`
+	Age         AuditAge            `json:"age"`
 }
 
 // UserFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,

@@ -45,7 +45,7 @@ func (s Snapshot) onlyStoredValid() bool {
 func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Time) Gap {
 	last, observed, _ := s.UserStatus()
 	sinceStart := status.PasswordSet.After(started) && !status.PasswordSet.After(now) // this process would have recorded its own change
-	newDate := s.Ledger.dateChanged(status) && !status.PasswordSet.Equal(last.PasswordSet)
+	newDate := s.Ledger.PasswordDateChanged(status) && !status.PasswordSet.Equal(last.PasswordSet)
 	if !s.onlyStoredValid() || !newDate || sinceStart {
 		return Gap{}
 	}
@@ -56,8 +56,8 @@ func (s Snapshot) GapAfterLookup(status oracle.UserStatus, started, now time.Tim
 // must be from before the refusal, and accepted is the time of the last accepted login.
 func (s Snapshot) GapAfterRefusal(accepted, started, now time.Time) Gap {
 	ended := !s.PasswordsEnd.IsZero() && accepted.Before(s.PasswordsEnd) && !now.Before(s.PasswordsEnd)
-	expected := s.Ledger.showsProblem() || s.expired(now) || ended
-	if !s.onlyStoredValid() || s.Ledger.refusals() > 0 || expected {
+	expected := s.Ledger.ShowsProblem() || s.expired(now) || ended
+	if !s.onlyStoredValid() || s.Ledger.Refusals() > 0 || expected {
 		return Gap{}
 	}
 	return gapUntil(started, accepted, GapPasswordRefused)

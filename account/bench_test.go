@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // The benchmarks time the most frequent decisions. To compare two versions:
@@ -13,8 +14,8 @@ import (
 //	go test -run '^$' -bench . -count 10 ./account | tee new.txt; benchstat old.txt new.txt
 
 func BenchmarkGuardDecision(b *testing.B) {
-	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
-	for name, ledger := range map[string]account.Ledger{
+	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
+	for name, ledger := range map[string]lockout.Ledger{
 		"clean":               {},
 		"refused once":        accounttest.Spent(refused),
 		"refused three times": accounttest.Spent(refused, refused, refused),
@@ -23,7 +24,7 @@ func BenchmarkGuardDecision(b *testing.B) {
 			policy := account.DefaultPolicy()
 			b.ReportAllocs()
 			for b.Loop() {
-				account.Allow(ledger, policy, account.ByEngine, accounttest.Start.Add(time.Hour))
+				lockout.Allow(ledger, policy.Limits, lockout.ByEngine, accounttest.Start.Add(time.Hour))
 			}
 		})
 	}

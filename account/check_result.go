@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -24,12 +25,12 @@ type Change struct {
 
 // Accepted reports whether the login was sent and Oracle accepted it. Nothing else verifies a password.
 func (v Verification) Accepted() bool {
-	return v.Decision.Denial == Allowed && v.Findings.Login == oracle.LoginAccepted
+	return v.Decision.Denial == lockout.Allowed && v.Findings.Login == oracle.LoginAccepted
 }
 
 // Refused reports whether the login was sent and Oracle refused it.
 func (v Verification) Refused() bool {
-	return v.Decision.Denial == Allowed && v.Findings.Login == oracle.LoginRefused
+	return v.Decision.Denial == lockout.Allowed && v.Findings.Login == oracle.LoginRefused
 }
 
 // AcceptedAt returns the time just before the login, if the login was accepted.
@@ -60,9 +61,9 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 }
 
 // withoutContradicted drops an accepted login from the record if the directory has since shown a problem or another password.
-func (r Record) withoutContradicted(l Ledger) Record {
+func (r Record) withoutContradicted(l lockout.Ledger) Record {
 	status, fresh := l.Evidence()
-	contradicted := fresh && (hasProblem(status) || l.dateChanged(status))
+	contradicted := fresh && (lockout.HasProblem(status) || l.PasswordDateChanged(status))
 	if r.Login == LoginAccepted && contradicted {
 		r.Login = LoginNever
 		r.Modules = nil
@@ -213,12 +214,12 @@ func neverVerified(s Snapshot, now time.Time) Record {
 
 // StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
 // password is the same as before. A refusal then still holds, and so do the facts that explain it. A new password ends no outage.
-func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.Time) Snapshot {
+func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
 	after.Record = neverVerified(after, now)
 	sameAccount := before.Integration.ID == after.Integration.ID && before.Integration.Account() == after.Integration.Account()
 	switch {
 	case newPassword != "": // the stored ledger learns of it only after the write's event
-		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy, now)
+		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy.Limits, now)
 		after.Record = after.Current()
 		if old := before.Current(); sameAccount && old.Failures > 0 {
 			after.Record.LastCheck = old.LastCheck
@@ -241,11 +242,11 @@ func StoredUnverified(before, after Snapshot, newPassword Fingerprint, now time.
 
 // A Verification is the result of a login attempt.
 type Verification struct {
-	Decision          Decision        // the lockout guard's answer; after a denial, no login was sent and Findings is empty
-	Findings          oracle.Findings // if a preliminary request without the password failed, Login is LoginUnproved and Cause says why
-	Ledger            Ledger          // the account's ledger as stored after the attempt
-	Asked             bool            // the directory was asked before the login
-	DirectoryAnswered bool            // the directory answered
-	Began             time.Time       // just before the login was sent
-	Foreign           int             // the directory's count of failed logins by other clients, before this login
+	Decision          lockout.Decision // the lockout guard's answer; after a denial, no login was sent and Findings is empty
+	Findings          oracle.Findings  // if a preliminary request without the password failed, Login is LoginUnproved and Cause says why
+	Ledger            lockout.Ledger   // the account's ledger as stored after the attempt
+	Asked             bool             // the directory was asked before the login
+	DirectoryAnswered bool             // the directory answered
+	Began             time.Time        // just before the login was sent
+	Foreign           int              // the directory's count of failed logins by other clients, before this login
 }

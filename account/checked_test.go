@@ -14,7 +14,7 @@ func TestForeignFailuresAreUnknownWithoutDirectoryAnswer(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
-	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.NotAnswered(), Asked: true},
+	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.LookupFailed(), Asked: true},
 		accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
 		t.Errorf("recorded as %+v", r)
 	}

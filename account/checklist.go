@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -57,7 +58,7 @@ func (list *Checklist) fromDirectory(s Snapshot) {
 
 	switch {
 	case status.Found == oracle.No && list.AccountActive == Pass: // the user can log in but is missing from the directory
-	case hasProblem(status):
+	case lockout.HasProblem(status):
 		list.AccountActive = Fail
 	case status.Active == oracle.Yes && list.AccountActive == Unknown && status.Locked == oracle.No:
 		list.AccountActive = Pass

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -82,9 +83,9 @@ type Credential struct {
 	SetBy           string // identifies the directory and URL through which the password is set
 	Shared          bool   // another integration or directory in this mount logs in as the same user
 	Policy          Policy
-	Ledger          Ledger      // the ledger of the account being rotated, as it was when the last status was computed
-	Integration     Integration // describes the account being rotated; zero if the owner is a directory
-	Directory       Directory   // zero if the owner is an integration
+	Ledger          lockout.Ledger // the ledger of the account being rotated, as it was when the last status was computed
+	Integration     Integration    // describes the account being rotated; zero if the owner is a directory
+	Directory       Directory      // zero if the owner is an integration
 	DirectoryLogin  oracle.Directory
 	Endpoint        oracle.Endpoint
 	ServerURL       string
@@ -122,8 +123,8 @@ func (c Credential) Served(username string) secret.Value {
 func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerURL) }
 
 // Subject returns the key that links a login's result to p's stored password.
-func (c Credential) Subject(p Passwords) Subject {
-	return Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
+func (c Credential) Subject(p Passwords) lockout.Subject {
+	return lockout.Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
 }
 
 // NextLoginRevision returns a revision that none of the accounts has had.
@@ -146,7 +147,7 @@ func (c Credential) Cloned() Credential {
 }
 
 // Prepared starts a rotation whose new password has not been sent yet.
-func (c Credential) Prepared(password secret.Value, drawn int, by Initiator, actor string, now time.Time) Credential {
+func (c Credential) Prepared(password secret.Value, drawn int, by lockout.Initiator, actor string, now time.Time) Credential {
 	c.Progress = Progress{Phase: PhasePrepared, Password: password, Drawn: drawn, Began: now, By: by, Actor: actor}
 	return c
 }

@@ -3,50 +3,51 @@ package account
 import (
 	"fmt"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Denied says why the guard does not allow a login, and what to do in Oracle. It contains no command, so it can be stored.
-func Denied(d Decision) string {
+func Denied(d lockout.Decision) string {
 	switch d.Denial {
-	case DenyInFlight:
+	case lockout.DenyInFlight:
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
-	case DenyHeld:
+	case lockout.DenyHeld:
 		return fmt.Sprintf("Oracle refused the last login, so the engine does not log in again until %s, "+
 			"or until another password is written",
 			clock.Stamp(d.Until))
-	case DenyWaits:
+	case lockout.DenyWaits:
 		return "Oracle refused the last logins, so the engine waits for another password, or for a release"
-	case DenyUnanswered:
+	case lockout.DenyUnanswered:
 		return "the last logins got no answer and may count as failed, so the engine waits for a release"
-	case DenyRejected:
+	case lockout.DenyRejected:
 		return fmt.Sprintf("Oracle refused this password before, and the engine does not try it again until %s: write the right one", clock.Stamp(d.Until))
-	case DenyLocked:
+	case lockout.DenyLocked:
 		return "the directory shows that the account is locked: stop all programs that use it, and unlock it in Fusion or in the identity " +
 			"domain, after which Oracle can refuse the right password for about an hour"
-	case DenyLastAttempt:
+	case lockout.DenyLastAttempt:
 		return "the directory shows that one more failed login locks the account: " +
 			"stop all programs that use it, then " + resetCount
-	case DenyUnable:
+	case lockout.DenyUnable:
 		return "the directory shows a reason why the login would fail"
-	case DenyUnlocked:
+	case lockout.DenyUnlocked:
 		return fmt.Sprintf("the account may have been unlocked or activated recently and Oracle's API may still refuse it, "+
 			"so the engine waits until %s (unlock_delay)",
 			clock.Stamp(d.Until))
-	case DenyRotating:
+	case lockout.DenyRotating:
 		if d.Until.IsZero() {
 			return "a rotation is not finished, and it is unclear which password is valid"
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
-	case DenyInARow:
+	case lockout.DenyInARow:
 		return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; "+
-			"stop all programs that use it, then %s, so that Oracle counts from 0 again", maxInARow, resetCount)
-	case DenyReplaced:
+			"stop all programs that use it, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, resetCount)
+	case lockout.DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
-	case DenyPeopleBudget:
+	case lockout.DenyPeopleBudget:
 		return fmt.Sprintf("operator_login_budget is used up, and one more failed login could lock the account: try again after %s", clock.Stamp(d.Until))
-	case Allowed:
+	case lockout.Allowed:
 	}
 
 	return ""
@@ -54,20 +55,20 @@ func Denied(d Decision) string {
 
 // Denied is like the function Denied, and adds the command for the next step, with shell.AnyMount for the mount. If side is empty, it is
 // not known which account of a pair was denied, and the command reads the status.
-func (o Owner) Denied(d Decision, side Side) string {
+func (o Owner) Denied(d lockout.Decision, side Side) string {
 	t := o.target(side)
 	remedy := ""
 	switch d.Denial { //nolint:exhaustive // the others end by themselves, or by another password
-	case DenyWaits, DenyUnanswered:
+	case lockout.DenyWaits, lockout.DenyUnanswered:
 		remedy = "; a wrong password can lock the account, but if the stored one is right, run `" + t.release() + "`"
-	case DenyInARow:
+	case lockout.DenyInARow:
 		remedy = "; if the stored password is right, then run `" + t.releaseFromZero() + "`, and otherwise send count_reset=true with action=adopt"
-	case DenyLastAttempt:
+	case lockout.DenyLastAttempt:
 		if o.Kind == OwnerIntegration {
 			return Denied(d) + "; if the directory is wrong, remove it with `" + t.mount.Patch(t.entry, "directory=null") + "`"
 		}
 		remedy = o.statusAdvice()
-	case DenyLocked, DenyUnable, DenyRotating, DenyRejected:
+	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected:
 		remedy = o.statusAdvice()
 	}
 
@@ -78,28 +79,28 @@ func (o Owner) Denied(d Decision, side Side) string {
 }
 
 // DeniedNew is like Owner.Denied, for a write with a password that is not stored yet. It names a way to store that password.
-func (o Owner) DeniedNew(d Decision, side Side) string {
+func (o Owner) DeniedNew(d lockout.Decision, side Side) string {
 	return o.deniedPassword(d, side, func(field string) string { return "repeat the write with " + field })
 }
 
 // DeniedAdoption is like DeniedNew, for action=adopt, which cannot store a password without a login.
-func (o Owner) DeniedAdoption(d Decision, side Side) string {
+func (o Owner) DeniedAdoption(d lockout.Decision, side Side) string {
 	return o.deniedPassword(d, side, func(field string) string { return "run `" + o.target(side).storeFile() + " " + field + "`" })
 }
 
 // deniedPassword explains the denial of a new password. writeWith returns a clause that says how to write it with a further field.
-func (o Owner) deniedPassword(d Decision, side Side, writeWith func(field string) string) string {
+func (o Owner) deniedPassword(d lockout.Decision, side Side, writeWith func(field string) string) string {
 	t := o.target(side)
 	store := "; if you are sure of this password, " + writeWith(withoutLogin) + ", which stores it without a login"
 	switch d.Denial { //nolint:exhaustive // after the others, the engine verifies the password by itself
-	case DenyRotating, DenyReplaced:
+	case lockout.DenyRotating, lockout.DenyReplaced:
 		return o.Denied(d, side)
-	case DenyRejected:
+	case lockout.DenyRejected:
 		store += ", then run `" + t.release() + "`"
 		if o.Kind == OwnerIntegration {
 			store = "; if Oracle should accept it by now, " + writeWith("retry_refused=true") + store
 		}
-	case DenyInARow:
+	case lockout.DenyInARow:
 		store += ", then run `" + t.releaseFromZero() + "`"
 	}
 

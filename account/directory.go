@@ -9,6 +9,7 @@ import (
 
 	"github.com/ryanuber/go-glob"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -22,9 +23,9 @@ type Directory struct {
 	LoginRevision int64
 	Kind          oracle.DirectoryKind
 	URL           string
-	User          string      // the user name or OAuth client ID with which the engine logs in
-	Fingerprint   Fingerprint // hash of the password or client secret; empty if the secret was not loaded
-	Written       bool        // the secret is being written by the current request and is not stored yet
+	User          string              // the user name or OAuth client ID with which the engine logs in
+	Fingerprint   lockout.Fingerprint // hash of the password or client secret; empty if the secret was not loaded
+	Written       bool                // the secret is being written by the current request and is not stored yet
 	// WatchedBy is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there shows a
 	// problem with User, such as a lock, this directory's logins are blocked too.
 	WatchedBy             string
@@ -187,13 +188,13 @@ type DirectoryStatus struct {
 }
 
 // DirectoryStatusOf returns the status of a directory.
-func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time) DirectoryStatus {
+func DirectoryStatusOf(d Directory, h Health, l lockout.Ledger, p Policy, now time.Time) DirectoryStatus {
 	status := DirectoryStatus{State: h.StateOf(d)}
 	if status.State != DirectoryUnchecked {
 		status.LastSuccess = h.LastSuccess
 	}
 
-	hold := HoldOf(l.HeldFor(d.ID), p, now)
+	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
 	if hold.Held {
 		status.State = DirectoryHeld
 		status.HeldSince = hold.Since
@@ -204,7 +205,7 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 	}
 
 	found := diagnoseDirectory(d, h, status.State, hold, now)
-	if Allow(l, p, ByPerson, now).Denial == DenyInARow {
+	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
 		found = found.do(inARowStep, d.target().releaseFromZero())
 		if d.Kind == oracle.FusionDirectory && h.StateOf(d) == DirectoryRejected && !d.Rotating { // the stored password may be wrong
 			found = found.note(orRun("If the stored password is right after all", found.action)).

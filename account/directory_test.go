@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -221,20 +222,20 @@ func TestDirectoryStatusOf(t *testing.T) {
 	tests := map[string]struct {
 		directory account.Directory
 		health    account.Health
-		ledger    account.Ledger
+		ledger    lockout.Ledger
 		policy    account.Policy
 		state     account.DirectoryState
 		says      string
 	}{
-		"never asked": {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
+		"never asked": {fusion, account.Health{}, lockout.Ledger{}, byDefault, account.DirectoryUnchecked, "not been queried yet"},
 		"asked of another secret": {
 			fusion,
 			account.Health{LoginRevision: 0, State: account.DirectoryOK},
-			account.Ledger{},
+			lockout.Ledger{},
 			byDefault,
 			account.DirectoryUnchecked, "not been queried yet",
 		},
-		"answers": {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
+		"answers": {fusion, of(account.DirectoryOK), lockout.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
 		"refused, and held": {
 			fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld,
 			"before 2026-03-03T06:00:00Z",
@@ -251,18 +252,18 @@ func TestDirectoryStatusOf(t *testing.T) {
 		},
 		"refused, and not held": {
 			fusion, of(account.DirectoryRejected),
-			account.Ledger{},
+			lockout.Ledger{},
 			byDefault, account.DirectoryRejected,
 			"Oracle refused the login of ADMIN (HTTP 401)",
 		},
 		"forbidden by Fusion": {
 			fusion, of(account.DirectoryForbidden),
-			account.Ledger{},
+			lockout.Ledger{},
 			byDefault, account.DirectoryForbidden,
 			"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV",
 		},
-		"forbidden by the domain": {domain, of(account.DirectoryForbidden), account.Ledger{}, byDefault, account.DirectoryForbidden, "User Administrator"},
-		"not reached":             {domain, of(account.DirectoryUnreachable), account.Ledger{}, byDefault, account.DirectoryUnreachable, "pod.example"},
+		"forbidden by the domain": {domain, of(account.DirectoryForbidden), lockout.Ledger{}, byDefault, account.DirectoryForbidden, "User Administrator"},
+		"not reached":             {domain, of(account.DirectoryUnreachable), lockout.Ledger{}, byDefault, account.DirectoryUnreachable, "pod.example"},
 	}
 	for name, tt := range tests {
 		got := account.DirectoryStatusOf(tt.directory, tt.health, tt.ledger, tt.policy, accounttest.Start.Add(time.Minute))

@@ -1,6 +1,6 @@
 // Package account holds the engine's knowledge of Oracle accounts and the decisions that follow from it. Its functions are pure:
 // they take the current time as an argument and use no storage or network. The status, dry runs and the engine's actions all come
-// from the same functions.
+// from the same functions. The lockout guard, which decides whether a login may be sent, is in package lockout.
 //
 // # Terms
 //
@@ -8,14 +8,14 @@
 //	pair             an integration with a second account, the standby                    Snapshot.Standby
 //	account, user    a user name on a pod, whichever entry uses it                        ID
 //	directory        a service that looks up a pod's users and sets their passwords       Directory
-//	observation      a directory's report about a user at one time                        Observation
-//	previous rules   a domain's password policy as last read, while it is unreadable      Observation.PreviousRules
-//	ledger           an account's logins that Oracle may count towards a lock             Ledger
-//	charge           one login in the ledger                                              Charge
-//	guard            the rules that decide whether a login may be sent                    Allow
+//	observation      a directory's report about a user at one time                        lockout.Observation
+//	previous rules   a domain's password policy as last read, while it is unreadable      lockout.Observation.PreviousRules
+//	ledger           an account's logins that Oracle may count towards a lock             lockout.Ledger
+//	charge           one login in the ledger                                              lockout.Charge
+//	guard            the rules that decide whether a login may be sent                    lockout.Allow
 //	refusal          a 401 for the stored password, with no accepted login since          Snapshot.Refusal
-//	hold             the time after a refusal in which the engine does not log in         HoldOf
-//	ping             a request without a password, to see whether a pod answers           Decision.Ping
+//	hold             the time after a refusal in which the engine does not log in         lockout.HoldOf
+//	ping             a request without a password, to see whether a pod answers           lockout.Decision.Ping
 //	verification     a login that tests a password, and its result                        Verification
 //	record           the results of an integration's checks                               Record
 //	verdict          the state of an integration, with its reason and advice              Judge
@@ -34,7 +34,7 @@
 //	progress         the state of a running rotation                                      Progress
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
 //	abandon          to end a rotation without changing the stored password               Credential.Abandoned
-//	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, Subject
+//	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, lockout.Subject
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
 //	move             an administrator's approval of a pod's new URL or CA                 store.Move
 //	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
@@ -65,9 +65,10 @@
 //	a password's date                 DateRequest.Date in password_date.go; backend/password_date.go has the warnings
 //	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
 //	                                  Read the mails in backend/tests/inbox/testdata afterwards
-//	when a login is allowed           guard.go; rotation/attempt.go adds the rules for each kind of attempt
+//	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
+//	                                  hold.go decides on a release
 //	whether the password is refused   Snapshot.Refusal in refusal.go
-//	whether a lock has ended          Ledger.lockEnded in unlock_lag.go
+//	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
 //	which logins a write sends        planWrite in rotation/write_plan.go
@@ -78,7 +79,7 @@
 //	what a round of lookups notices   lookup.go; rotation/lookup_schedule.go runs the rounds
 //	the ttl of a password             ttl.go
 //	candidates, old passwords         passwords.go and credential.go
-//	token access                      token.go (records), token_guard.go (when to check), message_token.go
+//	token access                      token.go (records), token_due.go (when to check), message_token.go
 //	the end of password logins        passwords_ended.go
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them

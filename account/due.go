@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -66,7 +67,7 @@ func (s Snapshot) candidateDueAt(now time.Time) time.Time {
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next := s.NextRotation(now)
 	ledger := s.rotating().Ledger
-	loginUnsafe := (len(ledger.Charges) > 0 && !s.ReplacesExpired(now)) || ledger.observedDenial() != Allowed
+	loginUnsafe := (len(ledger.Charges) > 0 && !s.ReplacesExpired(now)) || ledger.ObservedDenial() != lockout.Allowed
 	if next.IsZero() || loginUnsafe || len(s.StandbyLacks()) > 0 {
 		return time.Time{}
 	}
@@ -87,11 +88,11 @@ func (s Snapshot) rotating() Snapshot {
 func (s Snapshot) candidateDue(now time.Time) bool {
 	charges := s.Ledger.Charges
 	r := s.Integration.Rotation
-	refusedTwice := len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1
+	refusedTwice := len(s.Ledger.Rejections) > 1 || s.Ledger.Refusals() > 1
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
-	return s.refusesStored(charges[len(charges)-1]) && Allow(s.Ledger, s.Policy, BySettling, now).Denial == Allowed
+	return s.refusesStored(charges[len(charges)-1]) && lockout.Allow(s.Ledger, s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 }
 
 func (s Snapshot) rotates() bool {
@@ -173,13 +174,13 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case PhaseUnresolved:
 	}
 
-	switch decision := Allow(s.rotating().Ledger, s.Policy, BySettling, now); {
-	case decision.Denial == Allowed:
+	switch decision := lockout.Allow(s.rotating().Ledger, s.Policy.Limits, lockout.BySettling, now); {
+	case decision.Denial == lockout.Allowed:
 		if r.Phase == PhaseUnresolved {
 			return s.unresolvedTry(at)
 		}
 		return at
-	case decision.Denial == DenyInFlight || decision.Denial == DenyUnlocked:
+	case decision.Denial == lockout.DenyInFlight || decision.Denial == lockout.DenyUnlocked:
 		return clock.Later(at, decision.Until)
 	case r.Phase == PhaseSent, r.propagating():
 		return at // resume anyway, to run the steps that need no login and record that none is allowed
@@ -193,7 +194,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 // unresolvedTry returns when to try again to find the valid password after a rotation, which is normally the given time. It returns zero if
 // a retry cannot help: Oracle has refused both the old and the new password, and there is no directory to ask.
 func (s Snapshot) unresolvedTry(at time.Time) time.Time {
-	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.refusals() > 0 {
+	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.Refusals() > 0 {
 		return time.Time{}
 	}
 	return at

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -21,7 +22,7 @@ func (s Snapshot) expired(at time.Time) bool {
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	expiredSinceLogin := s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
-	return s.Refusal().Charged || s.Ledger.showsProblem() || expiredSinceLogin
+	return s.Refusal().Charged || s.Ledger.ShowsProblem() || expiredSinceLogin
 }
 
 // ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
@@ -35,7 +36,7 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	if s.Integration.Rotation.Method != MethodDirectory || !target.expired(now) {
 		return false
 	}
-	verifiable := status.Active != oracle.No && Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
+	verifiable := status.Active != oracle.No && lockout.Allow(target.Ledger.PasswordSet(), s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 	return verifiable && target.ownsExpired(status, now)
 }
 
@@ -164,11 +165,11 @@ func (s Snapshot) configurationTrouble(now time.Time) diagnosis {
 
 // ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
 // locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
-func ClientCheckAt(h Health, l Ledger, p Policy, modified time.Time) time.Time {
+func ClientCheckAt(h Health, l lockout.Ledger, p Policy, modified time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}
 	}
-	return slices.MaxFunc([]time.Time{h.LastSuccess, h.Checked, l.modified(), modified}, time.Time.Compare).Add(Day)
+	return slices.MaxFunc([]time.Time{h.LastSuccess, h.Checked, l.Modified(), modified}, time.Time.Compare).Add(Day)
 }
 
 // DaysUntil returns the number of 24-hour days until expiry, rounded down. It is negative as soon as expiry has passed.

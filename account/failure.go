@@ -1,6 +1,10 @@
 package account
 
-import "time"
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+)
 
 // Failure is the reason why a rotation did not start or did not succeed.
 type Failure string
@@ -56,9 +60,9 @@ func (f Failure) ChangedNothing() bool {
 // may still start one in two cases. A rotation through a directory is allowed, so that the account can be repaired. A self-managed
 // rotation is allowed if no failed login used the stored password: it begins by logging in with that password, which resets
 // Oracle's failure count.
-func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
+func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Time) Failure {
 	passwords := *c.Rotating()
-	resetsCount := by == ByPerson && !l.triedStored()
+	resetsCount := by == lockout.ByPerson && !l.TriedStored()
 	switch {
 	case c.Method == MethodNone:
 		return NoWay
@@ -72,11 +76,11 @@ func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 		return TooManyCandidates
 	case now.Before(l.InFlightUntil(now)):
 		return LoginHeldBack
-	case by == ByPerson && c.Method == MethodDirectory:
+	case by == lockout.ByPerson && c.Method == MethodDirectory:
 		return NoFailure
 	case len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount:
 		return LoginsCharged
-	case l.observedDenial() != Allowed:
+	case l.ObservedDenial() != lockout.Allowed:
 		return LoginHeldBack
 	}
 

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -32,22 +33,22 @@ func TestMayBegin(t *testing.T) {
 	pair := func(current, standby account.Passwords) account.Credential {
 		return account.Credential{Method: account.MethodDirectory, Current: current, Standby: &standby}
 	}
-	counted := func(attempts int) account.Ledger {
-		return accounttest.See(account.Ledger{DirectorySeesLogins: true}, accounttest.Counted(attempts), now)
+	counted := func(attempts int) lockout.Ledger {
+		return accounttest.See(lockout.Ledger{DirectorySeesLogins: true}, accounttest.Counted(attempts), now)
 	}
 	var (
 		directory = single(known)
 		self      = account.Credential{Method: account.MethodSelf, Current: known}
 		shared    = account.Credential{Method: account.MethodDirectory, Current: known, Shared: true}
 
-		clean     account.Ledger
+		clean     lockout.Ledger
 		inFlight  = clean.Charged(accounttest.Login("x", now))
 		abandoned = clean.Charged(accounttest.Login("x", accounttest.Start))
 		locked    = accounttest.See(clean, accounttest.LockedView(), now)
 	)
 	tests := map[string]struct {
 		credential       account.Credential
-		ledger           account.Ledger
+		ledger           lockout.Ledger
 		engine, operator account.Failure
 	}{
 		"directory":                       {directory, clean, allowed, allowed},
@@ -82,10 +83,10 @@ func TestMayBegin(t *testing.T) {
 		"locked, self-managed":        {self, locked, heldBack, heldBack},
 	}
 	for name, tt := range tests {
-		if got := tt.credential.MayBegin(tt.ledger, account.ByEngine, now); got != tt.engine {
+		if got := tt.credential.MayBegin(tt.ledger, lockout.ByEngine, now); got != tt.engine {
 			t.Errorf("%s: the engine gets %q, want %q", name, got, tt.engine)
 		}
-		if got := tt.credential.MayBegin(tt.ledger, account.ByPerson, now); got != tt.operator {
+		if got := tt.credential.MayBegin(tt.ledger, lockout.ByPerson, now); got != tt.operator {
 			t.Errorf("%s: an operator gets %q, want %q", name, got, tt.operator)
 		}
 	}

@@ -148,7 +148,7 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 		})
 		current, _ := StateAt(before, change.At)
 		if reader := before.Refusal().reporter; reader != nil && !before.refusalRecorded() {
-			add(current, EventHold, before.factsModified(change.At), reader.Actor, reader.Entity)
+			add(current, EventHold, before.factsModified(change.At), reader.Actor, Entity(reader.Entity))
 		} else {
 			add(current, timeKind(at, current), before.factsModified(change.At), ActorEngine, Entity{})
 		}
@@ -176,8 +176,8 @@ func timeKind(from, to ReportedState) EventKind {
 
 // kindOf returns change.Kind, or EventHold for a check that started a hold, or EventPause for a write that changed the pause.
 func kindOf(before, after Snapshot, change Change) EventKind {
-	_, heldBefore := before.Ledger.hold(before.Policy, change.At)
-	_, heldAfter := after.Ledger.hold(after.Policy, change.At)
+	heldBefore := before.Ledger.InHoldPeriod(before.Policy.Limits, change.At)
+	heldAfter := after.Ledger.InHoldPeriod(after.Policy.Limits, change.At)
 	switch {
 	case change.Kind == EventCheck && !heldBefore && heldAfter:
 		return EventHold

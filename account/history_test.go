@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // brief formats an event as one line.
@@ -30,8 +31,8 @@ type eventCase struct {
 func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
-		c := account.Charge{ID: "x", By: account.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at}
-		s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, at)
+		c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at}
+		s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, at)
 		s.Record.Login, s.Record.LastCheck = account.LoginRefused, at
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -92,7 +93,7 @@ type ResetTarget struct {
 	NeverHeld   bool        // the integration never held a password of this user
 	Released    bool        // an operator has told the engine to leave the user alone
 	InUse       bool        // another integration or a directory logs in as this user
-	Ledger      Ledger
+	Ledger      lockout.Ledger
 	LoginsEnded bool // the pod seems to accept no passwords, so no login can prove the reset
 }
 
@@ -101,7 +102,7 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	skip := func(complete bool, format string, args ...any) Reset {
 		return t.result(ResetSkipped, complete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
-	replacedSinceLeaving := !t.Current && t.Ledger.replacedAfter(t.Since)
+	replacedSinceLeaving := !t.Current && t.Ledger.ReplacedAfter(t.Since)
 	switch {
 	case t.Released:
 		return skip(true, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
@@ -181,32 +182,22 @@ func (t ResetTarget) Proved(v Verification) Reset {
 	case v.Refused():
 		return t.Unverified("the pod refused the new password; the user may be locked, the pod may check logins in another directory, " +
 			"or it may have ended password logins (then run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
-	case v.Decision.Denial != Allowed:
+	case v.Decision.Denial != lockout.Allowed:
 		return t.Unverified("no login was sent: " + Denied(v.Decision))
 	}
 	return t.Unverified("the login with the new password had no result (" + CauseText(v.Findings) + ")")
 }
 
 // ProofBlocked returns the reason not to log in with a user's new password, or "". The status is the directory's report from before the
-// reset. One failed login is kept in reserve, because token checks stop after maxInARow failures.
-func ProofBlocked(l Ledger, status oracle.UserStatus) string {
+// reset. One failed login is kept in reserve, because token checks stop after lockout.MaxInARow failures.
+func ProofBlocked(l lockout.Ledger, status oracle.UserStatus) string {
 	switch {
 	case status.Active == oracle.No:
 		return "no login was sent, because the user is inactive"
-	case l.refusedSinceToken() >= maxInARow-1 && !l.sparesToken():
+	case l.FailureStopsTokens():
 		return "no login was sent, because more failed logins could lock the account"
 	}
 	return ""
-}
-
-// SetSinceLogin reports whether the directory's last report shows another password date than at the last accepted login.
-func (l Ledger) SetSinceLogin() bool {
-	return l.Observation != nil && l.dateChanged(l.Observation.Status)
-}
-
-// replacedAfter reports whether Oracle accepted another password for the user after the given time.
-func (l Ledger) replacedAfter(at time.Time) bool {
-	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Time.After(at) })
 }
 
 // PodEndedPasswords reports whether no password can be tested on the integration's pod. The argument found is set if the engine has

@@ -7,11 +7,12 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // endedLock returns an integration whose directory still shows a lock that has expired by the returned time.
-func endedLock(ledger account.Ledger) (account.Snapshot, time.Time) {
+func endedLock(ledger lockout.Ledger) (account.Snapshot, time.Time) {
 	s := accounttest.Snapshot()
 	s.Ledger = ledger
 	accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) {
@@ -22,7 +23,7 @@ func endedLock(ledger account.Ledger) (account.Snapshot, time.Time) {
 
 func TestAdviceDoesNotNameLockThatHasEnded(t *testing.T) {
 	t.Parallel()
-	s, now := endedLock(account.Ledger{})
+	s, now := endedLock(lockout.Ledger{})
 	accounttest.WithToken()(&s)
 	s.Usage.Token = now
 	if v := account.Judge(s, now); v.Reason != account.ReasonPasswordTrouble || strings.Contains(v.Message, "is locked") {
@@ -32,10 +33,10 @@ func TestAdviceDoesNotNameLockThatHasEnded(t *testing.T) {
 
 func TestCheckIsDueWhenGuardAllowsItAfterLock(t *testing.T) {
 	t.Parallel()
-	mistyped := account.Charge{By: account.ByPerson, State: account.ChargeRefused, Other: true}
+	mistyped := lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused, Other: true}
 	s, now := endedLock(accounttest.Spent(mistyped, mistyped, mistyped, mistyped))
 	s.Record.Slot, s.Record.SlotKey = now.Add(account.Day), s.Policy.ScheduleKey()
-	if decision, due := account.Allow(s.Ledger, s.Policy, account.ByEngine, now), s.DueAt(now); decision.Denial != account.Allowed || due.After(now) {
+	if decision, due := lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now), s.DueAt(now); decision.Denial != lockout.Allowed || due.After(now) {
 		t.Errorf("the guard says %+v, and the check is due in %s", decision, due.Sub(now))
 	}
 }

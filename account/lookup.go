@@ -84,7 +84,7 @@ func (s Snapshot) ChangeSinceCheck(status oracle.UserStatus, afterStart bool) (c
 	// After a write without verification, which asked for no login, there is no date to compare.
 	otherDate := (known || afterStart) && !status.PasswordSet.Equal(last.PasswordSet)
 	// After a start, the last report may be from a write or rotation that was interrupted.
-	unverifiedDate := afterStart && s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted
+	unverifiedDate := afterStart && s.Ledger.PasswordDateChanged(status) && s.Current().Login == LoginAccepted
 	switch {
 	case change.facts != factsOf(last), otherDate, unverifiedDate:
 		return change, true

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -75,12 +76,12 @@ const (
 func (t messageInput) unblocked(d diagnosis) diagnosis {
 	switch {
 	case t.Integration.NoPassword || t.verdict.State == StatePaused || t.verdict.Reason == ReasonDisabled:
-	case t.Integration.Directory != "" && t.Ledger.stopped(t.now):
+	case t.Integration.Directory != "" && t.Ledger.AtLastAttempt(t.now):
 		return t.lastAttempt(d).caution(lastAttemptCause).note("If the directory is wrong, remove it from the integration.")
 	case t.PasswordLoginsEnded():
-	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow:
+	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow:
 		return t.inARow(d)
-	case !t.Ledger.releaseMayLock() || t.Ledger.anyPending():
+	case !t.Ledger.ReleaseMayLock() || t.Ledger.AnyPending():
 	default:
 		return d.caution("After the failed logins of applications, a wrong password would lock the account, so test it in Fusion first.")
 	}
@@ -99,7 +100,7 @@ func (t messageInput) lastAttempt(d diagnosis) diagnosis {
 	return t.whileStopped(d, resetCount+", and run a check", t.checkCommand())
 }
 
-// inARow returns d with the repair for an account whose last maxInARow logins have failed.
+// inARow returns d with the repair for an account whose last lockout.MaxInARow logins have failed.
 func (t messageInput) inARow(d diagnosis) diagnosis {
 	switch {
 	case t.passwordEnded():
@@ -150,18 +151,18 @@ func (t messageInput) neverChecked() diagnosis {
 	}
 
 	d := because("This password has not been verified yet.")
-	if status, _ := t.Ledger.Evidence(); t.Ledger.dateChanged(status) && t.Integration.Rotation.LoggedIn {
+	if status, _ := t.Ledger.Evidence(); t.Ledger.PasswordDateChanged(status) && t.Integration.Rotation.LoggedIn {
 		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
 			clock.Stamp(status.PasswordSet)))
 	}
 
-	switch decision := Allow(t.Ledger, t.Policy, ByEngine, t.now); {
-	case decision.Denial == Allowed || decision.Denial == DenyInFlight:
+	switch decision := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now); {
+	case decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight:
 		return d.do(scheduled, t.checkCommand())
-	case decision.Denial == DenyUnable:
+	case decision.Denial == lockout.DenyUnable:
 		return t.noSuchUser().after(d.causes[0])
 	case decision.Until.IsZero():
-	case Allow(t.Ledger, t.Policy, ByPerson, t.now).Denial == Allowed:
+	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.Allowed:
 		return d.do("The engine logs in after "+clock.Stamp(decision.Until)+", or at once if you release the hold.", t.target().release())
 	default:
 		return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(decision.Until)+"; the engine verifies it then.", "")
@@ -215,7 +216,7 @@ func (t messageInput) unlocked() diagnosis {
 		return t.replaced(d.after(sentence(ended))).note(t.otherPasswordsNote(false))
 	}
 
-	until, lags := t.Ledger.LagsUntil(t.Policy, t.now)
+	until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now)
 	if lags {
 		d = d.do(t.waitStep(until), t.checkCommand())
 	} else {
@@ -223,7 +224,7 @@ func (t messageInput) unlocked() diagnosis {
 	}
 
 	d = t.afterRelease(d)
-	if lags && !t.Ledger.refusedFrom(t.Ledger.Lifted) {
+	if lags && !t.Ledger.RefusedSince(t.Ledger.Lifted) {
 		d = d.note(t.earlyReleaseNote())
 	}
 	return t.orRotated(d.note(orRun("If you know that the stored password is wrong", t.target().storeFile()), t.otherPasswordsNote(false)))
@@ -247,9 +248,9 @@ func (t messageInput) waitStep(until time.Time) string {
 func (t messageInput) unlockText() string {
 	user := t.Integration.Username
 	status, _, _ := t.UserStatus()
-	byTime := t.Ledger.lockEnded(t.Policy, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
+	byTime := t.Ledger.LockEnded(t.Policy.Limits, t.now) || status.Locked == oracle.Yes // an outdated report keeps its lock
 	switch {
-	case t.Ledger.refusedFrom(t.Ledger.Lifted) && t.record.Login == LoginRefused:
+	case t.Ledger.RefusedSince(t.Ledger.Lifted) && t.record.Login == LoginRefused:
 		return t.rejects() + "."
 	case byTime && status.Rules == (oracle.Rules{}):
 		return fmt.Sprintf("The lock of %s may have ended; the directory still shows it, and its rules cannot be read.", user)

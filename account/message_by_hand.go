@@ -77,7 +77,7 @@ func (t messageInput) unlockLag() string {
 
 // refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
 func (t messageInput) refusalUnexplained() bool {
-	return t.record.Login == LoginRefused && !t.Ledger.showsProblem() && !t.passwordEnded() && !t.Barred()
+	return t.record.Login == LoginRefused && !t.Ledger.ShowsProblem() && !t.passwordEnded() && !t.Barred()
 }
 
 // domainShowsNoCause is like refusalUnexplained, if an identity domain rules out a lock, an expiry and another password.
@@ -107,7 +107,7 @@ func (t messageInput) unlockStep() string {
 
 // storeCommand returns the command that stores a password, without a login if even the right one would fail or be denied.
 func (t messageInput) storeCommand() string {
-	if t.Ledger.closed() || t.Ledger.stopped(t.now) || t.Ledger.inARowSpent() || t.Ledger.waitsAfterUnlock(t.Policy, t.now) {
+	if t.Ledger.ShowsLockedOrInactive() || t.Ledger.AtLastAttempt(t.now) || t.Ledger.InARowSpent() || t.Ledger.WaitsAfterUnlock(t.Policy.Limits, t.now) {
 		return t.target().store(withoutLogin)
 	}
 	return t.target().store()
@@ -162,14 +162,14 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 		if t.Standby != nil { // that login uses the other account
 			return d
 		}
-		if t.Ledger.closed() {
+		if t.Ledger.ShowsLockedOrInactive() {
 			return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
 		}
 	default:
 		return d
 	}
 
-	if until, lags := t.Ledger.LagsUntil(t.Policy, t.now); lags {
+	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
 		return t.whileStopped(d, "wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}
 	return d

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -29,7 +30,7 @@ func (d Directory) target() target {
 }
 
 // diagnoseDirectory returns the diagnosis for a directory in the given state.
-func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold Hold, now time.Time) diagnosis {
+func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision {
 		detail = " (" + h.Detail + ")"
@@ -96,7 +97,7 @@ func directoryRotating(d Directory) diagnosis {
 }
 
 // directoryRefused returns the diagnosis for a directory whose own logins failed.
-func directoryRefused(d Directory, h Health, hold Hold, detail string) diagnosis {
+func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) diagnosis {
 	cause := fmt.Sprintf("Logins of %s failed or got no answer", d.User)
 	if h.StateOf(d) == DirectoryRejected {
 		cause = fmt.Sprintf("Oracle refused the login of %s%s", d.User, detail)

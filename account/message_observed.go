@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -14,7 +15,7 @@ func shown(clause string) string { return "The directory shows that " + clause +
 func (t messageInput) locked() diagnosis {
 	status, _, _ := t.UserStatus()
 	lock := t.Integration.Username + " is locked" + lockText(t.Snapshot, status)
-	if !lockedByLogins(status) {
+	if !lockout.LockedByLogins(status) {
 		return t.reopened(lock, "find out why it was locked, unlock the user")
 	}
 	if ended := t.howPasswordEnded(); ended != "" {
@@ -22,7 +23,7 @@ func (t messageInput) locked() diagnosis {
 	}
 
 	var ending string
-	switch end := t.Ledger.lockEnds(); {
+	switch end := t.Ledger.LockEnds(); {
 	case end.IsZero(), status.Rules == oracle.Rules{}: // without the rules, the end is only assumed
 	case t.now.Before(end):
 		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
@@ -93,7 +94,7 @@ func (t messageInput) wrongPassword() diagnosis {
 }
 
 func (t messageInput) foreignLogins() diagnosis {
-	if t.Ledger.stopped(t.now) {
+	if t.Ledger.AtLastAttempt(t.now) {
 		return because("The engine sends no login.") // unblocked adds the repair
 	}
 	return because(fmt.Sprintf("Oracle refused %s of %s that the engine did not send.",
@@ -147,7 +148,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 }
 
 // DirectoryText returns the directory's explanation of a failed or denied login as a clause for an error, or "" if it has none.
-func DirectoryText(l Ledger) string {
+func DirectoryText(l lockout.Ledger) string {
 	status, fresh := l.Evidence()
 	if !fresh {
 		return ""
@@ -187,7 +188,7 @@ func (s Snapshot) pointsToSignOnPolicy() bool {
 func lockText(s Snapshot, status oracle.UserStatus) string {
 	switch status.LockReason {
 	case oracle.LockedByPassword:
-		if own := s.Ledger.refusals(); own > 0 {
+		if own := s.Ledger.Refusals(); own > 0 {
 			return fmt.Sprintf(" after failed logins (%d by the engine)", own)
 		}
 		return " after failed logins"

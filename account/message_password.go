@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -96,7 +97,7 @@ func (t messageInput) renewed(d diagnosis, step string) diagnosis {
 		return t.rotated(d, step).note(t.byHandNote())
 	case r.Pair && t.canRotate() && r.Error != PolicyRefused:
 		return t.rotated(d, copiesStep(t.pairUsers())).note(t.byHandNote())
-	case t.record.Login == LoginAccepted && !t.Ledger.showsProblem():
+	case t.record.Login == LoginAccepted && !t.Ledger.ShowsProblem():
 		return t.orRotated(t.changedInTime(d))
 	}
 	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
@@ -145,7 +146,7 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 		return t.rotated(d, stopped.step).note(right, t.byHandNote())
 	case !t.managed() || !t.Integration.Rotation.KnownUser:
 		return t.orRotated(t.byHand(d, first+"enter the valid password", t.target().adopt()).note(right))
-	case t.Ledger.releaseMayLock():
+	case t.Ledger.ReleaseMayLock():
 		return t.askForPassword(d, first)
 	}
 	return t.orRotated(t.afterRelease(t.whileStopped(d, first+"release the hold", release)).note(t.byHandNote()))
@@ -159,7 +160,7 @@ func (t messageInput) askForPassword(d diagnosis, first string) diagnosis {
 
 // afterRelease returns d with the next repair in place of its guessed causes, if a release has not helped a managed integration.
 func (t messageInput) afterRelease(d diagnosis) diagnosis {
-	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.refusedAfterRelease(t.Policy) {
+	if !t.managed() || t.record.Login != LoginRefused || !t.Ledger.RefusedAfterRelease(t.Policy.Limits) {
 		return d
 	}
 	lastResort := "set one in Fusion first"
@@ -197,14 +198,14 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	status, _ := l.Evidence()
 	must := "A rotation must log in as the standby account " + s.Standby.Integration.Username + ", but "
 	const signIn = "unlock it or sign in once with its password first."
-	switch denial := l.observedDenial(); {
-	case denial == DenyLocked:
+	switch denial := l.ObservedDenial(); {
+	case denial == lockout.DenyLocked:
 		d.step = must + "it is locked: unlock the user first."
-	case denial != Allowed:
+	case denial != lockout.Allowed:
 		d.step = must + "one more failed login locks it: " + signIn
 	case status.Active == oracle.No:
 		d.step = must + "it is not active: activate or unlock the user first."
-	case l.inARowSpent():
+	case l.InARowSpent():
 		return d.do(must+"its last four logins failed: "+signIn, s.Standby.target().releaseFromZero())
 	}
 

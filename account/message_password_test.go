@@ -58,7 +58,7 @@ func TestActionForBadPassword(t *testing.T) {
 		"expired":        {changes{accounttest.WithView(accounttest.ExpiredView)}, [4]string{rotate, rotate, guided, rotate}},
 		"must change":    {changes{accounttest.WithView(accounttest.MustChangeView)}, [4]string{rotate, rotate, guided, store}},
 		"past its age":   {changes{withRefusals(1), aged}, [4]string{rotate, rotate, guided, rotate}},
-		"set elsewhere":  {changes{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, [4]string{guided, rotate, guided, store}},
+		"set elsewhere":  {changes{withRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(time.Hour))}, [4]string{guided, rotate, guided, store}},
 		"refused":        {changes{withRefusals(1)}, [4]string{release, rotate, guided, adopt}},
 		"probably wrong": {changes{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, [4]string{release, rotate, adopt, adopt}},
 	} {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -16,7 +17,7 @@ func (t messageInput) unresolved() diagnosis {
 	if t.Standby == nil {
 		return t.byHand(d, t.unlockStep()+setAndStore, d.action)
 	}
-	if Allow(t.Standby.Ledger, t.Policy, ByPerson, t.now).Denial == DenyInARow {
+	if lockout.Allow(t.Standby.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.DenyInARow {
 		return d.do(inARowStep, t.Standby.target().releaseFromZero()).caution(inARowCause)
 	}
 
@@ -96,16 +97,16 @@ func (s Snapshot) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosi
 
 // settleText returns a sentence that says why the engine cannot find the valid password by itself.
 func settleText(s Snapshot, now time.Time) string {
-	switch Allow(s.rotating().Ledger, s.Policy, BySettling, now).Denial {
-	case DenyWaits, DenyUnanswered:
+	switch lockout.Allow(s.rotating().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial {
+	case lockout.DenyWaits, lockout.DenyUnanswered:
 		return "The policy's login_failure_budget is used up, so the engine does not log in again."
-	case DenyInARow:
+	case lockout.DenyInARow:
 		return inARowCause
-	case DenyLocked:
+	case lockout.DenyLocked:
 		return "The directory shows that the account is locked."
-	case DenyLastAttempt:
+	case lockout.DenyLastAttempt:
 		return lastAttemptCause
-	case Allowed, DenyHeld, DenyPeopleBudget, DenyRejected, DenyRotating:
+	case lockout.Allowed, lockout.DenyHeld, lockout.DenyPeopleBudget, lockout.DenyRejected, lockout.DenyRotating:
 		return "Neither the new password nor the one before works."
 	default:
 		return "No login is allowed now."
@@ -116,7 +117,7 @@ func settleText(s Snapshot, now time.Time) string {
 func tryText(s Snapshot, now time.Time) string {
 	at := s.ResumeAt(now)
 	switch {
-	case at.IsZero(), Allow(s.rotating().Ledger, s.Policy, BySettling, now).Denial.NeedsPerson():
+	case at.IsZero(), lockout.Allow(s.rotating().Ledger, s.Policy.Limits, lockout.BySettling, now).Denial.NeedsPerson():
 		return "The engine does not log in by itself, so release the hold."
 	case at.After(now):
 		return "The engine logs in at " + clock.Stamp(at) + ", or at once if you release the hold."

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -95,7 +96,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 			"",
 		},
 		"set elsewhere": {
-			[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
+			[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(time.Hour))},
 			[]string{"set another password for API_GL on 2026-03-02T07:00:00Z", "<" + changePassword + ">"},
 			"",
 		},
@@ -220,13 +221,13 @@ func asStandby(s *account.Snapshot) { s.Integration.Rotation.Standby = true }
 // refusalsOfOtherPassword attributes all charges to a password that was never stored.
 func refusalsOfOtherPassword(s *account.Snapshot) {
 	for i := range s.Ledger.Charges {
-		s.Ledger.Charges[i].For = account.Subject{}
+		s.Ledger.Charges[i].For = lockout.Subject{}
 	}
 }
 
 func TestDeniedAddressesTheAccount(t *testing.T) {
 	t.Parallel()
-	d := account.Decision{Denial: account.DenyInARow}
+	d := lockout.Decision{Denial: lockout.DenyInARow}
 	gl, scim := account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, account.Owner{Kind: account.OwnerDirectory, Name: "scim"}
 	for want, got := range map[string]string{
 		"MOUNT/reconcile/gl account=standby action=release": gl.Denied(d, account.SideStandby),
@@ -244,21 +245,21 @@ func TestDeniedAddressesTheAccount(t *testing.T) {
 func TestDenied(t *testing.T) {
 	t.Parallel()
 	until := accounttest.Start.Add(time.Hour)
-	for denial, says := range map[account.Denial]string{
-		account.DenyInFlight:     "until 2026-03-02T07:00:00Z",
-		account.DenyHeld:         "or until another password is written",
-		account.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
-		account.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
-		account.DenyUnanswered:   "action=release",
-		account.DenyRejected:     "`vault read MOUNT/status/gl`",
-		account.DenyLocked:       "`vault read MOUNT/status/gl`",
-		account.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
-		account.DenyUnable:       "`vault read MOUNT/status/gl`",
-		account.DenyUnlocked:     "unlock_delay",
-		account.DenyInARow:       "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
-		account.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
+	for denial, says := range map[lockout.Denial]string{
+		lockout.DenyInFlight:     "until 2026-03-02T07:00:00Z",
+		lockout.DenyHeld:         "or until another password is written",
+		lockout.DenyWaits:        "`vault write MOUNT/reconcile/gl action=release`",
+		lockout.DenyPeopleBudget: "try again after 2026-03-02T07:00:00Z",
+		lockout.DenyUnanswered:   "action=release",
+		lockout.DenyRejected:     "`vault read MOUNT/status/gl`",
+		lockout.DenyLocked:       "`vault read MOUNT/status/gl`",
+		lockout.DenyLastAttempt:  "`vault patch MOUNT/integrations/gl directory=null`",
+		lockout.DenyUnable:       "`vault read MOUNT/status/gl`",
+		lockout.DenyUnlocked:     "unlock_delay",
+		lockout.DenyInARow:       "`vault write MOUNT/reconcile/gl action=release count_reset=true`",
+		lockout.DenyReplaced:     "a rotation replaced this password on 2026-03-02T07:00:00Z",
 	} {
-		decision := account.Decision{Denial: denial, Until: until, Since: until}
+		decision := lockout.Decision{Denial: denial, Until: until, Since: until}
 		if got := (account.Owner{Kind: account.OwnerIntegration, Name: "gl"}).Denied(decision, account.SideCurrent); !strings.Contains(got, says) {
 			t.Errorf("%s: %q", denial, got)
 		}
@@ -266,7 +267,7 @@ func TestDenied(t *testing.T) {
 			t.Errorf("%s: the text for storage has a command: %q", denial, got)
 		}
 	}
-	if got := account.Denied(account.Decision{}); got != "" {
+	if got := account.Denied(lockout.Decision{}); got != "" {
 		t.Errorf("allowed: %q", got)
 	}
 }
@@ -294,7 +295,7 @@ func TestRotationMessages(t *testing.T) {
 	served := withRotation(func(r *account.RotationStatus) { r.Served = true })
 	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
 	refused := accounttest.WithLogin(account.LoginRefused)
-	unlockedNow := accounttest.WithLedger(account.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
+	unlockedNow := accounttest.WithLedger(lockout.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
 	checkMessages(t, map[string]messageCase{
 		"not settled": {
 			[]accounttest.Change{unresolved},
@@ -502,11 +503,11 @@ func TestEveryRotationFailureHasMessage(t *testing.T) {
 // The message for a login that a rotation blocks says when the block ends, if that is known.
 func TestDeniedDuringRotation(t *testing.T) {
 	t.Parallel()
-	until := account.Denied(account.Decision{Denial: account.DenyRotating, Until: accounttest.Start})
+	until := account.Denied(lockout.Decision{Denial: lockout.DenyRotating, Until: accounttest.Start})
 	if !strings.Contains(until, "2026-03-02T06:00:00Z") {
 		t.Error(until)
 	}
-	if words := account.Denied(account.Decision{Denial: account.DenyRotating}); words == "" || strings.Contains(words, "0001") {
+	if words := account.Denied(lockout.Decision{Denial: lockout.DenyRotating}); words == "" || strings.Contains(words, "0001") {
 		t.Error(words)
 	}
 }

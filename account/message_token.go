@@ -3,6 +3,7 @@ package account
 import (
 	"fmt"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -64,7 +65,7 @@ func (t messageInput) passwordsEnded() diagnosis {
 			note(orRun("If other users still log in by password, which shows that only this one has changed", t.target().storeFile())))
 	}
 
-	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
+	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.EngineBudgetSpent(t.Policy.Limits) {
 		d = d.note(fmt.Sprintf("A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due)))
 	}
 	return d.note(t.otherPasswordsNote(false))
@@ -112,10 +113,10 @@ func (t messageInput) tokenRefused() diagnosis {
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
 		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
 	const held = "The engine stopped testing tokens, because refused ones may count towards a lock"
-	switch denial := AllowToken(t.Ledger, t.now).Denial; {
-	case denial == DenyInARow:
+	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
+	case denial == lockout.DenyInARow:
 		return d.do(step, t.target().releaseFromZero()).note(held + ", so release the hold only when the cause is fixed.")
-	case denial == DenyLastAttempt:
+	case denial == lockout.DenyLastAttempt:
 		return d.do(step, t.checkCommand()).note(held+".", "Stop the client whose logins fail, then "+resetCount+".")
 	case t.TokenYields():
 		return d.do(step, t.target().release()).note("The engine tries again after the next login by password, or at once after a release.")

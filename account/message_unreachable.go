@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -19,7 +20,7 @@ func (t messageInput) noAnswer() diagnosis {
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
 
-	if denial := Allow(t.Ledger, t.Policy, ByEngine, t.now).Denial; denial == DenyWaits || denial == DenyUnanswered {
+	if denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial; denial == lockout.DenyWaits || denial == lockout.DenyUnanswered {
 		return d.do(d.step+" When it answers, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d
@@ -27,7 +28,7 @@ func (t messageInput) noAnswer() diagnosis {
 
 // loginUnanswered returns the diagnosis for an engine that has no login left, at least partly because logins got no answer.
 func (t messageInput) loginUnanswered() diagnosis {
-	if t.Ledger.releaseMayLock() {
+	if t.Ledger.ReleaseMayLock() {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
 		return t.askForPassword(d, "wait until the pod is up, and ")
 	}

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -13,19 +14,6 @@ import (
 // maxCheckGap is the longest time without a check after which an expired password is still taken to be the engine's own.
 const maxCheckGap = 7 * Day
 
-// Dated returns the ledger after an accepted login, with the password date that the directory showed just before that login.
-func (l Ledger) Dated(before Ledger) Ledger {
-	if status, fresh := before.Evidence(); fresh {
-		l.AcceptedPasswordSet = status.PasswordSet
-	}
-	return l
-}
-
-// dateChanged reports whether the directory shows another password date than at the last accepted login.
-func (l Ledger) dateChanged(status oracle.UserStatus) bool {
-	return !l.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero() && !status.PasswordSet.Equal(l.AcceptedPasswordSet)
-}
-
 // interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
 func (r Record) interruptedAt(now time.Time) bool {
 	return r.Interrupted || (!r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap)
@@ -33,7 +21,7 @@ func (r Record) interruptedAt(now time.Time) bool {
 
 // OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
 // directory's latest report about the account that is rotated, and stored identifies that account's stored password.
-func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored Fingerprint, now time.Time) bool {
+func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored lockout.Fingerprint, now time.Time) bool {
 	target := s.rotating()
 	workedLast := stored != "" && target.Ledger.AcceptedPassword == stored
 	sameDate := !status.PasswordSet.IsZero() && status.PasswordSet.Equal(target.Ledger.AcceptedPasswordSet)
@@ -49,7 +37,7 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 	r := s.Current()
 	switch {
 	case !s.Ledger.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero():
-		return !s.Ledger.dateChanged(status)
+		return !s.Ledger.PasswordDateChanged(status)
 	case status.PasswordSet.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.interruptedAt(now):
 		return false
 	}
@@ -75,5 +63,5 @@ func (s Snapshot) RotationBlocked(now time.Time) string {
 // would confirm it.
 func (s Snapshot) ReplacedInOracle() bool {
 	status, _ := s.Ledger.Evidence()
-	return s.setElsewhere() || (s.Ledger.dateChanged(status) && s.Integration.Rotation.LoggedIn)
+	return s.setElsewhere() || (s.Ledger.PasswordDateChanged(status) && s.Integration.Rotation.LoggedIn)
 }

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -14,7 +15,7 @@ func TestOwnsPassword(t *testing.T) {
 	const stored = "stored"
 	set, later := accounttest.Start, accounttest.Start.Add(3*time.Hour)
 	tests := map[string]struct {
-		loggedIn  account.Fingerprint
+		loggedIn  lockout.Fingerprint
 		then, now time.Time // the directory's password date at the last accepted login, and now
 		expired   oracle.Fact
 		unchecked time.Duration

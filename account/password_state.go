@@ -3,6 +3,8 @@ package account
 import (
 	"slices"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // PasswordState tells a reader of creds/ whether to send the password.
@@ -41,7 +43,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 
 // ReportedLogins returns how many failed logins of readers a reader that starts must count as its own. It returns 0 if another password
 // was stored after the engine's last failure, because readers must be able to try that repair.
-func ReportedLogins(l Ledger, stored Subject) int {
+func ReportedLogins(l lockout.Ledger, stored lockout.Subject) int {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.For == stored {
 			break

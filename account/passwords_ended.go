@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -19,13 +20,13 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return false
 	case !s.tokenWorkedAround(refusal.last):
 		return false
-	case s.Ledger.showsProblem(), s.setElsewhere(): // the directory explains the refusal
+	case s.Ledger.ShowsProblem(), s.setElsewhere(): // the directory explains the refusal
 		return false
 	case s.othersLoggedIn():
 		return false
 	case s.pastPasswordsEnd(s.TokenRecord().LastSuccess): // the date outweighs the weaker explanations below
 		return true
-	case s.Ledger.awaitsRetry(s.Policy):
+	case s.Ledger.AwaitsRetry(s.Policy.Limits):
 		return false
 	case s.own().UserRefused: // tokens failed along with the password, which points to the account
 		return false
@@ -51,15 +52,10 @@ func (s Snapshot) othersLoggedIn() bool {
 	return refusal.Charged && s.PodLogin.After(refusal.first)
 }
 
-// awaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
-func (l Ledger) awaitsRetry(p Policy) bool {
-	return !l.Lifted.IsZero() && !l.budgetSpent(p) && !l.inARowSpent()
-}
-
 // triedAgainAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the
 // same symptoms, so the retry waits until even the longest lock would have expired.
 func (s Snapshot) triedAgainAt() time.Time {
-	return s.Refusal().last.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
+	return s.Refusal().last.Add(lockout.LongestLock + clock.MaxStep + s.Policy.UnlockDelay)
 }
 
 // PasswordChecksSuspended reports whether Oracle seems to have turned off password logins and now refuses the user's tokens too. The

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -19,25 +20,20 @@ const (
 	MinPeriod = time.Minute
 	// MaxPeriod keeps dates from overflowing. It is generous because passwords of service accounts are often set to last 9,999 days.
 	MaxPeriod = 36500 * Day
-	// MaxLoginBudget caps LoginFailureBudget and OperatorLoginBudget, so that their sum stays below the five failed logins at which Oracle
-	// usually locks an account.
-	MaxLoginBudget = 2
 	// MaxFailureThreshold limits failure_threshold, because a higher value would only hide an outage.
 	MaxFailureThreshold = 1000
 )
 
 // Policy says when to check, when to rotate, when to warn, and how many refused logins may be risked.
 type Policy struct {
-	CheckPeriod         time.Duration `json:"check_period"`     // zero when CheckSchedule is set
-	CheckSchedule       string        `json:"check_schedule"`   // five-field cron expression in UTC
-	PasswordMaxAge      time.Duration `json:"password_max_age"` // zero if passwords never expire
-	ExpiryWarning       time.Duration `json:"expiry_warning"`
-	FailureThreshold    int           `json:"failure_threshold"`     // consecutive transient failures before the state becomes unreachable
-	LoginFailureBudget  int           `json:"login_failure_budget"`  // refused or unanswered logins in a row that the engine itself may cause
-	OperatorLoginBudget int           `json:"operator_login_budget"` // refused logins that people may add within OperatorLoginWindow
-	OperatorLoginWindow time.Duration `json:"operator_login_window"`
-	HoldPeriod          time.Duration `json:"hold_period"`  // the wait after a refused login; zero disables automatic retries
-	UnlockDelay         time.Duration `json:"unlock_delay"` // the wait between an unlock and the next login
+	CheckPeriod      time.Duration `json:"check_period"`     // zero when CheckSchedule is set
+	CheckSchedule    string        `json:"check_schedule"`   // five-field cron expression in UTC
+	PasswordMaxAge   time.Duration `json:"password_max_age"` // zero if passwords never expire
+	ExpiryWarning    time.Duration `json:"expiry_warning"`
+	FailureThreshold int           `json:"failure_threshold"` // consecutive transient failures before the state becomes unreachable
+
+	// Limits holds the login budgets and waits of the lockout guard. In JSON, its fields appear beside the others.
+	lockout.Limits
 
 	RotationPeriod           time.Duration `json:"rotation_period"`      // zero if unused
 	RotationSchedule         string        `json:"rotation_schedule"`    // five-field cron expression in UTC, or empty
@@ -53,16 +49,18 @@ type Policy struct {
 // DefaultPolicy returns the built-in policy, which assumes Oracle's default password age of 90 days and checks every hour.
 func DefaultPolicy() Policy {
 	return Policy{
-		CheckPeriod:         time.Hour,
-		PasswordMaxAge:      90 * Day,
-		ExpiryWarning:       14 * Day,
-		FailureThreshold:    3,
-		LoginFailureBudget:  MaxLoginBudget,
-		OperatorLoginBudget: MaxLoginBudget,
-		OperatorLoginWindow: time.Hour,
-		HoldPeriod:          24 * time.Hour,
-		UnlockDelay:         time.Hour,
-		PasswordLength:      DefaultPasswordLength,
+		CheckPeriod:      time.Hour,
+		PasswordMaxAge:   90 * Day,
+		ExpiryWarning:    14 * Day,
+		FailureThreshold: 3,
+		PasswordLength:   DefaultPasswordLength,
+		Limits: lockout.Limits{
+			LoginFailureBudget:  lockout.MaxLoginBudget,
+			OperatorLoginBudget: lockout.MaxLoginBudget,
+			OperatorLoginWindow: time.Hour,
+			HoldPeriod:          24 * time.Hour,
+			UnlockDelay:         time.Hour,
+		},
 	}
 }
 
@@ -112,10 +110,10 @@ func (p Policy) validateCounts() error {
 	if p.FailureThreshold < 1 || p.FailureThreshold > MaxFailureThreshold {
 		return fmt.Errorf("failure_threshold must be from 1 to %d", MaxFailureThreshold)
 	}
-	if p.LoginFailureBudget < 1 || p.LoginFailureBudget > MaxLoginBudget {
+	if p.LoginFailureBudget < 1 || p.LoginFailureBudget > lockout.MaxLoginBudget {
 		return errors.New("login_failure_budget must be 1 or 2, because Oracle locks an account after about five failed logins")
 	}
-	if p.OperatorLoginBudget < 1 || p.OperatorLoginBudget > MaxLoginBudget {
+	if p.OperatorLoginBudget < 1 || p.OperatorLoginBudget > lockout.MaxLoginBudget {
 		return errors.New("operator_login_budget must be 1 or 2, because Oracle locks an account after about five failed logins")
 	}
 	return nil

@@ -8,14 +8,18 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 func TestDefaultPolicy(t *testing.T) {
 	t.Parallel()
 	want := account.Policy{
 		CheckPeriod: time.Hour, PasswordMaxAge: 90 * 24 * time.Hour, ExpiryWarning: 14 * 24 * time.Hour, FailureThreshold: 3,
-		LoginFailureBudget: 2, OperatorLoginBudget: 2, OperatorLoginWindow: time.Hour, HoldPeriod: 24 * time.Hour,
-		UnlockDelay: time.Hour, PasswordLength: 24,
+		Limits: lockout.Limits{
+			LoginFailureBudget: 2, OperatorLoginBudget: 2, OperatorLoginWindow: time.Hour, HoldPeriod: 24 * time.Hour,
+			UnlockDelay: time.Hour,
+		},
+		PasswordLength: 24,
 	}
 	if got := account.DefaultPolicy(); got != want {
 		t.Errorf("default = %+v, want %+v", got, want)
@@ -125,8 +129,8 @@ func TestValidate(t *testing.T) {
 func TestBudgetsTogetherDoNotLock(t *testing.T) {
 	t.Parallel()
 	const locks = 5
-	if 2*account.MaxLoginBudget >= locks {
-		t.Errorf("the two largest budgets together are %d", 2*account.MaxLoginBudget)
+	if 2*lockout.MaxLoginBudget >= locks {
+		t.Errorf("the two largest budgets together are %d", 2*lockout.MaxLoginBudget)
 	}
 }
 

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
@@ -45,10 +46,10 @@ type Progress struct {
 	RefusedAt time.Time `json:"refused_at,omitzero"`
 	Began     time.Time `json:"begun"`
 	// Wait is the backoff after failed attempts to find out which password is valid.
-	Wait   Retry     `json:"wait,omitzero"`
-	By     Initiator `json:"by"`
-	Actor  string    `json:"actor"`
-	Entity Entity    `json:"entity,omitzero"`
+	Wait   Retry             `json:"wait,omitzero"`
+	By     lockout.Initiator `json:"by"`
+	Actor  string            `json:"actor"`
+	Entity Entity            `json:"entity,omitzero"`
 }
 
 // InPhase returns the phase, which is PhaseIdle for the zero value.
@@ -88,7 +89,7 @@ func (p Progress) CurrentSince(now time.Time) time.Time {
 
 // RetryMayLock reports whether Oracle has refused the new password, and applications have left so few attempts that another refusal
 // would lock the account. The guard allows a rotation that last login, but only for a password that may work.
-func (p Progress) RetryMayLock(l Ledger) bool { return p.Refusals > 0 && l.releaseMayLock() }
+func (p Progress) RetryMayLock(l lockout.Ledger) bool { return p.Refusals > 0 && l.ReleaseMayLock() }
 
 // Stale reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
 func (p Progress) Stale(now time.Time) bool { return now.Sub(p.Began) > candidateLife }

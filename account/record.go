@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -108,8 +109,8 @@ func (r RotationStatus) unconfirmed(now time.Time) bool {
 }
 
 // Subject returns the key that links a login's result to the stored password.
-func (i Integration) Subject() Subject {
-	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
+func (i Integration) Subject() lockout.Subject {
+	return lockout.Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
 }
 
 // DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
@@ -163,7 +164,7 @@ const (
 
 // A Record holds the results of an integration's checks. It holds no secret.
 type Record struct {
-	Of Subject `json:"of"` // the credential that the results apply to
+	Of lockout.Subject `json:"of"` // the credential that the results apply to
 
 	Login       LoginKnown       `json:"login,omitempty"`
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found

@@ -3,6 +3,8 @@ package account
 import (
 	"cmp"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // A Refusal says whether Oracle refuses an account's stored password, and what the ledger knows about that.
@@ -12,9 +14,9 @@ type Refusal struct {
 	// Charged is set while the ledger holds a refused login with that password. After an unlock or a reset of Oracle's count it may
 	// hold none, and the password is worth another login.
 	Charged     bool
-	first, last time.Time // the times of those charges
-	reporter    *Reporter // the first application that reported one, or nil if the engine has seen one itself
-	inRotation  bool      // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
+	first, last time.Time         // the times of those charges
+	reporter    *lockout.Reporter // the first application that reported one, or nil if the engine has seen one itself
+	inRotation  bool              // only the login of an unfinished rotation was refused, which may mean that Oracle applies the change late
 }
 
 // Refusal returns the answer to whether the stored password is refused. The record alone does not have it, because the logins of writes
@@ -53,9 +55,9 @@ func (s Snapshot) Refusal() Refusal {
 }
 
 // refusesStored reports whether c is a refused login with the stored password.
-func (s Snapshot) refusesStored(c Charge) bool {
+func (s Snapshot) refusesStored(c lockout.Charge) bool {
 	switch {
-	case c.State != ChargeRefused || c.Token:
+	case c.State != lockout.ChargeRefused || c.Token:
 		return false
 	case c.For == s.Integration.Subject():
 		return true

@@ -6,20 +6,21 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 func TestRefusal(t *testing.T) {
 	t.Parallel()
 	stored := accounttest.Start
 	now := stored.Add(time.Hour)
-	current, earlier := account.Subject{IntegrationID: "gl", LoginRevision: 2}, account.Subject{IntegrationID: "gl", LoginRevision: 1}
-	refused := func(subject account.Subject, at time.Time) account.Ledger {
-		return account.Ledger{}.Failed(account.Charge{For: subject, Other: subject == account.Subject{}}, account.ChargeRefused, at)
+	current, earlier := lockout.Subject{IntegrationID: "gl", LoginRevision: 2}, lockout.Subject{IntegrationID: "gl", LoginRevision: 1}
+	refused := func(subject lockout.Subject, at time.Time) lockout.Ledger {
+		return lockout.Ledger{}.Failed(lockout.Charge{For: subject, Other: subject == lockout.Subject{}}, lockout.ChargeRefused, at)
 	}
-	storedAnyway := refused(account.Subject{}, stored).Rejected("wrong", stored).PasswordWritten("wrong", account.DefaultPolicy(), stored)
+	storedAnyway := refused(lockout.Subject{}, stored).Rejected("wrong", stored).PasswordWritten("wrong", account.DefaultPolicy().Limits, stored)
 	for name, tt := range map[string]struct {
 		recorded         account.LoginKnown
-		ledger           account.Ledger
+		ledger           lockout.Ledger
 		rotation         account.RotationStatus
 		refused, charged bool
 	}{
@@ -27,9 +28,9 @@ func TestRefusal(t *testing.T) {
 		"only in the record":      {recorded: account.LoginRefused, refused: true},
 		"before an edit":          {recorded: account.LoginRefused, ledger: refused(earlier, now), refused: true, charged: true},
 		"charge of an older one":  {recorded: account.LoginRefused, ledger: refused(earlier, stored.Add(-time.Hour)), refused: true},
-		"charge of another entry": {recorded: account.LoginRefused, ledger: refused(account.Subject{IntegrationID: "ap"}, now), refused: true},
+		"charge of another entry": {recorded: account.LoginRefused, ledger: refused(lockout.Subject{IntegrationID: "ap"}, now), refused: true},
 		"late for an older one":   {ledger: refused(earlier, now)},
-		"mistyped and not stored": {recorded: account.LoginAccepted, ledger: refused(account.Subject{}, now)},
+		"mistyped and not stored": {recorded: account.LoginAccepted, ledger: refused(lockout.Subject{}, now)},
 		"stored anyway":           {ledger: storedAnyway, refused: true, charged: true},
 		"stored, then rotated":    {ledger: storedAnyway, rotation: account.RotationStatus{Phase: account.PhaseUnverified, Served: true}},
 		"stored by another entry": {recorded: account.LoginAccepted, ledger: storedAnyway, rotation: account.RotationStatus{LoggedIn: true}},

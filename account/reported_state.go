@@ -26,22 +26,11 @@ func judgeForHistory(s Snapshot, now time.Time) Verdict {
 
 // factsModified returns when the settings or ledgers last changed, capped at now.
 func (s Snapshot) factsModified(now time.Time) time.Time {
-	at := clock.Later(s.settingsModified(), s.Ledger.modified())
+	at := clock.Later(s.settingsModified(), s.Ledger.Modified())
 	if s.Standby != nil {
-		at = clock.Later(at, s.Standby.Ledger.modified())
+		at = clock.Later(at, s.Standby.Ledger.Modified())
 	}
 	return clock.Earlier(at, now)
-}
-
-func (l Ledger) modified() time.Time {
-	var at time.Time
-	if l.Observation != nil {
-		at = l.Observation.Observed
-	}
-	for _, c := range l.Charges {
-		at = clock.Later(at, c.Time)
-	}
-	return at
 }
 
 func (s Snapshot) settingsModified() time.Time {
@@ -99,7 +88,7 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	// InFlightUntil is included because a login left pending by a crash starts to count as unanswered at that time.
 	instants := []time.Time{
-		s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom,
+		s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.LockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom,
 	}
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 func TestResumeAt(t *testing.T) {
@@ -37,7 +38,7 @@ func TestResumeAt(t *testing.T) {
 		refused    = refusedAt(day - 10*time.Minute)
 		unresolved = rotation{Phase: account.PhaseUnresolved, Deadline: sent.Deadline}
 
-		clean       account.Ledger
+		clean       lockout.Ledger
 		locked      = accounttest.See(clean, accounttest.LockedView(), at(2*time.Hour))
 		oneRefused  = accounttest.Spent(accounttest.PersonRefused).Rejected("a", accounttest.Start)
 		bothRefused = oneRefused.Rejected("b", accounttest.Start)
@@ -48,7 +49,7 @@ func TestResumeAt(t *testing.T) {
 	}
 	tests := map[string]struct {
 		rotation  rotation
-		ledger    account.Ledger
+		ledger    lockout.Ledger
 		directory bool
 		want      time.Duration
 	}{
@@ -134,7 +135,7 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 	t.Parallel()
 	begun := accounttest.Start.Add(12 * time.Hour)
 	now := accounttest.Start.Add(account.Day)
-	pair := func(phase account.Phase, current, standby account.Ledger) account.Snapshot {
+	pair := func(phase account.Phase, current, standby lockout.Ledger) account.Snapshot {
 		rotating := func(s *account.Snapshot) {
 			s.Integration.Rotation = account.RotationStatus{
 				Method: account.MethodDirectory, Phase: phase, Begun: begun, Deadline: begun, KnownUser: true, LoggedIn: true,
@@ -147,17 +148,17 @@ func TestResumeAtUsesStandbyLedger(t *testing.T) {
 		accounttest.BesideStandby(rotating, accounttest.WithLedger(standby))(&s)
 		return s
 	}
-	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, account.Ledger{}).ResumeAt(now); !got.Equal(begun) {
+	if got := pair(account.PhaseUnresolved, accounttest.HeldTwice, lockout.Ledger{}).ResumeAt(now); !got.Equal(begun) {
 		t.Errorf("current account held: ResumeAt = %v, want %v", got, begun)
 	}
-	s := pair(account.PhaseUnresolved, account.Ledger{}, accounttest.HeldTwice)
+	s := pair(account.PhaseUnresolved, lockout.Ledger{}, accounttest.HeldTwice)
 	if got := s.ResumeAt(now); !got.IsZero() {
 		t.Errorf("standby held: ResumeAt = %v, want zero", got)
 	}
 	if action, got := s.Due(now); action != account.ActionCheck || !got.Equal(s.Record.Slot) {
 		t.Errorf("standby held: Due = %s, %v, want a check at %v", action, got, s.Record.Slot)
 	}
-	s = pair(account.PhaseSent, account.Ledger{}, account.Ledger{})
+	s = pair(account.PhaseSent, lockout.Ledger{}, lockout.Ledger{})
 	if action, got := s.Due(now); action != account.ActionRotate || !got.Equal(begun.Add(5*time.Second)) {
 		t.Errorf("sent: Due = %s, %v", action, got)
 	}

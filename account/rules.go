@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -137,7 +138,7 @@ func (s Snapshot) setElsewhere() bool {
 	if !found || r.Login != LoginRefused || status.PasswordSet.IsZero() {
 		return false
 	}
-	if !r.LastSuccess.IsZero() && s.Ledger.dateChanged(status) {
+	if !r.LastSuccess.IsZero() && s.Ledger.PasswordDateChanged(status) {
 		return true
 	}
 	known := clock.Later(r.LastSuccess, s.Integration.BecameCurrent)
@@ -171,7 +172,7 @@ func PasswordRules(status oracle.UserStatus) *oracle.PasswordRules {
 }
 
 // ChangedRules reports whether the directory's rules for new passwords differ from the last known ones.
-func ChangedRules(before Ledger, status oracle.UserStatus) bool {
+func ChangedRules(before lockout.Ledger, status oracle.UserStatus) bool {
 	var known oracle.PasswordRules
 	if last := before.PasswordRules(); last != nil {
 		known = *last

@@ -40,7 +40,7 @@ func TestRules(t *testing.T) {
 		accounttest.WithView(oracle.UserStatus{Found: oracle.Yes, CannotExpire: tt.cannotExpire, Rules: tt.rules})(&s)
 		for _, stale := range []bool{false, true} { // the password policy still applies when the user's status is outdated
 			if stale {
-				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start)
+				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy.Limits, accounttest.Start)
 			}
 			got := s.Rules()
 			if got.MaxAge != *days(tt.age) || got.Warning != *days(tt.warning) || got.FromDirectory != tt.byDirectory ||
@@ -67,30 +67,32 @@ func TestPasswordSet(t *testing.T) {
 		alter       func(*account.Snapshot)
 		byDirectory bool
 	}{
-		"the directory knows":           {func(*account.Snapshot) {}, true},
-		"it does not say":               {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false},
-		"of the password before":        {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false},
-		"of another integration":        {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
-		"before a login was accepted":   {func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("p", s.Policy, accounttest.Start) }, false},
+		"the directory knows":    {func(*account.Snapshot) {}, true},
+		"it does not say":        {func(s *account.Snapshot) { s.Ledger.Observation.Status.PasswordSet = time.Time{} }, false},
+		"of the password before": {func(s *account.Snapshot) { s.Integration.CredentialVersion++ }, false},
+		"of another integration": {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
+		"before a login was accepted": {func(s *account.Snapshot) {
+			s.Ledger = s.Ledger.PasswordWritten("p", s.Policy.Limits, accounttest.Start)
+		}, false},
 		"nothing was seen":              {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false},
 		"reported by another directory": {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
 		"set elsewhere, and refused": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
-			accounttest.WithView(setAt(time.Hour))(s)
+			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
 		}, false},
 		"refused, and set before it was ours": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
-			accounttest.WithView(setAt(-20 * account.Day))(s)
+			accounttest.WithView(accounttest.PasswordSetAt(-20 * account.Day))(s)
 		}, true},
 		"refused, and it logged in since": {func(s *account.Snapshot) {
 			withRefusals(1)(s)
 			s.Record.LastSuccess = accounttest.Start.Add(2 * time.Hour)
-			accounttest.WithView(setAt(time.Hour))(s)
+			accounttest.WithView(accounttest.PasswordSetAt(time.Hour))(s)
 		}, true},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
-		accounttest.WithView(setAt(-20 * account.Day))(&s)
+		accounttest.WithView(accounttest.PasswordSetAt(-20 * account.Day))(&s)
 		tt.alter(&s)
 		at, byDirectory := s.PasswordSet()
 		if byDirectory != tt.byDirectory {

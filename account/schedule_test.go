@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // maxCronSpread is the documented limit for the delay after a cron slot, which is otherwise a tenth of the gap between slots.
@@ -353,37 +354,37 @@ func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 func TestCandidateIsDueAfterRefusal(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
-	stored := account.Subject{IntegrationID: "id", LoginRevision: 1}
-	refused := func(by account.Initiator, of account.Subject) account.Charge {
-		return account.Charge{By: by, State: account.ChargeRefused, For: of}
+	stored := lockout.Subject{IntegrationID: "id", LoginRevision: 1}
+	refused := func(by lockout.Initiator, of lockout.Subject) lockout.Charge {
+		return lockout.Charge{By: by, State: lockout.ChargeRefused, For: of}
 	}
-	engines, another := refused(account.ByEngine, stored), refused(account.ByEngine, account.Subject{})
+	engines, another := refused(lockout.ByEngine, stored), refused(lockout.ByEngine, lockout.Subject{})
 	tests := map[string]struct {
 		kept   int
-		ledger account.Ledger
+		ledger lockout.Ledger
 		budget int
 		due    bool
 	}{
 		"refused, and one is kept":       {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, true},
-		"refused by a person's login":    {1, accounttest.Spent(refused(account.ByPerson, stored)).Rejected("a", accounttest.Start), 2, true},
+		"refused by a person's login":    {1, accounttest.Spent(refused(lockout.ByPerson, stored)).Rejected("a", accounttest.Start), 2, true},
 		"refused, and none is kept":      {0, accounttest.Spent(engines).Rejected("a", accounttest.Start), 2, false},
-		"not refused":                    {1, account.Ledger{}, 2, false},
+		"not refused":                    {1, lockout.Ledger{}, 2, false},
 		"the last was not answered":      {1, accounttest.Spent(accounttest.EngineUnanswered), 2, false},
 		"another password was refused":   {1, accounttest.Spent(another).Rejected("a", accounttest.Start), 2, false},
 		"the kept one was refused since": {1, accounttest.Spent(engines, another).Rejected("a", accounttest.Start).Rejected("b", accounttest.Start), 2, false},
 		"the kept one was refused before": {
 			1,
-			accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a",
+			accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).Rejected("a",
 				accounttest.Start).Rejected("b",
 				accounttest.Start),
 			2, false,
 		},
 		"the same was refused twice": {
-			1, accounttest.Spent(refused(account.ByPerson, account.Subject{}), engines).Rejected("a", accounttest.Start),
+			1, accounttest.Spent(refused(lockout.ByPerson, lockout.Subject{}), engines).Rejected("a", accounttest.Start),
 			2, false,
 		},
 		"a budget of one":                     {1, accounttest.Spent(engines).Rejected("a", accounttest.Start), 1, false},
-		"unlocked, so that no login is right": {1, account.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
+		"unlocked, so that no login is right": {1, lockout.Ledger{Charges: accounttest.Spent(engines).Charges, Lifted: now.Add(-time.Minute)}, 2, false},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -14,7 +15,7 @@ type Snapshot struct {
 	Integration Integration
 	Policy      Policy
 	Record      Record
-	Ledger      Ledger
+	Ledger      lockout.Ledger
 	// Standby is the other account of a pair, or nil.
 	Standby *Snapshot
 	// Token is nil if the integration has no signer.
@@ -150,28 +151,28 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 
 	s = s.asOf(now)
 	due := s.NextSlot(now)
-	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
-	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
+	decision := lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now)
+	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight {
 		due = s.soonAfterLogin(due) // an early check is only useful if it may log in
 		due = s.soonAfterOthers(due, now)
 	}
 
 	switch {
-	case decision.Denial == DenyUnlocked && s.Integration.Directory == "": // the operator who released the hold is waiting for this login
+	case decision.Denial == lockout.DenyUnlocked && s.Integration.Directory == "": // the operator who released the hold is waiting for this login
 		due = decision.Until
-	case decision.Denial == DenyInFlight || (decision.Denial != Allowed && s.Integration.Directory == ""):
+	case decision.Denial == lockout.DenyInFlight || (decision.Denial != lockout.Allowed && s.Integration.Directory == ""):
 		if decision.Until.IsZero() {
 			return time.Time{}
 		}
 		due = clock.Later(due, decision.Until)
-	case (decision.Denial == Allowed || decision.Denial == DenyUnlocked) && !s.Ledger.Lifted.IsZero():
+	case (decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyUnlocked) && !s.Ledger.Lifted.IsZero():
 		// Log in as soon as the unlock delay ends. If that check has no result, the schedule applies again.
 		if try := s.Ledger.Lifted.Add(s.Policy.UnlockDelay); s.Current().LastCheck.Before(try) {
 			due = clock.Earlier(due, try)
 		}
 	}
 
-	if end := s.Ledger.faultEnds(); (decision.Denial == Allowed || decision.Denial == DenyHeld) && s.Current().LastCheck.Before(end) {
+	if end := s.Ledger.OutageRetryAt(); (decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyHeld) && s.Current().LastCheck.Before(end) {
 		due = clock.Earlier(due, clock.Later(end, decision.Until))
 	}
 	return clock.Later(due, s.Integration.PausedUntil)
@@ -203,7 +204,7 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 		if len(charges) == 0 || r.Login != LoginAccepted || !r.LastCheck.Before(charges[len(charges)-1].Time) {
 			continue // no failures, no working password, or already checked
 		}
-		if of.Barred() || Allow(of.Ledger, of.Policy, ByEngine, now).Denial != Allowed {
+		if of.Barred() || lockout.Allow(of.Ledger, of.Policy.Limits, lockout.ByEngine, now).Denial != lockout.Allowed {
 			continue // a check would not be allowed to log in
 		}
 		if rotates := s.NextRotation(now); len(charges) > 1 || (!rotates.IsZero() && !rotates.After(now)) {
@@ -221,6 +222,3 @@ func (s Snapshot) UserStatus() (status oracle.UserStatus, observed time.Time, fo
 	}
 	return s.Ledger.Observation.Status, s.Ledger.Observation.Observed, true
 }
-
-// AttemptsLeft returns how many more refused logins would lock the account, or false if the directory reports no count or limit.
-func (s Snapshot) AttemptsLeft() (left int, known bool) { return s.Ledger.attemptsLeft() }

@@ -12,7 +12,7 @@ func (s Snapshot) standbyInTrouble(now time.Time) bool {
 	if s.Standby == nil {
 		return false
 	}
-	if s.Standby.expired(now) && !s.Standby.Ledger.closed() && !s.beginsAt(now).IsZero() {
+	if s.Standby.expired(now) && !s.Standby.Ledger.ShowsLockedOrInactive() && !s.beginsAt(now).IsZero() {
 		return false // a scheduled rotation will replace the standby's expired password
 	}
 	standby := judge(*s.Standby, now)
@@ -32,7 +32,7 @@ func (s Snapshot) StandbyLacks() []oracle.Finding {
 // nothing to lose.
 func (s Snapshot) LostBySwap(standby []oracle.Finding) []oracle.Finding {
 	record := s.Current()
-	if record.Login == LoginRefused || s.Ledger.showsProblem() {
+	if record.Login == LoginRefused || s.Ledger.ShowsProblem() {
 		return nil
 	}
 	current := map[oracle.Module]oracle.ModuleResult{}

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -41,11 +42,11 @@ func (s Snapshot) Access() Access {
 }
 
 // TokenSubject returns the key that links a token check's result to the integration's present signer, user and pod.
-func (s Snapshot) TokenSubject() Subject {
+func (s Snapshot) TokenSubject() lockout.Subject {
 	if s.Token == nil {
-		return Subject{}
+		return lockout.Subject{}
 	}
-	return Subject{IntegrationID: s.Integration.ID, Token: s.Token.Signer.ID + " " + string(s.Integration.Account())}
+	return lockout.Subject{IntegrationID: s.Integration.ID, Token: s.Token.Signer.ID + " " + string(s.Integration.Account())}
 }
 
 // TokenRecord returns the results of token checks, or an empty record if the signer, user or pod has changed since.
@@ -130,7 +131,7 @@ func TokenHeld(s Snapshot) Record {
 	if r.Cause == ReasonTokenDenied {
 		r.Cause = ""
 		r.CauseDetail = ""
-		if s.Ledger.refusedTokens() > 0 {
+		if s.Ledger.RefusedTokens() > 0 {
 			r.Login = LoginRefused
 		}
 	}

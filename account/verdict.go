@@ -60,7 +60,7 @@ func (a assessment) problem() Verdict {
 	// These are warnings. Those about an imminent lock precede the password's own, which can last for weeks.
 	case a.password.critical(): // The password fails, but applications use only tokens, which work.
 		return verdictOf(ReasonPasswordTrouble, a.password.Confidence)
-	case a.password.State.LoginWorks() && a.Ledger.stopped(a.now): // One more failed login locks the account.
+	case a.password.State.LoginWorks() && a.Ledger.AtLastAttempt(a.now): // One more failed login locks the account.
 		return verdictOf(ReasonForeignFailures, Inferred)
 	case a.password.State.LoginWorks() && foreignFailures(a.Current()) > 0: // Another client's logins fail.
 		return verdictOf(ReasonForeignFailures, Confirmed)
@@ -151,7 +151,7 @@ func (s Snapshot) worstOf(r Record, now time.Time, rules ...rule) Verdict {
 // alerts reports whether v is critical, and no pause hides it. A pause hides an unreachable pod, which is usual during maintenance,
 // unless applications have reported so many failed logins that they wait for an operator.
 func (s Snapshot) alerts(v Verdict, now time.Time) bool {
-	maintenance := v.State == StateUnreachable && v.Reason != ReasonSigner && !s.Ledger.spentWithReaders()
+	maintenance := v.State == StateUnreachable && v.Reason != ReasonSigner && !s.Ledger.SpentWithReaders()
 	hidden := maintenance && now.Before(s.Integration.PausedUntil)
 	return v.critical() && !hidden
 }

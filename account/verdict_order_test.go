@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -28,7 +29,7 @@ func TestEarlierOfTwoProblemsIsShown(t *testing.T) {
 		{"timeout", accounttest.WithFailures(3, account.ReasonTimeout)},
 		{"token_refused", tokens(now, refuse)},
 		{"foreign_failed_logins", accounttest.WithForeign(1)},
-		{"logins_held", withOthersRefused(account.ByEngine, 2)},
+		{"logins_held", withOthersRefused(lockout.ByEngine, 2)},
 		{"module_forbidden", withModules(oracle.Accessible, oracle.NoPrivilege)},
 		{"rotation_stopped", func(s *account.Snapshot) {
 			s.Policy.RotationPeriod = 30 * account.Day

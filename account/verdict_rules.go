@@ -53,10 +53,10 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 // loginRefused returns a verdict after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
 // and a locked or disabled account, so without a directory only the password's age suggests a cause.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	loginLeft := !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
+	loginLeft := !s.Ledger.AtLastAttempt(now) && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
 	waits := !s.Ledger.Lifted.IsZero() && loginLeft
 	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
-	failsSinceUnlock := s.Ledger.stopped(now) && s.Ledger.waitsAfterUnlock(s.Policy, now)
+	failsSinceUnlock := s.Ledger.AtLastAttempt(now) && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
 	switch {
 	case r.Login != LoginRefused && (waits || failsSinceUnlock): // no login was refused yet, but the next one would be
 		refused.Reason = ReasonUnlockedWaiting
@@ -113,7 +113,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
 
-	v.Raised = !r.Served || r.Refusals > 0 || s.Ledger.spentWithReaders() || r.Wait.Failures >= s.Policy.FailureThreshold
+	v.Raised = !r.Served || r.Refusals > 0 || s.Ledger.SpentWithReaders() || r.Wait.Failures >= s.Policy.FailureThreshold
 	return v, r.Phase == PhaseUnverified
 }
 
@@ -121,7 +121,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
-	case s.Ledger.spentUnanswered(s.Policy, now):
+	case s.Ledger.SpentUnanswered(s.Policy.Limits, now):
 		unreachable.Reason = ReasonLoginUnanswered
 	case !s.HostAllowed:
 		unreachable.Reason = ReasonHostNotAllowed
@@ -236,4 +236,9 @@ func (s Snapshot) misconfigured(now time.Time) bool {
 	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.warns(now)
 	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
 	return directoryExpires || standbyUnsigned || len(s.Violations) > 0
+}
+
+// knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
+func knownHealthy(v oracle.UserStatus) bool {
+	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
 }

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -26,9 +27,9 @@ type verdictRow struct {
 }
 
 // withOthersRefused adds n refused logins since the last accepted one, all with passwords other than the stored one.
-func withOthersRefused(by account.Initiator, n int) accounttest.Change {
+func withOthersRefused(by lockout.Initiator, n int) accounttest.Change {
 	return func(s *account.Snapshot) {
-		s.Ledger = accounttest.Spent(slices.Repeat([]account.Charge{{By: by, State: account.ChargeRefused, Other: true}}, n)...)
+		s.Ledger = accounttest.Spent(slices.Repeat([]lockout.Charge{{By: by, State: lockout.ChargeRefused, Other: true}}, n)...)
 	}
 }
 
@@ -155,29 +156,29 @@ var verdicts = map[string]verdictRow{
 	},
 	"logins went unanswered until the budget was spent": {
 		[]accounttest.Change{func(s *account.Snapshot) {
-			lost := account.Charge{By: account.ByEngine, State: account.ChargeUnanswered}
+			lost := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
 			s.Ledger = accounttest.Spent(lost, lost)
 		}}, account.Day, "unreachable", "critical", "login_unanswered", "confirmed",
 	},
 	"a refusal that the guard counted and the record does not know": {
 		[]accounttest.Change{func(s *account.Snapshot) {
-			refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused, For: s.Integration.Subject()}
+			refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject()}
 			s.Record.LastCheck, s.Ledger = accounttest.Start.Add(-time.Hour), accounttest.Spent(refused)
 		}}, account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"a refusal of a password that was never stored": {
 		[]accounttest.Change{func(s *account.Snapshot) {
 			s.Record.LastCheck = accounttest.Start.Add(-time.Hour)
-			s.Ledger = accounttest.Spent(account.Charge{By: account.ByPerson, State: account.ChargeRefused})
+			s.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused})
 		}}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"so many of other passwords refused that nobody logs in": {
-		[]accounttest.Change{withOthersRefused(account.ByPerson, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
+		[]accounttest.Change{withOthersRefused(lockout.ByPerson, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
 	"the engine's budget spent on other passwords": { // passwords that a rotation set and that never logged in
-		[]accounttest.Change{withOthersRefused(account.ByEngine, 2)}, account.Day, "ok", "warning", "logins_held", "inferred",
+		[]accounttest.Change{withOthersRefused(lockout.ByEngine, 2)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
-	"some of other passwords refused": {[]accounttest.Change{withOthersRefused(account.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"some of other passwords refused": {[]accounttest.Change{withOthersRefused(lockout.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"logged in, and nothing asked": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Record.Modules = nil }},
 		account.Day, "unchecked", "unknown",
@@ -312,12 +313,12 @@ func TestDueAt(t *testing.T) {
 		t.Errorf("paused: due at %v", due)
 	}
 	held := accounttest.Snapshot()
-	held.Ledger = accounttest.Spent(account.Charge{By: account.ByEngine, State: account.ChargeRefused})
+	held.Ledger = accounttest.Spent(lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused})
 	if due := held.DueAt(now); !due.Equal(accounttest.Start.Add(24 * time.Hour)) {
 		t.Errorf("held: due at %v", due)
 	}
 	waits := accounttest.Snapshot()
-	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
+	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
 	waits.Ledger = accounttest.Spent(refused, refused)
 	if due := waits.DueAt(now); !due.IsZero() {
 		t.Errorf("waiting for a person: due at %v", due)
@@ -336,11 +337,6 @@ func allVerdicts() map[string]verdictRow {
 	maps.Copy(all, rotationVerdicts)
 	maps.Copy(all, verdictsOnTokens)
 	return all
-}
-
-// setAt returns the status of a user with one failed login, whose password was set d after Start.
-func setAt(d time.Duration) oracle.UserStatus {
-	return accounttest.With(accounttest.Counted(1), func(v *oracle.UserStatus) { v.PasswordSet = accounttest.Start.Add(d) })
 }
 
 func agesIn(d time.Duration) oracle.UserStatus {
@@ -483,8 +479,8 @@ var directoryVerdicts = map[string]verdictRow{
 	},
 	"unlocked, and a login was refused since": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0)), func(s *account.Snapshot) {
-			c := account.Charge{ID: "x", By: account.ByEngine, For: s.Integration.Subject(), Time: accounttest.Start.Add(150 * time.Minute)}
-			s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, c.Time)
+			c := lockout.Charge{ID: "x", By: lockout.ByEngine, For: s.Integration.Subject(), Time: accounttest.Start.Add(150 * time.Minute)}
+			s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, c.Time)
 		}}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and a login was accepted since": {
@@ -504,21 +500,24 @@ var directoryVerdicts = map[string]verdictRow{
 		"logged_in", "confirmed",
 	},
 	"set by somebody else": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))},
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(time.Hour))},
 		accounttest.Shortly, "rejected",
 		"critical", "password_set_elsewhere", "inferred",
 	},
 	"set within the clock skew": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5 * time.Minute))},
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(5 * time.Minute))},
 		accounttest.Shortly, "rejected",
 		"critical", "wrong_password", "inferred",
 	},
 	"set just beyond the clock skew": {
-		[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5*time.Minute + 1))},
+		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.PasswordSetAt(5*time.Minute + 1))},
 		accounttest.Shortly, "rejected",
 		"critical", "password_set_elsewhere", "inferred",
 	},
-	"set elsewhere, and it logs in": {[]accounttest.Change{accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
+	"set elsewhere, and it logs in": {
+		[]accounttest.Change{accounttest.WithView(accounttest.PasswordSetAt(time.Hour))},
+		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
+	},
 	"the directory counts the refusal": {
 		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))},
 		accounttest.Shortly, "rejected",
@@ -643,7 +642,9 @@ var directoryVerdicts = map[string]verdictRow{
 	"locked, and a password was written since": {
 		[]accounttest.Change{
 			accounttest.WithView(accounttest.LockedView()),
-			func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start) },
+			func(s *account.Snapshot) {
+				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy.Limits, accounttest.Start)
+			},
 		},
 		accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
 	},
@@ -700,7 +701,7 @@ var directoryVerdicts = map[string]verdictRow{
 		"critical", "login_refused", "confirmed",
 	},
 	"it knows an older date of setting": {
-		[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day))},
+		[]accounttest.Change{accounttest.WithView(accounttest.PasswordSetAt(-80 * account.Day))},
 		accounttest.Shortly, "expiring", "warning",
 		"password_expiring", "inferred",
 	},
@@ -715,19 +716,19 @@ var directoryVerdicts = map[string]verdictRow{
 	},
 	"its date is of the password before": {
 		[]accounttest.Change{
-			accounttest.WithView(setAt(-80 * account.Day)), func(s *account.Snapshot) { s.Integration.CredentialVersion = 2 },
+			accounttest.WithView(accounttest.PasswordSetAt(-80 * account.Day)), func(s *account.Snapshot) { s.Integration.CredentialVersion = 2 },
 		},
 		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
 	"its date is of another integration": {
 		[]accounttest.Change{
-			accounttest.WithView(setAt(-80 * account.Day)),
+			accounttest.WithView(accounttest.PasswordSetAt(-80 * account.Day)),
 			func(s *account.Snapshot) { s.Ledger.Observation.IntegrationID = "other" },
 		},
 		accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
 	"an older view's date is no evidence": {
-		[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), withAcceptance},
+		[]accounttest.Change{accounttest.WithView(accounttest.PasswordSetAt(-80 * account.Day)), withAcceptance},
 		accounttest.Shortly, "ok", "ok",
 		"logged_in", "confirmed",
 	},
@@ -782,8 +783,8 @@ func withRefusals(n int) accounttest.Change {
 		s.Integration.BecameCurrent, s.Ledger.DirectorySeesLogins = accounttest.Start, true
 		for i := range n {
 			at := accounttest.Start.Add(time.Duration(i-n+2) * time.Hour)
-			c := account.Charge{ID: string(rune('a' + i)), By: account.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
-			s.Ledger = s.Ledger.Charged(c).Failed(c, account.ChargeRefused, at)
+			c := lockout.Charge{ID: string(rune('a' + i)), By: lockout.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}
+			s.Ledger = s.Ledger.Charged(c).Failed(c, lockout.ChargeRefused, at)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -22,9 +23,9 @@ func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.Sig
 
 // passwordRefused charges a refused login with the stored password.
 func passwordRefused(s *account.Snapshot) {
-	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused, For: s.Integration.Subject(), Time: accounttest.Start}
+	refused := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, For: s.Integration.Subject(), Time: accounttest.Start}
 	s.Ledger = accounttest.Spent()
-	s.Ledger.Charges = []account.Charge{refused}
+	s.Ledger.Charges = []lockout.Charge{refused}
 }
 
 var verdictsOnTokens = map[string]verdictRow{
@@ -184,28 +185,28 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	ledger := accounttest.Spent(accounttest.EngineRefused)
 	for n := range 3 {
 		now = now.Add(time.Hour)
-		if got := account.AllowToken(ledger, now); got.Denial != account.Allowed {
+		if got := lockout.AllowToken(ledger, now); got.Denial != lockout.Allowed {
 			t.Fatalf("the %d. token: %s", n+1, got.Denial)
 		}
-		charge := account.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
+		charge := lockout.Charge{ID: string(rune('t' + n)), Other: true, Token: true, By: lockout.ByEngine, Time: now, Deadline: now.Add(time.Minute)}
 		ledger = ledger.Charged(charge).WithTokenOutcome(charge, oracle.LoginRefused, now)
 	}
 	now = now.Add(time.Hour)
-	if got := account.AllowToken(ledger, now); got.Denial != account.DenyInARow {
+	if got := lockout.AllowToken(ledger, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("after four refusals: %q", got.Denial)
 	}
-	last := account.Charge{ID: "last", Token: true, Time: now, Deadline: now}
+	last := lockout.Charge{ID: "last", Token: true, Time: now, Deadline: now}
 	if kept := accounttest.ChargeIDs(ledger.Charged(last).WithTokenOutcome(last, oracle.LoginAccepted, now)); kept != "a" {
 		t.Errorf("after an accepted token %q is charged", kept)
 	}
 	two := accounttest.Spent()
 	for range 2 {
-		two.Charges = append(two.Charges, account.Charge{
-			Token: true, Other: true, By: account.ByEngine, State: account.ChargeRefused, Time: accounttest.Start,
+		two.Charges = append(two.Charges, lockout.Charge{
+			Token: true, Other: true, By: lockout.ByEngine, State: lockout.ChargeRefused, Time: accounttest.Start,
 			Deadline: accounttest.Start,
 		})
 	}
-	if got := account.Allow(two, p, account.ByEngine, now); got.Denial != account.Allowed {
+	if got := lockout.Allow(two, p.Limits, lockout.ByEngine, now); got.Denial != lockout.Allowed {
 		t.Errorf("two refused tokens keep the password from being checked: %s", got.Denial)
 	}
 }
@@ -216,18 +217,18 @@ func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	now := accounttest.Start.Add(time.Hour)
 	four := accounttest.Spent()
 	for range 4 {
-		four.Charges = append(four.Charges, account.Charge{
-			By: account.ByPerson, State: account.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
+		four.Charges = append(four.Charges, lockout.Charge{
+			By: lockout.ByPerson, State: lockout.ChargeRefused, Time: accounttest.Start, Deadline: accounttest.Start,
 		})
 	}
-	if got := account.AllowToken(four, now); got.Denial != account.DenyInARow {
+	if got := lockout.AllowToken(four, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("before a token was accepted: %q", got.Denial)
 	}
-	accepted := four.WithTokenOutcome(account.Charge{ID: "t", Token: true}, oracle.LoginAccepted, now)
-	if got := account.AllowToken(accepted, now); got.Denial != account.Allowed {
+	accepted := four.WithTokenOutcome(lockout.Charge{ID: "t", Token: true}, oracle.LoginAccepted, now)
+	if got := lockout.AllowToken(accepted, now); got.Denial != lockout.Allowed {
 		t.Errorf("after it: %q", got.Denial)
 	}
-	if got := account.Allow(accepted, account.DefaultPolicy(), account.ByPerson, now); got.Denial != account.DenyInARow {
+	if got := lockout.Allow(accepted, account.DefaultPolicy().Limits, lockout.ByPerson, now); got.Denial != lockout.DenyInARow {
 		t.Errorf("a password after it: %q", got.Denial)
 	}
 }
@@ -238,8 +239,8 @@ func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	s := accounttest.Snapshot()
 	checked := s.Record.LastCheck
 	accounttest.TokenOnly(tokenRefused, func(t *account.TokenAccess) { t.Record.LastCheck = checked })(&s)
-	refused := account.Charge{Token: true, Other: true, State: account.ChargeRefused, Time: checked, Deadline: checked}
-	s.Ledger.Charges = []account.Charge{refused, refused, refused}
+	refused := lockout.Charge{Token: true, Other: true, State: lockout.ChargeRefused, Time: checked, Deadline: checked}
+	s.Ledger.Charges = []lockout.Charge{refused, refused, refused}
 	if due := s.TokenDueAt(checked.Add(time.Minute)); !due.Equal(checked.Add(25 * time.Hour)) {
 		t.Errorf("after three refusals it is due at %v", due)
 	}

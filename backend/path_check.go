@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
@@ -47,12 +48,12 @@ first, and does not log in while one more failed login would lock the account.
 
 func (b *backend) check(ctx context.Context, req request) (*logical.Response, error) {
 	options := rotation.CheckOptions{
-		By:             account.ByEngine,
+		By:             lockout.ByEngine,
 		LeastPrivilege: get(req.fields, "least_privilege", false),
 		Kind:           account.EventCheck,
 	}
 	if get(req.fields, "force", false) {
-		options.By = account.ByPerson
+		options.By = lockout.ByPerson
 	}
 	return b.checkNow(ctx, req, options)
 }
@@ -76,7 +77,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	}
 
 	snapshot, _ := b.cache.Snapshot(req.name)
-	if decision.Denial != account.Allowed {
+	if decision.Denial != lockout.Allowed {
 		side := options.Side
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
@@ -84,7 +85,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		markNoResult(answer, "no login was sent: "+account.Owner{Kind: account.OwnerIntegration, Name: req.name}.Denied(decision, side))
 	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
 		markNoResult(answer, why)
-	} else if options.By == account.ByPerson && snapshot.LastLoginRefused(options.Side) {
+	} else if options.By == lockout.ByPerson && snapshot.LastLoginRefused(options.Side) {
 		answer.AddWarning("Oracle refused the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
@@ -108,7 +109,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, options rotation.C
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
-		markNoResult(answer, "no check was made: "+owner.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}, ""))
+		markNoResult(answer, "no check was made: "+owner.Denied(lockout.Decision{Denial: lockout.DenyRotating, Until: outcome.Until}, ""))
 	}
 	return answer, statusErr
 }

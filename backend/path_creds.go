@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -185,8 +186,9 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 			report := reportOf(req)
 			if report.Version > 0 { // the history attributes the report, and a check that it starts, to the reader
 				report.Actor = req.actor
-				_, report.Entity = identify(b.System(), req.Request)
-				ctx = store.WithActor(ctx, report.Actor, report.Entity)
+				_, entity := identify(b.System(), req.Request)
+				report.Entity = lockout.ReporterEntity(entity)
+				ctx = store.WithActor(ctx, report.Actor, entity)
 			}
 			entry, watch, err = b.engine.WatchPassword(ctx, req.name, report)
 			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -76,7 +77,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	}
 
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
-	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
+	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
 		if err := notRotated(owner, account.Integration{Directory: req.name}, outcome); err != nil {
 			return nil, err
@@ -130,7 +131,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
-		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
+		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
 

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -178,7 +179,7 @@ func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 		snapshot = *snapshot.Standby
 	}
 
-	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
+	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: snapshot.Integration.Name}
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", owner.Denied(decision, side))
 	}
@@ -242,9 +243,9 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 	case result.Missing:
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
-	case result.Decision.Denial != account.Allowed && result.Writable:
+	case result.Decision.Denial != lockout.Allowed && result.Writable:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.DeniedAdoption(result.Decision, o.Side))
-	case result.Decision.Denial != account.Allowed:
+	case result.Decision.Denial != lockout.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
 	}
 
@@ -279,11 +280,11 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	}
 
 	if !snapshot.Integration.Rotation.Open() || side != rotates {
-		return b.checkNow(ctx, req, rotation.CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Side: side})
+		return b.checkNow(ctx, req, rotation.CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Side: side})
 	}
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

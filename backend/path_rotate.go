@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -90,7 +91,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 
 	servedUntil := b.store.ServedUntil(req.name, ended)
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
-		By:    account.ByPerson,
+		By:    lockout.ByPerson,
 		Actor: req.actor,
 		Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
@@ -151,8 +152,8 @@ func notRotated(owner account.Owner, i account.Integration, outcome rotation.Out
 	if outcome.Detail != "" {
 		words += " (" + strings.TrimRight(outcome.Detail, ".") + ")"
 	}
-	if outcome.Denial != account.Allowed {
-		words += "; no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until})
+	if outcome.Denial != lockout.Allowed {
+		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
 
 	words += owner.FailureAdvice(outcome.Error, i.Directory)
@@ -191,8 +192,8 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 
 		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 		answer.AddWarning("not rotated: " + why + owner.FailureAdvice(outcome.Error, snapshot.Integration.Directory))
-		if outcome.Denial != account.Allowed {
-			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
+		if outcome.Denial != lockout.Allowed {
+			answer.AddWarning("no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
 	case phase == account.PhaseIdle && version == before && len(snapshot.StandbyLacks()) > 0:
 		answer.AddWarning("not rotated, because the standby account " + account.LackText(snapshot.StandbyLacks()) +

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -72,7 +73,7 @@ func domainShows(change func(*oracle.UserStatus)) accounttest.Change {
 	return func(s *account.Snapshot) { change(&s.Ledger.Observation.Status) }
 }
 
-func charged(charges ...account.Charge) accounttest.Change {
+func charged(charges ...lockout.Charge) accounttest.Change {
 	return func(s *account.Snapshot) {
 		for _, c := range charges {
 			c.Time = accounttest.Start
@@ -91,7 +92,7 @@ func ofStandby(change accounttest.Change) accounttest.Change {
 func accountProblems() []problem {
 	lock := domainShows(func(v *oracle.UserStatus) { v.Locked = oracle.Yes })
 	deactivate := domainShows(func(v *oracle.UserStatus) { v.Active = oracle.No })
-	typo := account.Charge{By: account.ByEngine, State: account.ChargeRefused, Other: true}
+	typo := lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused, Other: true}
 	return []problem{
 		{"expires in ten days", "age", hasPassword, expiresIn(10 * account.Day)},
 		{"expires in two days", "age", hasPassword, expiresIn(2 * account.Day)},

@@ -348,7 +348,7 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 
 // addDirectory adds the result of the user's last directory lookup to data. Unknown values are omitted.
 func addDirectory(data map[string]any, s account.Snapshot) {
-	if left, known := s.AttemptsLeft(); known {
+	if left, known := s.Ledger.AttemptsLeft(); known {
 		data["attempts_left"] = left
 	}
 	if others := s.Current().ForeignFailures; others != nil {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
@@ -12,11 +13,11 @@ import (
 // Attempt describes one login with which a Verifier checks a credential.
 type Attempt struct {
 	Kind              AttemptKind
-	Subject           account.Subject // the stored credential being tested; zero if the credential is not stored
+	Subject           lockout.Subject // the stored credential being tested; zero if the credential is not stored
 	IntegrationID     string          // identifies the password, together with CredentialVersion
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
-	Fingerprint       account.Fingerprint // the password's fingerprint
+	Fingerprint       lockout.Fingerprint // the password's fingerprint
 	Owner             string              // ID of the entry that logs in; set if several entries may share the user
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.Findings // sends the login

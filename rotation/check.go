@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -73,7 +74,7 @@ var errRotating = errors.New("a rotation is running")
 
 // CheckOptions configure a check.
 type CheckOptions struct {
-	By             account.Initiator
+	By             lockout.Initiator
 	Side           account.Side // the account to check; the default is the current one
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Kind           account.EventKind
@@ -84,7 +85,7 @@ type CheckOptions struct {
 
 // CheckBoth checks an integration's token and passwords. If Oracle refuses the stored password, CheckBoth also tries the passwords
 // of earlier unanswered change requests, which Oracle may have applied late.
-func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
 	defer e.store.TryPinPods(ctx, entry.Directory)
 
@@ -93,7 +94,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	pair := entry.Standby != nil && options.Side == ""
 	if options.Permit != nil && (byToken || pair) {
 		if err := options.Permit.Take(ctx); err != nil {
-			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil // nothing was asked
+			return lockout.Decision{Denial: lockout.DenyInFlight, Until: time.Now()}, nil // nothing was asked
 		}
 		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}
@@ -101,11 +102,11 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	if byToken {
 		if !byPassword || e.skipsPassword(name, options.By) { // otherwise the check of the password asks the directory
 			if err := e.tokenChecker.observe(ctx, name); err != nil {
-				return account.Decision{}, err
+				return lockout.Decision{}, err
 			}
 		}
 		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.skipsPassword(name, options.By) {
-			return account.Decision{}, err
+			return lockout.Decision{}, err
 		}
 	}
 
@@ -129,7 +130,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
-	case options.By == account.ByPerson:
+	case options.By == lockout.ByPerson:
 		return true
 	case !options.Scheduled && !snapshot.PasswordLoginsEnded():
 		return true
@@ -141,13 +142,13 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 }
 
 // skipsPassword reports whether to skip the password check, given the result of the token check.
-func (e *Engine) skipsPassword(name string, by account.Initiator) bool {
+func (e *Engine) skipsPassword(name string, by lockout.Initiator) bool {
 	snapshot, found := e.cache.Snapshot(name)
-	return found && by != account.ByPerson && snapshot.PasswordChecksSuspended()
+	return found && by != lockout.ByPerson && snapshot.PasswordChecksSuspended()
 }
 
 // checkPair checks the current and standby accounts concurrently, and returns the decision for the current account.
-func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	standby := options
 	standby.Side = account.SideStandby
 	own, ownEnded := jobs.WithOwnIndex(ctx)
@@ -160,12 +161,12 @@ func (e *Engine) checkPair(ctx context.Context, name string, options CheckOption
 	return decision, errors.Join(err, other)
 }
 
-func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 
 	decision, err := e.checker.Check(limited, name, options)
-	if err != nil || decision.Denial == account.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
+	if err != nil || decision.Denial == lockout.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
 		return decision, err
 	}
 	if options.Permit != nil && options.Permit.Take(limited) != nil { // Check may have returned without taking the permit
@@ -194,25 +195,25 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 
 // Check verifies one account and stores the result. It returns the lockout guard's decision on whether to allow the login. A failure at
 // Oracle is stored as the check's result, not returned as an error.
-func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	defer c.begin(name)()
 
 	verification, seen, err := c.verify(ctx, name, options)
 	// If the integration's user has changed, retry with the new user, which c.verify has just cached. Do not retry for an operator,
 	// who asked to check the old user.
-	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson {
+	if errors.Is(err, ErrOtherAccount) && options.By != lockout.ByPerson {
 		verification, seen, err = c.verify(ctx, name, options)
 	}
 
 	if errors.Is(err, errRotating) {
-		return account.Decision{Denial: account.DenyRotating}, nil
+		return lockout.Decision{Denial: lockout.DenyRotating}, nil
 	}
 	if err != nil {
-		return account.Decision{}, fmt.Errorf("check integration %q: %w", name, err)
+		return lockout.Decision{}, fmt.Errorf("check integration %q: %w", name, err)
 	}
 
 	now := time.Now()
-	spent := verification.Decision.Denial == account.Allowed
+	spent := verification.Decision.Denial == lockout.Allowed
 	if !spent && !verification.Asked {
 		return verification.Decision, nil // no request was sent
 	}
@@ -273,7 +274,7 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 
 	kind := storedLogin
 	switch {
-	case options.By == account.ByEngine:
+	case options.By == lockout.ByEngine:
 		kind = engineCheck
 	case options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0:
 		kind = holdRelease

@@ -8,8 +8,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -27,16 +27,16 @@ func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 	t.Parallel()
 	type test struct {
 		arrange func(*fixture)
-		charges []account.ChargeState
+		charges []lockout.ChargeState
 		state   string
 	}
 	each(t, map[string]test{
 		"accepted":  {func(*fixture) {}, nil, "ok"},
 		"forbidden": {func(f *fixture) { f.must(f.pod.SetIdentityAdmin(mounttest.AdminUser, false)) }, nil, "forbidden"},
-		"refused":   {(*fixture).changeAdminPassword, []account.ChargeState{account.ChargeRefused}, "held"},
+		"refused":   {(*fixture).changeAdminPassword, []lockout.ChargeState{lockout.ChargeRefused}, "held"},
 		"no answer": {
 			inject(oraclesim.Fault{Kind: oraclesim.FaultReset, User: mounttest.AdminUser}),
-			[]account.ChargeState{account.ChargeUnanswered},
+			[]lockout.ChargeState{lockout.ChargeUnanswered},
 			"unreachable",
 		},
 		"503": {inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, User: mounttest.AdminUser}), nil, "unreachable"},
@@ -44,7 +44,7 @@ func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 		runCheck(t, fusion, func(t *testing.T, f *fixture) {
 			tt.arrange(f)
 			f.before(mounttest.CallLookUp, func() {
-				if charges := f.ledger(mounttest.AdminUser).Charges; len(charges) != 1 || charges[0].By != account.ByEngine {
+				if charges := f.ledger(mounttest.AdminUser).Charges; len(charges) != 1 || charges[0].By != lockout.ByEngine {
 					t.Errorf("the login is sent with the charges %+v", charges)
 				}
 			})
@@ -59,10 +59,10 @@ func TestDirectoryLoginIsChargedAndItsOutcomeStored(t *testing.T) {
 func TestHeldDirectoryUsesCachedToken(t *testing.T) {
 	t.Parallel()
 	runCheck(t, domain, func(_ *testing.T, f *fixture) {
-		f.editLedger(mounttest.ClientID, func(l *account.Ledger) { *l = accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused) })
+		f.editLedger(mounttest.ClientID, func(l *lockout.Ledger) { *l = accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused) })
 		f.lock()
 		f.CheckAndAssert("after the check", fields{"state": "locked"})
-		f.assertCharges(mounttest.ClientID, account.ChargeRefused, account.ChargeRefused)
+		f.assertCharges(mounttest.ClientID, lockout.ChargeRefused, lockout.ChargeRefused)
 	})
 }
 
@@ -184,7 +184,7 @@ func TestDirectoryDoesNotLogInAsLockedUser(t *testing.T) {
 func TestLookupMayRetryRefusedSecret(t *testing.T) {
 	t.Parallel()
 	runCheck(t, fusion, func(t *testing.T, f *fixture) {
-		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { *l = l.Rejected(l.AcceptedPassword, time.Now()) })
+		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { *l = l.Rejected(l.AcceptedPassword, time.Now()) })
 		f.Check()
 		if n := f.passwordsSent(mounttest.AdminUser); n != 1 {
 			t.Errorf("the secret was sent %d times, want 1", n)
@@ -195,7 +195,7 @@ func TestLookupMayRetryRefusedSecret(t *testing.T) {
 func TestFailedPingUpdatesDirectoryHealth(t *testing.T) {
 	t.Parallel()
 	runCheck(t, fusion, func(_ *testing.T, f *fixture) {
-		f.editLedger(mounttest.AdminUser, func(l *account.Ledger) { l.Ping = true })
+		f.editLedger(mounttest.AdminUser, func(l *lockout.Ledger) { l.Ping = true })
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 		f.Check()
 		f.assertDirectory("unreachable")

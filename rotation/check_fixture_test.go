@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -68,15 +68,15 @@ func (f *fixture) passwordsSent(user string) int {
 }
 
 // charges returns the states of the logins in a user's ledger.
-func (f *fixture) charges(user string) []account.ChargeState {
-	var states []account.ChargeState
+func (f *fixture) charges(user string) []lockout.ChargeState {
+	var states []lockout.ChargeState
 	for _, charge := range f.ledger(user).Charges {
 		states = append(states, charge.State)
 	}
 	return states
 }
 
-func (f *fixture) assertCharges(user string, want ...account.ChargeState) {
+func (f *fixture) assertCharges(user string, want ...lockout.ChargeState) {
 	f.T.Helper()
 	if got := f.charges(user); !slices.Equal(got, want) {
 		f.T.Errorf("the ledger of %s has the charges %v, want %v", user, got, want)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -80,7 +80,7 @@ func TestOutdatedLookupIsNotCompared(t *testing.T) {
 	runCheck(t, domain, func(t *testing.T, f *fixture) {
 		f.FailLogins(mounttest.User, 2)
 		f.before(mounttest.CallLookUpByToken, sync.OnceFunc(func() {
-			f.editLedger(mounttest.User, func(l *account.Ledger) { *l = account.Ledger{Revision: 70} })
+			f.editLedger(mounttest.User, func(l *lockout.Ledger) { *l = lockout.Ledger{Revision: 70} })
 		}))
 		f.Check()
 		if ledger := f.ledger(mounttest.User); ledger.DirectorySeesLogins || ledger.Revision != 71 {
@@ -93,7 +93,7 @@ func TestOutdatedLookupIsNotCompared(t *testing.T) {
 func TestNoLookupWhileLoginIsInFlight(t *testing.T) {
 	t.Parallel()
 	runCheck(t, domain, func(t *testing.T, f *fixture) {
-		f.editLedger(mounttest.User, func(l *account.Ledger) { *l = l.Charged(accounttest.Login("x", time.Now())) })
+		f.editLedger(mounttest.User, func(l *lockout.Ledger) { *l = l.Charged(accounttest.Login("x", time.Now())) })
 		f.forceCheck()
 		if requests := f.pod.Requests(); len(requests) != 0 {
 			t.Errorf("the check sent %v", requests)

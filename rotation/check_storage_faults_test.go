@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -43,7 +43,7 @@ func TestStorageFailureLeavesNoLoginUncounted(t *testing.T) {
 				}
 				f.Client.Before(func(call *mounttest.Call) {
 					user, isLogin := users[call.Kind]
-					if isLogin && !slices.Contains(f.charges(user), account.ChargePending) {
+					if isLogin && !slices.Contains(f.charges(user), lockout.ChargePending) {
 						t.Errorf("operation %d: a login of %s is sent without a stored charge", n, user)
 					}
 				})

@@ -7,7 +7,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -74,7 +74,7 @@ func TestRefusalIsKeptIfSecondLookupFails(t *testing.T) {
 				f.storage.SetHook(hook)
 			})
 			status := f.CheckAndAssert("after the check", fields{"state": "rejected"})
-			f.assertCharges(mounttest.User, account.ChargeRefused)
+			f.assertCharges(mounttest.User, lockout.ChargeRefused)
 			events := f.Events()
 			mounttest.AssertFields(t, "the last event", events[len(events)-1], fields{"reason": status["reason"]})
 		})

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -20,12 +20,12 @@ func TestCheckSettlesItsCharge(t *testing.T) {
 	t.Parallel()
 	type test struct {
 		arrange func(*fixture)
-		charges []account.ChargeState
+		charges []lockout.ChargeState
 		ping    bool // the next check must start with a request without the password
 		state   string
 	}
-	refused := []account.ChargeState{account.ChargeRefused}
-	unanswered := []account.ChargeState{account.ChargeUnanswered}
+	refused := []lockout.ChargeState{lockout.ChargeRefused}
+	unanswered := []lockout.ChargeState{lockout.ChargeUnanswered}
 	loseSecondModule := func(f *fixture) {
 		f.Ok(logical.PatchOperation, "integrations/gl", fields{"modules": "GL,AP"})
 		f.must(f.pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset, Skip: 1}))
@@ -40,7 +40,7 @@ func TestCheckSettlesItsCharge(t *testing.T) {
 	}, func(t *testing.T, tt test) {
 		runCheck(t, none, func(t *testing.T, f *fixture) {
 			tt.arrange(f)
-			f.before(mounttest.CallLogin, func() { f.assertCharges(mounttest.User, account.ChargePending) })
+			f.before(mounttest.CallLogin, func() { f.assertCharges(mounttest.User, lockout.ChargePending) })
 			f.CheckAndAssert("after the check", fields{"state": tt.state})
 			f.assertCharges(mounttest.User, tt.charges...)
 			if got := f.ledger(mounttest.User).Ping; got != tt.ping {
@@ -73,7 +73,7 @@ func TestOutageCostsOneLogin(t *testing.T) {
 			f.Advance(time.Hour)
 		}
 		wantStatus(f.Mount, "during the outage", fields{"state": "unreachable"})
-		f.assertCharges(mounttest.User, account.ChargeUnanswered)
+		f.assertCharges(mounttest.User, lockout.ChargeUnanswered)
 		if n := f.passwordsSent(mounttest.User); n != 1 {
 			t.Errorf("the password was sent %d times, want 1", n)
 		}
@@ -158,7 +158,7 @@ func TestLateRefusalIsCharged(t *testing.T) {
 		other.CheckAndAssert("after the deadline", fields{"state": "ok", "no_result": nil})
 		f.assertCharges(mounttest.User)
 		suspended.Wait()
-		f.assertCharges(mounttest.User, account.ChargeRefused)
+		f.assertCharges(mounttest.User, lockout.ChargeRefused)
 
 		f.changePassword()
 		f.pod.ResetLogs()
@@ -172,8 +172,8 @@ func TestCorrectionOfFutureTimestampsIsStored(t *testing.T) {
 	t.Parallel()
 	runCheck(t, none, func(_ *testing.T, f *fixture) {
 		ahead := time.Now().AddDate(5, 0, 0)
-		f.editLedger(mounttest.User, func(l *account.Ledger) {
-			l.Charges = []account.Charge{{ID: "x", By: account.ByEngine, State: account.ChargeRefused, Time: ahead, Deadline: ahead}}
+		f.editLedger(mounttest.User, func(l *lockout.Ledger) {
+			l.Charges = []lockout.Charge{{ID: "x", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: ahead, Deadline: ahead}}
 		})
 		end := time.Now().Add(24 * time.Hour).UTC().Format(time.RFC3339)
 		for _, wait := range []time.Duration{23 * time.Hour, time.Hour} {

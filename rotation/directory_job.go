@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
@@ -45,7 +46,7 @@ func (e *Engine) directoryTimes(name string, now time.Time) (sweep.Times, bool) 
 // sweepDirectory runs a directory's due check or rotation.
 func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
 	if err := permit.Take(ctx); err != nil {
-		result.Reason = string(account.DenyInFlight)
+		result.Reason = string(lockout.DenyInFlight)
 		return result
 	}
 
@@ -62,7 +63,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 		return e.cache.DirectorySnapshot(name, known)
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-	options := RotateOptions{By: account.ByEngine, Actor: account.ActorEngine}
+	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 	var err error
 	switch s := snapshot(); {
 	case action == account.ActionCheck:

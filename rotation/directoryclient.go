@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -108,7 +109,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		detached, cancel := c.detach(own)
 		defer cancel()
 
-		look, decision, err := c.verify(detached, d.Account(), account.ByEngine, i.Username,
+		look, decision, err := c.verify(detached, d.Account(), lockout.ByEngine, i.Username,
 			func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 				if err := ctx.Err(); err != nil { // the caller has given up
 					return d, target, policy, err
@@ -117,7 +118,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 				d, target, policy, err = c.permitted(loginCtx, i) // reload: the password may have changed while waiting for the lock
 				return d, target, policy, err
 			})
-		if err == nil && decision.Denial != account.Allowed && decision.Denial != account.DenyInFlight {
+		if err == nil && decision.Denial != lockout.Allowed && decision.Denial != lockout.DenyInFlight {
 			err = errDirectoryHeld
 		}
 
@@ -185,11 +186,11 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
 
-	look, decision, err := c.verify(ctx, d.Account(), account.ByEngine, d.ProbeUser, load)
+	look, decision, err := c.verify(ctx, d.Account(), lockout.ByEngine, d.ProbeUser, load)
 	switch {
 	case err != nil:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
-	case decision.Denial != account.Allowed:
+	case decision.Denial != lockout.Allowed:
 		return oracle.Answer{
 			Outcome:  oracle.UnexpectedContent,
 			Delivery: oracle.NotSent,
@@ -204,9 +205,9 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 // Verify tests a directory's secret by looking up a user. It discards the cached token to force a login.
 func (c *DirectoryClient) Verify(
 	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
-) (oracle.LookUp, account.Decision, error) {
+) (oracle.LookUp, lockout.Decision, error) {
 	c.lookUps.ForgetToken(target)
-	look, decision, err := c.verify(ctx, d.Account(), account.ByPerson, username,
+	look, decision, err := c.verify(ctx, d.Account(), lockout.ByPerson, username,
 		func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 			return d, target, policy, ctx.Err()
 		})
@@ -214,9 +215,9 @@ func (c *DirectoryClient) Verify(
 }
 
 // verify looks up a user with one login. It calls load after locking the directory's account.
-func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by account.Initiator, username string,
+func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by lockout.Initiator, username string,
 	load func(context.Context) (account.Directory, oracle.Directory, account.Policy, error),
-) (timedLookUp, account.Decision, error) {
+) (timedLookUp, lockout.Decision, error) {
 	var look timedLookUp
 	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
 		d, target, policy, err := load(ctx)
@@ -228,13 +229,13 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 		switch {
 		case d.Written:
 			attempt.Kind = writtenLogin
-		case by == account.ByPerson:
+		case by == lockout.ByPerson:
 			attempt.Kind = confirmedLogin
 		}
 
 		return attempt, err
 	})
-	if err == nil && verification.Decision.Denial == account.Allowed && look.Answer.Outcome == "" {
+	if err == nil && verification.Decision.Denial == lockout.Allowed && look.Answer.Outcome == "" {
 		look.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	}
 
@@ -243,9 +244,9 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 
 // directoryAttempt returns the attempt for a directory's own login.
 func directoryAttempt(d account.Directory, target oracle.Directory, policy account.Policy, login func(context.Context) oracle.Findings) Attempt {
-	subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
+	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
 	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
-		subject = account.Subject{}
+		subject = lockout.Subject{}
 	}
 
 	return Attempt{
@@ -276,7 +277,7 @@ func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 		return err
 	}
 
-	err = c.verifier.amend(ctx, d.Account(), func(l account.Ledger) account.Ledger {
+	err = c.verifier.amend(ctx, d.Account(), func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
 		return l
 	})

@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -65,7 +65,7 @@ func (f *fixture) overwriteFields(key string, changed fields) {
 }
 
 // findLedger returns the storage key and the content of the login ledger of a user or client. The key is empty if there is no ledger.
-func (f *fixture) findLedger(user string) (string, account.Ledger) {
+func (f *fixture) findLedger(user string) (string, lockout.Ledger) {
 	keys, err := logical.CollectKeys(context.Background(), f.storage.Inner)
 	f.must(err)
 	for _, key := range keys {
@@ -75,16 +75,16 @@ func (f *fixture) findLedger(user string) (string, account.Ledger) {
 			return key, ledger
 		}
 	}
-	return "", account.Ledger{}
+	return "", lockout.Ledger{}
 }
 
-func (f *fixture) ledger(user string) account.Ledger {
+func (f *fixture) ledger(user string) lockout.Ledger {
 	_, ledger := f.findLedger(user)
 	return ledger
 }
 
 // editLedger changes a stored ledger without telling the engine.
-func (f *fixture) editLedger(user string, change func(*account.Ledger)) {
+func (f *fixture) editLedger(user string, change func(*lockout.Ledger)) {
 	key, ledger := f.findLedger(user)
 	change(&ledger)
 	f.overwriteFields(key, fields{"ledger": ledger})

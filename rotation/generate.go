@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/generator"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -114,7 +115,7 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 // regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
 // already sent, cred is returned unchanged, because Oracle may have set that password.
 func (r *Rotator) regenerateIfRulesChanged(
-	ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus,
+	ctx context.Context, cred account.Credential, before lockout.Ledger, status oracle.UserStatus,
 ) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil

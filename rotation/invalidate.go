@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -261,7 +262,7 @@ func (r *Rotator) prove(ctx context.Context, cred account.Credential, password s
 		return account.Verification{}, err
 	}
 
-	return r.verifier.attempt(limited, user, account.ByPerson, Attempt{
+	return r.verifier.attempt(limited, user, lockout.ByPerson, Attempt{
 		IntegrationID:     cred.ID,
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,

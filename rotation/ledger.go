@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -15,24 +16,24 @@ func (v *Verifier) LockAccount(ctx context.Context, user account.ID) (unlock fun
 
 // open reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
 // every read would reset those timestamps to the current time, which would keep extending a hold on logins.
-func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
+func (v *Verifier) open(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
+		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
 
 	now := clock.Now()
 	if ledger.HasFutureTimestamps(now) {
 		ledger = ledger.Rebased(now)
 		if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
-			return account.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
+			return lockout.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
 		}
 	}
 	return ledger, nil
 }
 
 // amend applies a change to the stored ledger. The caller must hold the account's lock.
-func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
+func (v *Verifier) amend(ctx context.Context, user account.ID, by func(lockout.Ledger) lockout.Ledger) error {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
@@ -43,7 +44,7 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 	return nil
 }
 
-func (v *Verifier) update(ctx context.Context, user account.ID, change func(account.Ledger) account.Ledger) error {
+func (v *Verifier) update(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return err
@@ -54,7 +55,7 @@ func (v *Verifier) update(ctx context.Context, user account.ID, change func(acco
 
 // PasswordWritten records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
 // counts against the operator's login budget. The result is false if Oracle recently refused the password.
-func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
+func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint lockout.Fingerprint, policy account.Policy) (bool, error) {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return false, err
@@ -67,11 +68,11 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	}
 
 	now := clock.Now()
-	_, known := ledger.KnowsRejected(fingerprint, policy, now)
+	_, known := ledger.KnowsRejected(fingerprint, policy.Limits, now)
 	if ledger.Empty() && ledger.Observation == nil {
 		return true, nil
 	}
-	if err := v.store.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy, now)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy.Limits, now)); err != nil {
 		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
 	}
 	return !known, nil
@@ -84,7 +85,7 @@ func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy accou
 		return err
 	}
 	defer unlock()
-	return v.amend(ctx, user, func(l account.Ledger) account.Ledger { return l.CountReset(policy, clock.Now()) })
+	return v.amend(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.CountReset(policy.Limits, clock.Now()) })
 }
 
 // Forget deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.

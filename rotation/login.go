@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -41,7 +42,7 @@ const minLoginTime = 20 * time.Second
 // Verify tests a credential with at most one failed login. It locks the account and then calls prepare. The context must have a
 // deadline. After an error, the result must not be used.
 func (v *Verifier) Verify(
-	ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error),
+	ctx context.Context, user account.ID, by lockout.Initiator, prepare func(context.Context) (Attempt, error),
 ) (account.Verification, error) {
 	deadline, bounded := ctx.Deadline()
 	if !bounded {
@@ -70,11 +71,11 @@ func (v *Verifier) Verify(
 
 // notNow returns the result for an attempt that timed out before it could start.
 func notNow() account.Verification {
-	return account.Verification{Decision: account.Decision{Denial: account.DenyInFlight, Until: clock.Now()}}
+	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
 // attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
-func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+func (v *Verifier) attempt(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
 		return v.decide(ctx, user, by, a)
 	}
@@ -86,7 +87,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 
 	ledger := a.applicable(stored)
 	verification := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
-	if verification.Decision.Denial != account.DenyInFlight && a.Look != nil {
+	if verification.Decision.Denial != lockout.DenyInFlight && a.Look != nil {
 		if err := a.takePermit(ctx); err != nil {
 			return notNow(), nil //nolint:nilerr // nothing was asked
 		}
@@ -99,7 +100,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	}
 
 	switch {
-	case verification.Decision.Denial == account.Allowed: // no need to store the directory's answer here: v.login stores it below
+	case verification.Decision.Denial == lockout.Allowed: // no need to store the directory's answer here: v.login stores it below
 	case verification.Asked:
 		return verification, v.saveObservation(ctx, user, verification.Ledger)
 	default:
@@ -114,7 +115,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	}
 
 	if verification.DirectoryAnswered && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.NeedsSecondLookup() {
-		v.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
+		v.secondLook(ctx, user, a, &verification, func(l lockout.Ledger, after oracle.UserStatus) lockout.Ledger {
 			if !fresh {
 				return l
 			}
@@ -125,7 +126,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 }
 
 // decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
-func (v *Verifier) decide(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+func (v *Verifier) decide(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Verification{}, fmt.Errorf("read the login ledger: %w", err)
@@ -148,34 +149,34 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 		return errAnotherLogin
 	}
 	a.Kind = ownPasswordChange
-	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
+	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: lockout.Decision{By: lockout.ByEngine}})
 }
 
 // allow returns the lockout guard's decision on the login. It also denies the login if the deadline of ctx is too near, or if
 // the attempt's kind rules out the password.
-func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.Initiator) account.Decision {
+func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.Initiator) lockout.Decision {
 	now := clock.Now()
 	rules := a.Kind.rules()
-	switch until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); {
+	switch until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy.Limits, now); {
 	case known && rules.skipRejected:
-		return account.Decision{Denial: account.DenyRejected, Until: until}
-	case known && rules.skipUnable && !a.DryRun && ledger.Unable(): // a dry run cannot ask the directory whether that still holds
-		return account.Decision{Denial: account.DenyUnable}
+		return lockout.Decision{Denial: lockout.DenyRejected, Until: until}
+	case known && rules.skipUnable && !a.DryRun && ledger.PredictsRefusal(): // a dry run cannot ask the directory whether that still holds
+		return lockout.Decision{Denial: lockout.DenyUnable}
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
-		return account.Decision{Denial: account.DenyInFlight, Until: now.Add(time.Second)}
+		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
 	}
 
 	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && rules.skipReplaced {
-		return account.Decision{Denial: account.DenyReplaced, Since: at}
+		return lockout.Decision{Denial: lockout.DenyReplaced, Since: at}
 	}
 	if a.Owner != "" {
 		ledger = ledger.HeldFor(a.Owner)
 	}
 
-	decision := account.Allow(ledger, a.Policy, by, now)
+	decision := lockout.Allow(ledger, a.Policy.Limits, by, now)
 	deadline, _ := ctx.Deadline()
-	if decision.Denial == account.Allowed && deadline.Sub(now) < min(a.Endpoint.Timeout, minLoginTime) {
-		return account.Decision{Denial: account.DenyInFlight, Until: now}
+	if decision.Denial == lockout.Allowed && deadline.Sub(now) < min(a.Endpoint.Timeout, minLoginTime) {
+		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now}
 	}
 	return decision
 }
@@ -183,10 +184,10 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 // login records the attempt in the ledger, sends the login, and then records the result.
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
-	charge := account.Charge{
+	charge := lockout.Charge{
 		ID:       rand.Text(),
 		For:      a.Subject,
-		Other:    a.Subject == account.Subject{},
+		Other:    a.Subject == lockout.Subject{},
 		By:       verification.Decision.By,
 		Change:   a.Kind.rules().passwordChange,
 		Time:     clock.Now(),
@@ -244,29 +245,29 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 
 // storeOutcome reads the ledger again and stores the result of a login in it.
 func (v *Verifier) storeOutcome(
-	ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool,
-) (account.Ledger, error) {
+	ctx context.Context, user account.ID, a Attempt, charge lockout.Charge, f oracle.Findings, pinged bool,
+) (lockout.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
 	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
-		return account.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
+		return lockout.Ledger{}, fmt.Errorf("read the login ledger to store an outcome: %w", err)
 	}
 
 	now := clock.Now()
-	ledger := account.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
-	overtaken := !slices.ContainsFunc(stored.Charges, func(c account.Charge) bool { return c.ID == charge.ID })
+	ledger := lockout.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
+	overtaken := !slices.ContainsFunc(stored.Charges, func(c lockout.Charge) bool { return c.ID == charge.ID })
 	switch {
 	case f.Login == oracle.LoginRefused:
-		ledger = ledger.Rejected(a.Fingerprint, now).Lagging(stored, a.Policy, a.Kind.rules().released, now)
+		ledger = ledger.Rejected(a.Fingerprint, now).WithUnlockDelay(stored, a.Policy.Limits, a.Kind.rules().released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.VerifiedBy(a.Fingerprint, a.Kind.rules().rotated, now).Dated(stored.ObservedBy(a.Directory))
+		ledger = ledger.VerifiedBy(a.Fingerprint, a.Kind.rules().rotated, now).WithPasswordDate(stored.ObservedBy(a.Directory))
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
-		return account.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
+		return lockout.Ledger{}, fmt.Errorf("store the login's outcome: %w", err)
 	}
 	return ledger, nil
 }
@@ -275,16 +276,16 @@ func (v *Verifier) storeOutcome(
 // queries the directory to learn whether one more refusal could lock the account.
 func (v *Verifier) VerifyToken(
 	ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings,
-) (oracle.Findings, account.Decision, error) {
+) (oracle.Findings, lockout.Decision, error) {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
-		return oracle.Findings{}, account.Decision{}, err
+		return oracle.Findings{}, lockout.Decision{}, err
 	}
 	defer unlock()
 
 	ledger, err := v.open(ctx, user)
 	if err != nil {
-		return oracle.Findings{}, account.Decision{}, err
+		return oracle.Findings{}, lockout.Decision{}, err
 	}
 
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
@@ -292,35 +293,35 @@ func (v *Verifier) VerifyToken(
 	ledger = a.applicable(ledger)
 	if a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
-			return oracle.Findings{}, account.Decision{}, err
+			return oracle.Findings{}, lockout.Decision{}, err
 		}
 		if err := v.saveObservation(ctx, user, ledger); err != nil {
-			return oracle.Findings{}, account.Decision{}, err
+			return oracle.Findings{}, lockout.Decision{}, err
 		}
 	}
 
 	now := clock.Now()
-	if decision := account.AllowToken(ledger, now); decision.Denial != account.Allowed {
+	if decision := lockout.AllowToken(ledger, now); decision.Denial != lockout.Allowed {
 		return oracle.Findings{}, decision, nil
 	}
 
 	deadline, _ := ctx.Deadline()
-	charge := account.Charge{
+	charge := lockout.Charge{
 		ID:       rand.Text(),
 		Other:    true,
 		Token:    true,
-		By:       account.ByEngine,
+		By:       lockout.ByEngine,
 		Time:     now,
 		Deadline: deadline.UTC().Round(0),
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
-		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
+		return oracle.Findings{}, lockout.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
 
 	findings := survey(ctx)
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err = v.amend(saveCtx, user, func(l account.Ledger) account.Ledger { return l.WithTokenOutcome(charge, findings.Login, clock.Now()) })
-	return findings, account.Decision{}, err
+	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithTokenOutcome(charge, findings.Login, clock.Now()) })
+	return findings, lockout.Decision{}, err
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -55,7 +56,7 @@ func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) erro
 
 // firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
 // the query. So unless the caller has just written to storage, firstLook starts with a write, which fails on other nodes.
-func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
+func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored lockout.Ledger) (ledger lockout.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > activeNodeWindow {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
@@ -67,7 +68,7 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 // secondLook queries the directory after a login, to learn how the login affected the user's status and failure count. A failed
 // query does not affect the login's result.
 func (v *Verifier) secondLook(
-	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
+	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) {
 	a.Kind = noPassword // the login has already recorded the password change in the ledger
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
@@ -76,7 +77,7 @@ func (v *Verifier) secondLook(
 	}
 }
 
-func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger account.Ledger) error {
+func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
 	if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
 	}
@@ -86,8 +87,8 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 // look queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
 // as outdated. The optional saw callback records whether the preceding login changed the user's status in the directory.
 func (v *Verifier) look(
-	ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
-) (ledger account.Ledger, answered bool, err error) {
+	ctx context.Context, user account.ID, a Attempt, seen lockout.Ledger, saw func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
+) (ledger lockout.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 
@@ -102,16 +103,16 @@ func (v *Verifier) look(
 		if saw != nil {
 			ledger = saw(ledger, found.Status)
 		}
-		ledger = ledger.Observed(account.Observation{
+		ledger = ledger.Observed(lockout.Observation{
 			Directory:         a.Directory,
 			IntegrationID:     a.IntegrationID,
 			CredentialVersion: a.CredentialVersion,
 			Observed:          found.At,
 			LedgerRevision:    seen.Revision,
 			Status:            found.Status,
-		}, a.Policy, found.At)
+		}, a.Policy.Limits, found.At)
 	} else {
-		ledger = ledger.NotAnswered()
+		ledger = ledger.LookupFailed()
 	}
 
 	return ledger, answered, nil
@@ -119,7 +120,7 @@ func (v *Verifier) look(
 
 // applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
 // may have changed since, or if the attempt uses a different directory.
-func (a Attempt) applicable(l account.Ledger) account.Ledger {
+func (a Attempt) applicable(l lockout.Ledger) lockout.Ledger {
 	if a.Kind.rules().passwordSet {
 		l = l.PasswordSet()
 	}

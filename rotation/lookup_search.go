@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -139,7 +140,7 @@ func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration
 		return look
 	}
 
-	_, err = c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
+	_, err = c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (Attempt, error) {
 		current, target, policy, err := c.permitted(ctx, i) // the secret may have changed while waiting for the lock
 		d = current
 		return directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -168,8 +169,8 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 // checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
 func (w *Writer) checkBudget(move store.Move, ref store.Reference, user string, policy account.Policy) error {
 	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
-	decision := account.Allow(ledger, policy, account.ByPerson, time.Now())
-	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight { // a running login would be awaited
+	decision := lockout.Allow(ledger, policy.Limits, lockout.ByPerson, time.Now())
+	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight { // a running login would be awaited
 		return nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: ref.Name}
@@ -238,7 +239,7 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	if len(source.Charges) == 0 {
 		return nil
 	}
-	return w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(source) })
+	return w.verifier.update(ctx, to, func(l lockout.Ledger) lockout.Ledger { return l.WithChargesOf(source) })
 }
 
 // leaveAddress clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the new URL.
@@ -258,8 +259,8 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 		return nil
 	}
 
-	return w.verifier.update(ctx, left, func(l account.Ledger) account.Ledger {
+	return w.verifier.update(ctx, left, func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
-		return l.NotAnswered() // no check renews the directory's report in this ledger
+		return l.LookupFailed() // no check renews the directory's report in this ledger
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -15,7 +16,7 @@ const recheckWait = 5 * time.Second
 
 // A Report is a client's request to check a password that Oracle has refused, or may have refused.
 type Report struct {
-	account.Report
+	lockout.Report
 	Version int           // the credential version, or 0 if there is no report
 	Age     time.Duration // how long ago the client's latest login failed
 	// Unanswered means that Oracle has answered none of the logins. Pods stall far more often than passwords end, so such a report is
@@ -103,7 +104,7 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 
 		if s, ok := open(); ok && s.MayRecheck(time.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{
-				By:    account.ByEngine,
+				By:    lockout.ByEngine,
 				Kind:  account.EventCheck,
 				Actor: report.Actor,
 			})
@@ -119,14 +120,14 @@ func (e *Engine) recordReport(ctx context.Context, s account.Snapshot, report Re
 		report.TestRefused = false // a rotation needs its logins to find the valid password, and another version says nothing about the stored one
 	}
 
-	add := func(l account.Ledger) (account.Ledger, bool) {
+	add := func(l lockout.Ledger) (lockout.Ledger, bool) {
 		return l.Reported(report.Report, s.Integration.Subject(), rand.Text(), clock.Now())
 	}
 	if _, changed := add(s.Ledger); !changed {
 		return nil
 	}
 
-	return e.verifier.update(ctx, s.Integration.Account(), func(l account.Ledger) account.Ledger {
+	return e.verifier.update(ctx, s.Integration.Account(), func(l lockout.Ledger) lockout.Ledger {
 		l, _ = add(l)
 		return l
 	})

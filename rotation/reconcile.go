@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -18,7 +19,7 @@ type Reconciled struct {
 	Missing bool
 	// Writable means that the operator entered another password than the stored one, and no rotation prevents a write of it.
 	Writable bool
-	Decision account.Decision
+	Decision lockout.Decision
 	Findings oracle.Findings
 	Date     account.DateRemark // about the date of the password that was stored
 }
@@ -29,7 +30,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 	outcome, err := r.with(ctx, owner, o.Side, func(cred account.Credential) (Outcome, error) {
 		now := clock.Now()
 		if at := cred.Progress.SettlesAt(); cred.Progress.InPhase() == account.PhaseSent && now.Before(at) {
-			result.Decision = account.Decision{Denial: account.DenyRotating, Until: at}
+			result.Decision = lockout.Decision{Denial: lockout.DenyRotating, Until: at}
 			return Outcome{}, nil
 		}
 
@@ -44,7 +45,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 			kind:      reconcileKind(cred, o, password),
 			passwords: passwords,
 			password:  password,
-			by:        account.ByPerson,
+			by:        lockout.ByPerson,
 		}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
@@ -62,8 +63,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
 		return Outcome{}, err
 	})
-	if outcome.Denial != account.Allowed { // the wait for the account's lock timed out
-		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
+	if outcome.Denial != lockout.Allowed { // the wait for the account's lock timed out
+		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}
 	}
 
 	return result, err

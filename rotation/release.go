@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -80,7 +81,7 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 		}
 
 		options := CheckOptions{
-			By:    account.ByPerson,
+			By:    lockout.ByPerson,
 			Kind:  account.EventRelease,
 			Actor: o.Actor,
 			Side:  account.SideCurrent,
@@ -90,7 +91,7 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 		}
 
 		if err == nil && s.Barred() {
-			_, err = e.rotator.Resume(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name}, RotateOptions{By: account.ByPerson, Actor: o.Actor})
+			_, err = e.rotator.Resume(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name}, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
 		} else if err == nil {
 			_, err = e.CheckBoth(ctx, name, options)
 		}
@@ -118,7 +119,7 @@ func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o Rel
 		}
 
 		if owner := (account.Owner{Kind: account.OwnerDirectory, Name: name}); err == nil && s.Barred() {
-			_, err = e.rotator.Resume(ctx, owner, RotateOptions{By: account.ByPerson, Actor: o.Actor})
+			_, err = e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
 		} else if err == nil {
 			_, err = e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{
 				Statement: account.UseCurrent,
@@ -151,7 +152,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if decision.Denial != account.Allowed {
+	if decision.Denial != lockout.Allowed {
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(decision, account.SideCurrent))
 	}

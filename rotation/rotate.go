@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -20,7 +21,7 @@ const maxDrawn = 3
 
 // RotateOptions configure a rotation.
 type RotateOptions struct {
-	By    account.Initiator
+	By    lockout.Initiator
 	Actor string
 	// Permitted, if not nil, is called while the account is locked. If it returns an error, Rotate stops and returns that error.
 	Permitted func(account.Credential) error
@@ -47,7 +48,7 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 }
 
 // mayBegin returns an outcome with an error if no rotation may begin now. The caller must hold the account's lock.
-func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
+func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	ledger, err := r.ledger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
@@ -55,10 +56,10 @@ func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by acco
 	return Outcome{Error: cred.MayBegin(ledger, by, clock.Now())}, nil
 }
 
-func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.Ledger, error) {
+func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (lockout.Ledger, error) {
 	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.Rotating()))
 	if err != nil {
-		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
+		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
 	return ledger.ObservedBy(cred.Watcher()), nil
 }
@@ -112,7 +113,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
-	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
+	if blocksLogins(seen.Status) && cred.Progress.By != lockout.ByPerson { // no login would be able to verify the new password
 		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
 
@@ -141,7 +142,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 // checkBeforeSend returns a failure if a directory must not replace the password now. An operator may replace any password. But until a
 // login verifies a single account's first rotation, applications keep reading the replaced one, so Oracle must answer a ping.
 func (r *Rotator) checkBeforeSend(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
-	if cred.Progress.By != account.ByPerson {
+	if cred.Progress.By != lockout.ByPerson {
 		return r.checkOwnPassword(ctx, cred, status)
 	}
 	if !cred.Awaited() || cred.Integration.Disabled {
@@ -181,7 +182,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 		kind:      rotationLogin,
 		passwords: passwords,
 		password:  passwords.Stored,
-		by:        account.ByEngine,
+		by:        lockout.ByEngine,
 		subject:   cred.Subject(passwords),
 	})
 
@@ -190,7 +191,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 		return Outcome{}, nil, err
 	case result.Refused():
 		return Outcome{Error: account.NotOwnPassword}, &result, nil
-	case result.Decision.Denial != account.Allowed:
+	case result.Decision.Denial != lockout.Allowed:
 		return Outcome{
 			Error:  account.LoginHeldBack,
 			Denial: result.Decision.Denial,
@@ -208,20 +209,20 @@ func blocksLogins(status oracle.UserStatus) bool {
 
 // recordLockState records in the ledger whether the directory reported the user as locked or inactive. The engine can then wait for the
 // policy's UnlockDelay after an unlock, even if the next lookup fails. The argument before is the ledger prior to the lookup.
-func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before account.Ledger, seen Seen) error {
+func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before lockout.Ledger, seen Seen) error {
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
 	}
 
-	return r.verifier.amend(ctx, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
-		return l.ObservedBy(cred.Watcher()).Observed(account.Observation{
+	return r.verifier.amend(ctx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
+		return l.ObservedBy(cred.Watcher()).Observed(lockout.Observation{
 			Directory:         cred.Watcher(),
 			IntegrationID:     cred.ID,
 			CredentialVersion: cred.Integration.CredentialVersion,
 			Observed:          seen.At,
 			LedgerRevision:    before.Revision,
 			Status:            seen.Status,
-		}, cred.Policy, seen.At)
+		}, cred.Policy.Limits, seen.At)
 	})
 }
 
@@ -287,7 +288,7 @@ func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setti
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
+	err := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
 		l.Ping = l.Ping || setting.Answer.Delivery == oracle.Unanswered
 		return l.PasswordSet()
 	})
@@ -335,7 +336,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
-		overruled := cred.Progress.By == account.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified && len(s.StandbyLacks()) > 0
+		overruled := cred.Progress.By == lockout.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side = account.SideStandby
 			step.Done = false

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
@@ -22,7 +23,7 @@ func TestCandidatesAreTriedAfterRefusal(t *testing.T) {
 	unverifyStored := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "logged_in") }) }
 	aMonthLater := func(f *fixture) { f.Advance(30 * account.Day) }
 	aMinuteLater := func(f *fixture) { f.Advance(time.Minute) }
-	prepare := func(f *fixture) { f.prepare(account.ByEngine) }
+	prepare := func(f *fixture) { f.prepare(lockout.ByEngine) }
 	for name, tt := range map[string]struct {
 		mode          mounttest.RotationMode
 		kept          []string

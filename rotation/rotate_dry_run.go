@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -23,7 +24,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	}
 	defer unlock()
 
-	if outcome, err := r.mayBegin(ctx, cred, account.ByPerson); err != nil || outcome.Error != account.NoFailure {
+	if outcome, err := r.mayBegin(ctx, cred, lockout.ByPerson); err != nil || outcome.Error != account.NoFailure {
 		return outcome, err
 	}
 	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username, false); err != nil {
@@ -51,9 +52,9 @@ func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcom
 		return Outcome{Error: account.DirectorySilent, Detail: "allowed_hosts does not allow " + oracle.Host(a.Endpoint.ServerURL)}, nil
 	}
 
-	verification, err := r.verifier.decide(ctx, user, account.ByEngine, a)
+	verification, err := r.verifier.decide(ctx, user, lockout.ByEngine, a)
 	switch decision := verification.Decision; {
-	case err != nil || decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight:
+	case err != nil || decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight:
 		return Outcome{}, err
 	case cred.Method == account.MethodDirectory:
 		return lookUpFailed(of, errDirectoryHeld), nil

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -136,7 +136,7 @@ func (f *fixture) keep(names ...string) {
 }
 
 // prepare stores the rotation of a process that died before it sent the password "new1".
-func (f *fixture) prepare(by account.Initiator) {
+func (f *fixture) prepare(by lockout.Initiator) {
 	f.drawn++
 	f.edit(func(entry fields) {
 		rotation, _ := entry["rotation"].(fields)
@@ -162,7 +162,7 @@ func (f *fixture) reach(state string) {
 	f.rotateOnce()
 	switch state {
 	case prepared:
-		f.prepare(account.ByEngine)
+		f.prepare(lockout.ByEngine)
 	case unverified:
 		f.edit(func(entry fields) { delete(entry["rotation"].(fields), "proven_by") })
 		fallthrough

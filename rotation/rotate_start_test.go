@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -102,15 +103,15 @@ func TestPreparedRotationIsSentOnlyIfStillAllowed(t *testing.T) {
 	}
 	forgetUser := func(f *fixture) { f.edit(func(entry fields) { delete(entry, "known_user") }) }
 	for name, tt := range map[string]struct {
-		by                      account.Initiator
+		by                      lockout.Initiator
 		change                  func(*fixture)
 		logins, state, inOracle string
 	}{
-		"paused":               {account.ByEngine, pause, "", "idle | old | paused", "old"},
-		"paused, requested":    {account.ByPerson, pause, "+", "idle | new1 previous=old", "new1"},
-		"refused login":        {account.ByEngine, refuseLogin, "-", "idle | old | logins_refused", "old"},
-		"shared user":          {account.ByEngine, shareUser, "", "idle | old | shared_account", "old"},
-		"user never logged in": {account.ByEngine, forgetUser, "", "idle | old | never_logged_in", "old"},
+		"paused":               {lockout.ByEngine, pause, "", "idle | old | paused", "old"},
+		"paused, requested":    {lockout.ByPerson, pause, "+", "idle | new1 previous=old", "new1"},
+		"refused login":        {lockout.ByEngine, refuseLogin, "-", "idle | old | logins_refused", "old"},
+		"shared user":          {lockout.ByEngine, shareUser, "", "idle | old | shared_account", "old"},
+		"user never logged in": {lockout.ByEngine, forgetUser, "", "idle | old | never_logged_in", "old"},
 	} {
 		runRotation(t, name, fusion, func(f *fixture) {
 			tt.change(f)

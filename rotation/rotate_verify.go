@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -13,17 +14,17 @@ import (
 // verifyNew logs in with the new password after Oracle has confirmed the change. It decides whether to wait first, and whether the login
 // counts against the engine's or the operator's login budget.
 func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored time.Time) (Outcome, error) {
-	by := account.BySettling
-	if cred.Progress.By == account.ByPerson {
-		by = account.ByPerson
+	by := lockout.BySettling
+	if cred.Progress.By == lockout.ByPerson {
+		by = lockout.ByPerson
 	}
 
 	// After failed logins, a login that comes too early could lock the account, or leave no budget for a second one.
 	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson && noFailures}
-	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
+	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == lockout.ByPerson && noFailures}
+	if cred.Policy.OperatorLoginBudget == 1 && lockout.Allow(cred.Ledger, cred.Policy.Limits, lockout.BySettling, clock.Now()).Denial == lockout.Allowed {
 		// Use the engine's login budget, because the operator may need their only login for a repair.
-		p.by = account.BySettling
+		p.by = lockout.BySettling
 		p.twice = false
 	}
 
@@ -53,13 +54,13 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 		return result, err
 	}
 
-	p.by = account.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
-	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
+	p.by = lockout.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
+	if lockout.Allow(result.Ledger, cred.Policy.Limits, p.by, clock.Now()).Denial != lockout.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
 		return result, nil
 	}
 
 	again, err := r.verify(ctx, cred, p)
-	if err == nil && again.Decision.Denial != account.Allowed { // the guard denied the retry after a new directory lookup
+	if err == nil && again.Decision.Denial != lockout.Allowed { // the guard denied the retry after a new directory lookup
 		return result, nil
 	}
 	return again, err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -56,7 +57,7 @@ func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directori
 // Outcome is the result of a call to the Rotator.
 type Outcome struct {
 	Error  account.Failure // why the rotation failed or did not start
-	Denial account.Denial  // why the guard denied the login
+	Denial lockout.Denial  // why the guard denied the login
 	Until  time.Time       // when to retry, if known
 	Detail string
 	// Rotated is set if a login has verified the new password, and it is stored as the current one.
@@ -98,7 +99,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	user := cred.Account(*cred.Side(side))
 	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return Outcome{Error: account.LoginHeldBack, Denial: account.DenyInFlight, Until: time.Now()}, nil
+		return Outcome{Error: account.LoginHeldBack, Denial: lockout.DenyInFlight, Until: time.Now()}, nil
 	}
 	if err != nil {
 		return Outcome{}, err
@@ -148,8 +149,8 @@ type verification struct {
 	kind      AttemptKind
 	passwords account.Passwords
 	password  secret.Value
-	by        account.Initiator
-	subject   account.Subject // the stored credential against which a refusal is recorded, or zero for none
+	by        lockout.Initiator
+	subject   lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
 	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
 	twice     bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }

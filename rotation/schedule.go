@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
@@ -136,7 +137,7 @@ func (e *Engine) Limits() sweep.Limits {
 
 func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
-		By:        account.ByEngine,
+		By:        lockout.ByEngine,
 		Kind:      account.EventCheck,
 		Actor:     account.ActorEngine,
 		Scheduled: true,
@@ -144,8 +145,8 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 	})
 
 	after, found := e.cache.Snapshot(result.Name)
-	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != account.DenyInFlight
-	if decision.Denial != account.Allowed && !askedDirectory {
+	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != lockout.DenyInFlight
+	if decision.Denial != lockout.Allowed && !askedDirectory {
 		result.Action = account.ActionSkip
 		result.Reason = string(decision.Denial)
 	}
@@ -198,7 +199,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	result.Action = account.ActionRotate
 	if err := permit.Take(ctx); err != nil {
 		result.Action = account.ActionSkip
-		result.Reason = string(account.DenyInFlight)
+		result.Reason = string(lockout.DenyInFlight)
 		return e.withState(result), nil
 	}
 
@@ -207,7 +208,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: result.Name}
 	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
-		By:        account.ByEngine,
+		By:        lockout.ByEngine,
 		Actor:     account.ActorEngine,
 		Permitted: e.stillDue,
 	})
@@ -257,7 +258,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	result.Action = account.ActionCheck
 	if err := permit.Take(ctx); err != nil {
 		result.Action = account.ActionSkip
-		result.Reason = string(account.DenyInFlight)
+		result.Reason = string(lockout.DenyInFlight)
 		return result
 	}
 
@@ -346,7 +347,7 @@ func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 		result.Reason = string(account.ReasonPaused)
 	case !runs:
 		result.Action = account.ActionSkip
-		result.Reason = string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
+		result.Reason = string(lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial)
 	}
 	return result, true
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -82,7 +83,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	}
 
 	var look timedLookUp
-	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
+	verification, err := r.verifier.attempt(limited, user, lockout.ByEngine, Attempt{
 		Subject:       cred.Subject(passwords),
 		IntegrationID: cred.ID,
 		Endpoint:      cred.Endpoint,
@@ -100,7 +101,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	switch {
 	case err != nil:
 		return Seen{}, Outcome{}, err
-	case verification.Decision.Denial != account.Allowed:
+	case verification.Decision.Denial != lockout.Allowed:
 		return Seen{}, Outcome{
 			Error:  account.LoginHeldBack,
 			Denial: verification.Decision.Denial,
@@ -176,13 +177,13 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	}
 
 	setting := oracle.Setting{Result: oracle.SetNotDone}
-	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
+	verification, err := c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (Attempt, error) {
 		if d, target, policy, err = c.permittedToSet(ctx, i); err != nil { // reload: the password may have changed while waiting for the lock
 			return Attempt{}, err
 		}
 
 		return Attempt{
-			Subject:     account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision},
+			Subject:     lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision},
 			Owner:       d.ID,
 			Endpoint:    target.Endpoint,
 			Policy:      policy,
@@ -202,7 +203,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 		return setting, nil
 	case err != nil:
 		return setting, err
-	case verification.Decision.Denial != account.Allowed:
+	case verification.Decision.Denial != lockout.Allowed:
 		return setting, errDirectoryHeld
 	}
 

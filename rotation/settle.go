@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -32,11 +33,11 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		}
 		return r.settleBy(ctx, cred, o.By)
 	case account.PhaseUnverified:
-		if o.By != account.ByPerson && cred.Progress.RetryMayLock(cred.Ledger) {
-			return Outcome{Error: account.NotProved, Denial: account.DenyWaits}, nil
+		if o.By != lockout.ByPerson && cred.Progress.RetryMayLock(cred.Ledger) {
+			return Outcome{Error: account.NotProved, Denial: lockout.DenyWaits}, nil
 		}
-		if at := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay); cred.Progress.Refusals > 0 && o.By != account.ByPerson && now.Before(at) {
-			return Outcome{Error: account.NotProved, Denial: account.DenyRotating, Until: at}, nil
+		if at := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay); cred.Progress.Refusals > 0 && o.By != lockout.ByPerson && now.Before(at) {
+			return Outcome{Error: account.NotProved, Denial: lockout.DenyRotating, Until: at}, nil
 		}
 		return r.verifySet(ctx, cred, verification{by: settling(o.By)})
 	}
@@ -44,11 +45,11 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 	return Outcome{}, nil
 }
 
-func settling(by account.Initiator) account.Initiator {
-	if by == account.ByPerson {
-		return account.ByPerson
+func settling(by lockout.Initiator) lockout.Initiator {
+	if by == lockout.ByPerson {
+		return lockout.ByPerson
 	}
-	return account.BySettling
+	return lockout.BySettling
 }
 
 // resumePrepared sends a password that was stored but never sent, if the rotation is still allowed.
@@ -59,11 +60,11 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	}
 
 	if cred.Progress.Stale(now) {
-		cred.Progress.By = account.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
+		cred.Progress.By = lockout.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
 	}
 
 	why := cred.MayBegin(ledger, cred.Progress.By, now)
-	if cred.Progress.By != account.ByPerson && now.Before(cred.Integration.PausedUntil) {
+	if cred.Progress.By != lockout.ByPerson && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
 
@@ -107,14 +108,14 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 }
 
 func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
-	return r.settleBy(ctx, cred, account.BySettling)
+	return r.settleBy(ctx, cred, lockout.BySettling)
 }
 
 // settleBy finds out which password is valid by logging in with the new password and then with the old password. It skips a password that
 // Oracle has already refused during this rotation.
-func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
+func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
 	user := cred.Account(*cred.Rotating())
-	if err := r.verifier.amend(ctx, user, account.Ledger.ChangesRefunded); err != nil {
+	if err := r.verifier.amend(ctx, user, lockout.Ledger.ChangesRefunded); err != nil {
 		return Outcome{}, err
 	}
 
@@ -135,7 +136,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 		}
 
 		tried = true
-		if by == account.ByPerson { // an operator's request may send only one login
+		if by == lockout.ByPerson { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
@@ -166,7 +167,7 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 }
 
 // tryOne logs in once with a password that may be valid. If Oracle refuses it, next is true and the caller should try the next password.
-func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
+func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by lockout.Initiator) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Rotating()
 	p := verification{kind: rotationLogin, passwords: passwords, password: password, by: by}
 	stored := password.Equal(passwords.Stored)
@@ -179,7 +180,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		return Outcome{}, false, err
 	}
 
-	if denial := result.Decision.Denial; denial != account.Allowed {
+	if denial := result.Decision.Denial; denial != lockout.Allowed {
 		outcome = Outcome{Error: account.OutcomeUnknown, Denial: denial, Until: result.Decision.Until}
 		if denial.NeedsPerson() {
 			outcome, err = r.unresolved(ctx, cred, outcome)
@@ -206,7 +207,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 	}
 
 	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerText(result.Findings.Cause)}
-	if account.Allow(result.Ledger, cred.Policy, by, clock.Now()).Denial.NeedsPerson() {
+	if lockout.Allow(result.Ledger, cred.Policy.Limits, by, clock.Now()).Denial.NeedsPerson() {
 		outcome, err = r.unresolved(ctx, cred, outcome)
 		return outcome, false, err
 	}
@@ -269,9 +270,9 @@ func (r *Rotator) tryCandidate(
 		return Outcome{}, refused, err
 	}
 
-	p := verification{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: account.BySettling}
+	p := verification{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
 	result, err := r.verify(ctx, cred, p)
-	if err != nil || result.Decision.Denial != account.Allowed {
+	if err != nil || result.Decision.Denial != lockout.Allowed {
 		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
 	}
 

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -139,7 +139,7 @@ func TestRotationFailsBeforeChange(t *testing.T) {
 	hideUser := editStatus(func(status *oracle.UserStatus) { status.Found = oracle.No })
 	hideID := editStatus(func(status *oracle.UserStatus) { status.ID = "" })
 	needPing := func(f *tracer) {
-		f.editLedger(f.user, func(ledger *account.Ledger) { ledger.Ping = true })
+		f.editLedger(f.user, func(ledger *lockout.Ledger) { ledger.Ping = true })
 	}
 	runScenarios(t, []scenario{
 		{

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
@@ -239,9 +240,9 @@ func TestOwnPasswordIsNotChangedDuringLoginOfOtherProcess(t *testing.T) {
 	inModes(t, []mounttest.RotationMode{self, directoryUser}, func(t *testing.T, m mounttest.RotationMode) {
 		runTraced(t, m, func(t *testing.T, f *tracer) {
 			resume := f.suspendAt("stored sent")
-			f.editLedger(f.user, func(ledger *account.Ledger) {
+			f.editLedger(f.user, func(ledger *lockout.Ledger) {
 				now := time.Now()
-				*ledger = ledger.Charged(account.Charge{ID: "other", By: account.ByEngine, Time: now, Deadline: now.Add(20 * time.Second)})
+				*ledger = ledger.Charged(lockout.Charge{ID: "other", By: lockout.ByEngine, Time: now, Deadline: now.Add(20 * time.Second)})
 			})
 			resume()
 			if trace, state := f.takeTrace(), f.state(); trace != "login old accepted" || state != "idle | old | not_done" {

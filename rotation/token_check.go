@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -34,7 +35,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	}
 
 	verified := unasked(errTokenYields)
-	if options.By == account.ByPerson || !snapshot.TokenYields() {
+	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, name, plans)
 	}
 
@@ -216,7 +217,7 @@ func (c *tokenChecker) surveyByToken(
 	switch {
 	case err != nil:
 		return unasked(err)
-	case decision.Denial != account.Allowed:
+	case decision.Denial != lockout.Allowed:
 		held := unasked(errors.New(account.Denied(decision)))
 		held.held = true
 		return held
@@ -226,7 +227,7 @@ func (c *tokenChecker) surveyByToken(
 }
 
 // saveTokenRecord stores the result of a token check, unless the user or signer has changed.
-func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of account.Subject, change account.Change) error {
+func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of lockout.Subject, change account.Change) error {
 	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		stored, found := c.cache.Cached(name)
 		if !found {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -334,7 +335,7 @@ func (p plannedWrite) result(entry store.IntegrationEntry, before, after account
 
 // permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
 // operator's login budget. It returns a warning if no check will try the password. In that, target selects the account after reconcile/.
-func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password account.Fingerprint, target string) []string {
+func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
 	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
 	policy, _ := w.cache.Policy(entry.Policy)
 	tried, err := w.verifier.PasswordWritten(ctx, account.IDOf(username, entry.ServerURL), password, policy)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -112,8 +113,8 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	}
 
 	switch decision.Denial {
-	case account.Allowed:
-	case account.DenyRejected:
+	case lockout.Allowed:
+	case lockout.DenyRejected:
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, "+
 			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))

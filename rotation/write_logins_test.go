@@ -5,7 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -56,7 +56,7 @@ func TestWriteSendsOnlyPlannedLogins(t *testing.T) {
 			mode: pair, given: []step{refuseOnce}, sent: retry("standby_password", mounttest.StandbyPassword),
 			calls: "lookup API_GL_B, login API_GL_B",
 		},
-		"modules during a rotation": {mode: fusion, given: []step{func(f *fixture) { f.prepare(account.ByEngine) }}, sent: fields{"modules": "AP"}},
+		"modules during a rotation": {mode: fusion, given: []step{func(f *fixture) { f.prepare(lockout.ByEngine) }}, sent: fields{"modules": "AP"}},
 	}, func(t *testing.T, tt test) {
 		synctest.Test(t, func(t *testing.T) {
 			f := newFixture(t, tt.mode, oraclesim.Switches{})

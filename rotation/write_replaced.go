@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -44,7 +45,7 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 			storedRefused: stored.Refusal().Refused,
 			integration:   integration,
 		})
-		if err != nil || decision.Denial != account.Allowed {
+		if err != nil || decision.Denial != lockout.Allowed {
 			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
 		}
 	}
@@ -60,7 +61,7 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
 		}
 		decision, err := w.replaced(ctx, p.Write, change)
-		if err != nil || decision.Denial != account.Allowed {
+		if err != nil || decision.Denial != lockout.Allowed {
 			return cmp.Or(err, errReplaced(p.Write, decision, "standby_password", p.Name+" account=standby", p.old))
 		}
 	}
@@ -83,7 +84,7 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 
 	change.old.PasswordSetTime = old.Rotation.LastRotation
 	decision, err := w.replaced(ctx, req, change)
-	if err != nil || decision.Denial == account.Allowed {
+	if err != nil || decision.Denial == lockout.Allowed {
 		return err
 	}
 	if old.ID == "" {
@@ -107,16 +108,16 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 
 // replaced returns DenyReplaced if the write must not store or try its password. The decision has a time if a rotation replaced the
 // password. It checks old.Previous as well as the ledger, because older versions of the plugin did not record replaced passwords there.
-func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (account.Decision, error) {
+func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (lockout.Decision, error) {
 	user := account.IDOf(c.next.Username, c.nextURL)
 	fingerprint, err := w.fingerprint(ctx, req, user, c.next.Password)
 	if err != nil || fingerprint == "" { // a dry run gets none in a mount that has never had a password
-		return account.Decision{}, err
+		return lockout.Decision{}, err
 	}
 
 	ledger, err := w.store.LoadLedger(ctx, user)
 	if err != nil {
-		return account.Decision{}, err
+		return lockout.Decision{}, err
 	}
 
 	at, replaced := ledger.ReplacedOn(fingerprint)
@@ -125,7 +126,7 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 
 	// The address does not count here, because a playbook may still have the one from before a move.
 	sameUser := !c.old.Password.IsZero() && account.IDOf(c.old.Username, c.nextURL) == user
-	denied := account.Decision{Denial: account.DenyReplaced}
+	denied := lockout.Decision{Denial: lockout.DenyReplaced}
 	switch {
 	case replaced:
 		denied.Since = at
@@ -133,14 +134,14 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (acc
 		denied.Since = c.old.PasswordSetTime
 	case req.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
 	case !sameUser, c.storedRefused: // no access can be lost
-		return account.Decision{}, nil
+		return lockout.Decision{}, nil
 	case req.Verify: // somebody may have changed back to it in Oracle, so it gets one try
 		if req.Retry || !ledger.RefusedAsEarlier(fingerprint) {
-			return account.Decision{}, nil
+			return lockout.Decision{}, nil
 		}
 	case !previous:
 		if earlier, err := w.isEarlier(ctx, c.integration, c.next, c.nextURL); !earlier {
-			return account.Decision{}, err
+			return lockout.Decision{}, err
 		}
 	}
 
@@ -179,14 +180,14 @@ func (w *Writer) userHad(ctx context.Context, login store.PasswordsEntry, server
 
 // noteRefusal is called after Oracle has refused a written password. If that is an earlier one, it has had its try.
 func (w *Writer) noteRefusal(
-	ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string, fingerprint account.Fingerprint,
+	ctx context.Context, stored store.IntegrationEntry, written store.PasswordsEntry, serverURL string, fingerprint lockout.Fingerprint,
 ) {
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	earlier, err := w.isEarlier(ctx, stored, written, serverURL)
 	if earlier {
 		user := account.IDOf(written.Username, serverURL)
-		err = w.verifier.update(ctx, user, func(l account.Ledger) account.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
+		err = w.verifier.update(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithEarlierRefused(fingerprint, clock.Now()) })
 	}
 	if err != nil {
 		w.vault.Logger().Error("the refusal of an earlier password could not be stored, so the next write tries it again", "error", err)
@@ -194,7 +195,7 @@ func (w *Writer) noteRefusal(
 }
 
 // replacedText returns why a write of a replaced password is denied.
-func replacedText(req Write, d account.Decision, pair bool) string {
+func replacedText(req Write, d lockout.Decision, pair bool) string {
 	earlier := "this is an earlier password of the account"
 	if pair {
 		earlier += ", or a password of the pair's other account"
@@ -210,7 +211,7 @@ func replacedText(req Write, d account.Decision, pair bool) string {
 }
 
 // errReplaced returns the error for writing a replaced password of an integration. The message says how to store the password anyway.
-func errReplaced(req Write, d account.Decision, field, name string, old store.IntegrationEntry) error {
+func errReplaced(req Write, d lockout.Decision, field, name string, old store.IntegrationEntry) error {
 	if req.IfRefused {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
 			"correct it; if somebody set it again in Oracle, run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`", name)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -128,9 +129,9 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 	if err := w.tokens.CheckConfigured(ctx, name, entry); err != nil {
 		return err
 	}
-	decision := account.AllowToken(w.cache.SnapshotWith(name, entry).Ledger, clock.Now())
+	decision := lockout.AllowToken(w.cache.SnapshotWith(name, entry).Ledger, clock.Now())
 	// An accepted login with the password would come first, and clear the failed logins. A running login would be awaited.
-	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight || password == LoginRequired {
+	if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight || password == LoginRequired {
 		return nil
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -21,7 +22,7 @@ type verifications struct {
 	current, standby *account.Verification
 	token            *tokenVerification
 	// untried and untriedStandby identify new passwords that are stored without a login.
-	untried, untriedStandby account.Fingerprint
+	untried, untriedStandby lockout.Fingerprint
 	warnings                []string
 }
 
@@ -45,7 +46,7 @@ func (w *Writer) verifyPasswords(ctx context.Context, p plannedWrite, made *veri
 
 	switch p.plan.Standby {
 	case LoginRequired:
-		return w.verifyStandby(ctx, p, account.Subject{}, made)
+		return w.verifyStandby(ctx, p, lockout.Subject{}, made)
 	case LoginOptional:
 		return w.probeStandby(ctx, p, made)
 	default:
@@ -67,7 +68,7 @@ func (w *Writer) deferLogins(ctx context.Context, p plannedWrite, made *verifica
 }
 
 // fingerprint returns the fingerprint of a password in a write. A dry run does not create the mount's key for fingerprints.
-func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password secret.Stored) (account.Fingerprint, error) {
+func (w *Writer) fingerprint(ctx context.Context, req Write, user account.ID, password secret.Stored) (lockout.Fingerprint, error) {
 	if req.DryRun {
 		if found, err := w.store.HasFingerprints(ctx); !found {
 			return "", err
@@ -83,14 +84,14 @@ var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored an
 // verifyCurrent logs in as the account that applications use.
 func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, made *verifications) (err error) {
 	integration := w.cache.SnapshotWith(p.Name, w.withFormerDirectory(p.old, p.Entry)).Integration
-	subject := account.Subject{}
+	subject := lockout.Subject{}
 	if stored := p.old.ToAccount(p.Name); !p.NewPassword && stored.Account() == integration.Account() {
 		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
 
 	made.current, err = w.verifyAccount(ctx, p, integration, subject, p.Entry.PasswordsEntry)
 	if err != nil {
-		if storedWorks := subject != (account.Subject{}) && made.current != nil && made.current.Accepted(); storedWorks {
+		if storedWorks := subject != (lockout.Subject{}) && made.current != nil && made.current.Accepted(); storedWorks {
 			w.checkSoon(ctx, p.Name, made.current.Ledger)
 		}
 		return err
@@ -101,7 +102,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, p plannedWrite, made *verifi
 }
 
 // verifyStandby logs in as the standby account. A refusal is recorded as a failure of subject, unless that is zero.
-func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject account.Subject, made *verifications) (err error) {
+func (w *Writer) verifyStandby(ctx context.Context, p plannedWrite, subject lockout.Subject, made *verifications) (err error) {
 	standby := w.cache.SnapshotWith(p.Name, p.Entry).Standby
 	made.standby, err = w.verifyAccount(ctx, p, standby.Integration, subject, *p.Entry.Standby)
 	if err != nil {
@@ -167,7 +168,7 @@ func standbyError(err error) error {
 // verifyAccount checks an account with one login. It returns an error if the write must be rejected. The verification is nil if the login
 // was not allowed.
 func (w *Writer) verifyAccount(
-	ctx context.Context, p plannedWrite, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
+	ctx context.Context, p plannedWrite, integration account.Integration, subject lockout.Subject, passwords store.PasswordsEntry,
 ) (*account.Verification, error) {
 	var policy account.Policy
 	fingerprint, err := w.fingerprint(ctx, p.Write, integration.Account(), passwords.Password)
@@ -178,7 +179,7 @@ func (w *Writer) verifyAccount(
 		return nil, ErrRefusedBefore
 	}
 
-	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
+	verification, err := w.verifier.Verify(ctx, integration.Account(), lockout.ByPerson, func(context.Context) (Attempt, error) {
 		stored, _ := w.cache.EntryOf(p.Name)
 		policy, _ = w.cache.Policy(p.Entry.Policy)
 		endpoint := w.cache.PodEndpoint(p.Entry) // allowed_hosts may have changed during the wait for the lock
@@ -203,10 +204,10 @@ func (w *Writer) verifyAccount(
 	if err != nil {
 		return nil, err
 	}
-	if verification.Decision.Denial != account.Allowed {
+	if verification.Decision.Denial != lockout.Allowed {
 		// The denial may also mean that a concurrent rotation replaced the password.
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s",
-			w.denied(p.Name, integration, verification.Decision, subject == account.Subject{}))
+			w.denied(p.Name, integration, verification.Decision, subject == lockout.Subject{}))
 	}
 
 	if p.DryRun {
@@ -215,7 +216,7 @@ func (w *Writer) verifyAccount(
 		return &verification, nil
 	}
 
-	if verification.Refused() && subject == (account.Subject{}) {
+	if verification.Refused() && subject == (lockout.Subject{}) {
 		w.noteRefusal(ctx, p.old, passwords, integration.ServerURL, fingerprint)
 	}
 	if err := refusal(verification, policy, p.Entry.ServerURL); err != nil {
@@ -250,7 +251,7 @@ func (req Write) attemptKind() AttemptKind {
 }
 
 // denied explains why a write to the named integration may not log in to an account.
-func (w *Writer) denied(name string, i account.Integration, d account.Decision, newPassword bool) string {
+func (w *Writer) denied(name string, i account.Integration, d lockout.Decision, newPassword bool) string {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	side := account.SideCurrent
 	stored, _ := w.cache.EntryOf(name)
@@ -271,7 +272,7 @@ func (w *Writer) denied(name string, i account.Integration, d account.Decision, 
 
 // checkSoon records that the stored password works, and schedules an immediate check to update the status. It is called when a write
 // logged in with that password but was then rejected for another reason.
-func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
+func (w *Writer) checkSoon(ctx context.Context, name string, ledger lockout.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {
 		return
@@ -304,9 +305,9 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 	switch f.Login {
 	case oracle.LoginAccepted:
 	case oracle.LoginRefused:
-		hold := account.HoldOf(verification.Ledger, policy, time.Now())
+		hold := lockout.HoldOf(verification.Ledger, policy.Limits, time.Now())
 		hold.Refused += verification.Ledger.ReaderFailures // Oracle counts those of applications too
-		if until, lags := verification.Ledger.LagsUntil(policy, time.Now()); lags {
+		if until, lags := verification.Ledger.LagsUntil(policy.Limits, time.Now()); lags {
 			return usererror.New(usererror.LoginRefused,
 				"nothing was stored, because Oracle refused this user name and password (HTTP 401). "+
 					"They may be right, because the account may have been unlocked recently and Oracle's API may refuse it until %s; "+

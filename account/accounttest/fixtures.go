@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -13,14 +15,14 @@ var Start = time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC)
 
 // Spent returns a ledger with the given logins, an hour apart, the last at Start. Their IDs are a, b, c and so on. The ledger's
 // directory is known to see the pod's logins.
-func Spent(logins ...account.Charge) account.Ledger {
-	l := account.Ledger{DirectorySeesLogins: true}
+func Spent(logins ...lockout.Charge) lockout.Ledger {
+	l := lockout.Ledger{DirectorySeesLogins: true}
 	for i, c := range logins {
 		at := Start.Add(time.Duration(i-len(logins)+1) * time.Hour)
 		state := c.State
 		c.ID, c.Time, c.Deadline = string(rune('a'+i)), at, at.Add(30*time.Second)
 		l = l.Charged(c)
-		if state != account.ChargePending {
+		if state != lockout.ChargePending {
 			l = l.Failed(c, state, at)
 		}
 	}
@@ -28,20 +30,20 @@ func Spent(logins ...account.Charge) account.Ledger {
 }
 
 // Login returns the charge for a login that the engine begins at the given time.
-func Login(id string, at time.Time) account.Charge {
-	return account.Charge{ID: id, By: account.ByEngine, Time: at, Deadline: at.Add(30 * time.Second)}
+func Login(id string, at time.Time) lockout.Charge {
+	return lockout.Charge{ID: id, By: lockout.ByEngine, Time: at, Deadline: at.Add(30 * time.Second)}
 }
 
 // Charges for Spent, by initiator and outcome.
 var (
-	EngineRefused    = account.Charge{By: account.ByEngine, State: account.ChargeRefused}
-	EngineUnanswered = account.Charge{By: account.ByEngine, State: account.ChargeUnanswered}
-	EnginePending    = account.Charge{By: account.ByEngine, State: account.ChargePending}
-	PersonRefused    = account.Charge{By: account.ByPerson, State: account.ChargeRefused}
+	EngineRefused    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeRefused}
+	EngineUnanswered = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargeUnanswered}
+	EnginePending    = lockout.Charge{By: lockout.ByEngine, State: lockout.ChargePending}
+	PersonRefused    = lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
 )
 
 // ChargeIDs returns the IDs of the ledger's charges as one string, such as "ab".
-func ChargeIDs(l account.Ledger) string {
+func ChargeIDs(l lockout.Ledger) string {
 	ids := ""
 	for _, c := range l.Charges {
 		ids += c.ID
@@ -89,7 +91,7 @@ func Snapshot() account.Snapshot {
 		},
 		Policy: p, HostAllowed: true,
 		Record: account.Record{
-			Of: account.Subject{IntegrationID: "id", LoginRevision: 1}, Login: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
+			Of: lockout.Subject{IntegrationID: "id", LoginRevision: 1}, Login: account.LoginAccepted, LastCheck: checked, LastSuccess: checked,
 			Modules: Findings(oracle.Accessible, oracle.Accessible), SlotBase: checked, SlotKey: p.ScheduleKey(), Slot: checked.Add(time.Hour),
 		},
 	}
@@ -150,8 +152,8 @@ func With(v oracle.UserStatus, alter func(*oracle.UserStatus)) oracle.UserStatus
 }
 
 // See returns the ledger after the directory reported v at the given time, under the default policy.
-func See(l account.Ledger, v oracle.UserStatus, at time.Time) account.Ledger {
-	return SeeUnder(l, v, account.DefaultPolicy(), at)
+func See(l lockout.Ledger, v oracle.UserStatus, at time.Time) lockout.Ledger {
+	return SeeUnder(l, v, account.DefaultPolicy().Limits, at)
 }
 
 // WithDirectory gives the integration a directory.
@@ -169,17 +171,17 @@ func WithView(v oracle.UserStatus) Change {
 
 // Ledgers for which the guard restricts logins a day after Start.
 var (
-	InFlightNow = account.Ledger{}.Charged(account.Charge{
-		ID: "x", By: account.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second),
+	InFlightNow = lockout.Ledger{}.Charged(lockout.Charge{
+		ID: "x", By: lockout.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second),
 	})
 	HeldOnce   = Spent(EngineRefused)
 	HeldTwice  = Spent(EngineRefused, EngineRefused)
 	LostTwice  = Spent(EngineUnanswered, EngineUnanswered)
-	LiftedLate = account.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
+	LiftedLate = lockout.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
 )
 
 // WithLedger sets the integration's ledger.
-func WithLedger(l account.Ledger) Change { return func(s *account.Snapshot) { s.Ledger = l } }
+func WithLedger(l lockout.Ledger) Change { return func(s *account.Snapshot) { s.Ledger = l } }
 
 // Results of failed lookups.
 var (
@@ -193,10 +195,24 @@ func LookUpOf(v oracle.UserStatus) oracle.LookUp {
 	return oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
 }
 
-// SeeUnder is like See, but under the policy p.
-func SeeUnder(l account.Ledger, v oracle.UserStatus, p account.Policy, at time.Time) account.Ledger {
-	return l.Observed(account.Observation{
+// SeeUnder is like See, but under the limits p.
+func SeeUnder(l lockout.Ledger, v oracle.UserStatus, p lockout.Limits, at time.Time) lockout.Ledger {
+	return l.Observed(lockout.Observation{
 		Directory: DirectoryID, IntegrationID: "id", CredentialVersion: 1,
 		Observed: at, LedgerRevision: l.Revision, Status: v,
 	}, p, at)
+}
+
+// LockEndingAfter returns a lock that began at Start. The engine considers it over after d, which includes its allowance
+// for the domain's clock.
+func LockEndingAfter(d time.Duration) oracle.UserStatus {
+	status := LockedView()
+	status.LockedSince = Start
+	status.Rules.LockDuration = new(d - clock.MaxStep)
+	return status
+}
+
+// PasswordSetAt returns the status of a user with one failed login, whose password was set d after Start.
+func PasswordSetAt(d time.Duration) oracle.UserStatus {
+	return With(Counted(1), func(v *oracle.UserStatus) { v.PasswordSet = Start.Add(d) })
 }

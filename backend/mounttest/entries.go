@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // StoreCandidate adds to an integration's entry a candidate password, which Oracle may still set late.
@@ -28,13 +29,13 @@ func (m *Mount) StoreCandidate(name, late string) {
 }
 
 // DecodeLedger decodes a storage entry as a login ledger, and reports whether it is one.
-func DecodeLedger(entry *logical.StorageEntry) (account.ID, account.Ledger, bool) {
+func DecodeLedger(entry *logical.StorageEntry) (account.ID, lockout.Ledger, bool) {
 	var stored struct {
 		Account account.ID     `json:"account"`
-		Ledger  account.Ledger `json:"ledger"`
+		Ledger  lockout.Ledger `json:"ledger"`
 	}
 	if !strings.HasPrefix(entry.Key, "ledger/") || entry.DecodeJSON(&stored) != nil {
-		return "", account.Ledger{}, false
+		return "", lockout.Ledger{}, false
 	}
 	return stored.Account, stored.Ledger, true
 }

@@ -89,7 +89,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 		event.Values = move.auditValues()
 	}
 	if policy, found := s.cache.Policy(ref.Name); found && ref.Kind == KindPolicy {
-		event.Before = policy.Limits(ref.Name)
+		event.Before = policy.AuditFacts(ref.Name)
 	}
 
 	return event

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
@@ -30,7 +31,7 @@ func (s *Store) NoteLookup(ctx context.Context, i account.Integration, status or
 }
 
 // NoteLogin records a gap in the audit record if the result of a login shows one. Call it before the result is stored in the ledger.
-func (s *Store) NoteLogin(ctx context.Context, user account.ID, password account.Fingerprint, result oracle.LoginResult) {
+func (s *Store) NoteLogin(ctx context.Context, user account.ID, password lockout.Fingerprint, result oracle.LoginResult) {
 	if result == oracle.LoginAccepted {
 		s.firstAnswer(string(user))
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -58,7 +59,7 @@ type mountData struct {
 	policies             map[string]account.Policy
 	integrations         map[string]CachedIntegration
 	directories          map[string]CachedDirectory
-	ledgers              map[account.ID]account.Ledger
+	ledgers              map[account.ID]lockout.Ledger
 	owners               map[account.ID]string // the name of the integration that uses each account
 	directoriesByAccount map[account.ID]int    // how many directories log in with an account
 	signers              map[string]SignerEntry

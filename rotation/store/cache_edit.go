@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // A cacheEdit changes the cache and returns the affected entries. The caller must hold Cache.mu. Writes, loads and invalidations all
@@ -103,7 +104,7 @@ func setHealth(name string, health account.Health) cacheEdit {
 }
 
 // setLedger returns an edit that caches a user's login ledger. The affected entries are those that log in as the user.
-func setLedger(user account.ID, ledger account.Ledger) cacheEdit {
+func setLedger(user account.ID, ledger lockout.Ledger) cacheEdit {
 	return func(c *Cache) (affected []Reference) {
 		c.ledgers[user] = ledger
 		if owner, owned := c.owners[user]; owned {

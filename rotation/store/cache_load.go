@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // maxLoads limits how often Load starts over because of concurrent writes.
@@ -120,7 +121,7 @@ func emptyMount() mountData {
 		policies:             map[string]account.Policy{},
 		integrations:         map[string]CachedIntegration{},
 		directories:          map[string]CachedDirectory{},
-		ledgers:              map[account.ID]account.Ledger{},
+		ledgers:              map[account.ID]lockout.Ledger{},
 		owners:               map[account.ID]string{},
 		directoriesByAccount: map[account.ID]int{},
 		signers:              map[string]SignerEntry{},
@@ -316,7 +317,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	case ledgerPrefix:
 		entry, found, err := readLedger(ctx, c, key)
 		if !found {
-			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), account.Ledger{})(c) }, err
+			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), lockout.Ledger{})(c) }, err
 		}
 		return setLedger(entry.Account, entry.Ledger), nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -135,7 +136,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 // recordStep stores the check record and history event of a rotation step. The parameter "was" is the ledger from before the
 // rotation. It is used to compute the old state, so that temporary states during the rotation do not appear in the history.
 func (s *Store) recordStep(
-	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step,
+	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was lockout.Ledger, step Step,
 ) error {
 	records := old
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.

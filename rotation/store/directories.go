@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -195,7 +196,7 @@ func (c *Cache) sharedLocked(accounts []account.ID) bool {
 }
 
 // LedgerOf returns a user's cached login ledger.
-func (c *Cache) LedgerOf(user account.ID) account.Ledger {
+func (c *Cache) LedgerOf(user account.ID) lockout.Ledger {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.ledgers[user]

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // ErrDamaged means that a stored entry cannot be decoded.
@@ -91,7 +92,7 @@ func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
 	return names, nil
 }
 
-func (d disk) loadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
+func (d disk) loadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	var entry ledgerEntry
 	_, err := d.get(ctx, ledgerKey(user), &entry)
 	return entry.Ledger, err

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/helper/salt"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -26,12 +27,12 @@ type fingerprinter struct {
 type keyedHash func(text string) string
 
 // of returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
-func (f *fingerprinter) of(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
+func (f *fingerprinter) of(ctx context.Context, user account.ID, password secret.Value) (lockout.Fingerprint, error) {
 	key, err := f.loadSalt(ctx)
 	if err != nil {
 		return "", err
 	}
-	return account.Fingerprint(key(string(user) + "\x00" + password.Reveal())), nil
+	return lockout.Fingerprint(key(string(user) + "\x00" + password.Reveal())), nil
 }
 
 // HasFingerprints reports whether the key for fingerprints exists. Until it does, no ledger has a fingerprint.

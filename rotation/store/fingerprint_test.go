@@ -9,7 +9,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -30,7 +30,7 @@ func TestWaitForSaltEndsWithContext(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		storage := &hungStorage{released: make(chan struct{})}
 		f := &fingerprinter{disk: disk{storage: storage}, reading: make(chan struct{}, 1)}
-		first := make(chan account.Fingerprint, 1)
+		first := make(chan lockout.Fingerprint, 1)
 		go func() {
 			mark, _ := f.of(t.Context(), "A@pod", secret.New("Some-Horse-1"))
 			first <- mark

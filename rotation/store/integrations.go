@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -13,7 +14,7 @@ import (
 type StoredLogin struct {
 	Endpoint    oracle.Endpoint
 	Login       oracle.Login
-	Fingerprint account.Fingerprint
+	Fingerprint lockout.Fingerprint
 }
 
 // AccountOf returns one of an integration's accounts from the cache, which may be outdated.
@@ -70,7 +71,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 
 // SaveRecord updates and stores an integration's check record. The argument seen is the snapshot from before the check. If the
 // integration's login has changed since then, the result is outdated and nothing is stored.
-func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error {
+func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger lockout.Ledger, change account.Change) error {
 	name := seen.Integration.Name
 	if err := s.cache.Load(ctx); err != nil {
 		return err
@@ -186,7 +187,7 @@ func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry
 }
 
 // LoadLedger reads a user's ledger from storage. It bypasses the cache, because another process may have recorded a login attempt.
-func (s *Store) LoadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
+func (s *Store) LoadLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := s.disk.loadLedger(ctx, user)
 	if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
 		for _, ref := range s.cache.apply(setLedger(user, ledger)) {
@@ -197,16 +198,16 @@ func (s *Store) LoadLedger(ctx context.Context, user account.ID) (account.Ledger
 }
 
 // StoreLedger stores a user's ledger. The caller must hold the account's lock.
-func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger account.Ledger) error {
+func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger lockout.Ledger) error {
 	return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
 }
 
 // DeleteLedger deletes a user's ledger.
 func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
-	return s.writeLedger(ctx, user, account.Ledger{}, nil)
+	return s.writeLedger(ctx, user, lockout.Ledger{}, nil)
 }
 
-func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger account.Ledger, value versioned) error {
+func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger lockout.Ledger, value versioned) error {
 	return s.update(ctx, func(tx *Tx) error {
 		key := ledgerKey(user)
 		err := tx.write(ctx, ParseLabel(key), key, value)

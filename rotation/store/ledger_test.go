@@ -9,13 +9,13 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
 // changeLedger changes the mount's only login ledger in storage, as another process would.
-func changeLedger(m *mounttest.Mount, change func(account.Ledger) account.Ledger) {
+func changeLedger(m *mounttest.Mount, change func(lockout.Ledger) lockout.Ledger) {
 	t := m.T
 	t.Helper()
 	key := m.OnlyKey("ledger/")
@@ -24,7 +24,7 @@ func changeLedger(m *mounttest.Mount, change func(account.Ledger) account.Ledger
 		t.Fatalf("read the ledger: %v, %v", entry, err)
 	}
 	var stored map[string]any
-	var ledger struct{ Ledger account.Ledger }
+	var ledger struct{ Ledger lockout.Ledger }
 	if err := errors.Join(entry.DecodeJSON(&stored), entry.DecodeJSON(&ledger)); err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +39,7 @@ func changeLedger(m *mounttest.Mount, change func(account.Ledger) account.Ledger
 // resume beside this one and charge its own login.
 func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 	t.Parallel()
-	later := account.Charge{ID: "later", By: account.ByEngine, State: account.ChargeRefused, Time: time.Unix(0, 0), Deadline: time.Unix(0, 0)}
+	later := lockout.Charge{ID: "later", By: lockout.ByEngine, State: lockout.ChargeRefused, Time: time.Unix(0, 0), Deadline: time.Unix(0, 0)}
 	for _, takes := range []time.Duration{0, 100 * time.Millisecond, 10 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			disk := mounttest.NewStorage(nil, nil)
@@ -47,7 +47,7 @@ func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 			m.Write(map[string]any{"verify_connection": false})
 			m.Client.BeforeNext(mounttest.CallLogin, func() {
 				time.Sleep(takes)
-				changeLedger(m, func(l account.Ledger) account.Ledger {
+				changeLedger(m, func(l lockout.Ledger) lockout.Ledger {
 					l.Charges = append(slices.Clone(l.Charges), later)
 					return l
 				})

@@ -288,7 +288,7 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	}
 
 	snapshot := c.SnapshotOfCached(name, cached)
-	facts := snapshot.Policy.Limits(cached.Entry.Policy)
+	facts := snapshot.Policy.AuditFacts(cached.Entry.Policy)
 	facts.ServerURL = cached.Entry.ServerURL
 	facts.Users = UserFacts(cached.Entry, snapshot)
 	facts.MaxAgeSeconds = facts.Users[0].MaxAgeSeconds

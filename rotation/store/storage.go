@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -196,7 +197,7 @@ type healthEntry struct {
 type ledgerEntry struct {
 	header
 	Account account.ID     `json:"account"`
-	Ledger  account.Ledger `json:"ledger"`
+	Ledger  lockout.Ledger `json:"ledger"`
 }
 
 // withoutPassword returns the entry without secrets and audit events, for the cache.

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -105,6 +106,6 @@ func Optional[T Entry](entry T, err error) (T, bool, error) {
 }
 
 // Fingerprint returns the keyed hash that identifies a user's password in the login ledger.
-func (s *Store) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
+func (s *Store) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (lockout.Fingerprint, error) {
 	return s.fingerprints.of(ctx, user, password)
 }

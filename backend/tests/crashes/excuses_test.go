@@ -11,11 +11,12 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // charges returns the charges in the user's ledger.
-func (tr *trial) charges(name string) []account.Charge {
+func (tr *trial) charges(name string) []lockout.Charge {
 	under := tr.base
 	keys, err := logical.CollectKeysWithPrefix(context.Background(), under, "ledger/")
 	mounttest.Must(tr.T, err)
@@ -35,8 +36,8 @@ func (tr *trial) excuse(name string) string {
 	refused, unanswered := 0, 0
 	for _, charge := range tr.charges(name) {
 		switch {
-		case charge.By != account.ByEngine:
-		case charge.State == account.ChargeRefused:
+		case charge.By != lockout.ByEngine:
+		case charge.State == lockout.ChargeRefused:
 			refused++
 		default:
 			unanswered++

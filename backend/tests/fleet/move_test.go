@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -201,8 +202,8 @@ func TestConcurrentMovesStayWithinLoginBudget(t *testing.T) {
 		moves.Go(func() { _, _ = m.Do(write, "move/pod", nil) })
 	}
 	moves.Wait()
-	if logins := len(m.Sim.Pod().Logins(mounttest.User)); logins != account.MaxLoginBudget {
-		t.Errorf("the pod saw %d logins, want %d", logins, account.MaxLoginBudget)
+	if logins := len(m.Sim.Pod().Logins(mounttest.User)); logins != lockout.MaxLoginBudget {
+		t.Errorf("the pod saw %d logins, want %d", logins, lockout.MaxLoginBudget)
 	}
 	wantMove(m, fields{"dry_run": true}, "failed")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -166,22 +167,22 @@ func (c *checker) markDenied(user string) {
 // observeLedger is called with each ledger that the engine stores. To the engine, a refusal that it never stored looks like an
 // unanswered login. If Oracle did not count that login, and a directory reports no failed logins, the engine drops the charge.
 // The checker then drops the refusal too.
-func (c *checker) observeLedger(user string, ledger account.Ledger) {
+func (c *checker) observeLedger(user string, ledger lockout.Ledger) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.runs[user] = slices.DeleteFunc(c.runs[user], func(s failedLogin) bool {
 		return s.uncounted && s.denied && !s.refusalStored && s.charge != "" && !hasCharge(ledger, s.charge)
 	})
 	for i, s := range c.runs[user] {
-		c.runs[user][i].refusalStored = s.refusalStored || slices.ContainsFunc(ledger.Charges, func(charge account.Charge) bool {
-			return charge.ID == s.charge && charge.State == account.ChargeRefused
+		c.runs[user][i].refusalStored = s.refusalStored || slices.ContainsFunc(ledger.Charges, func(charge lockout.Charge) bool {
+			return charge.ID == s.charge && charge.State == lockout.ChargeRefused
 		})
 	}
 }
 
 // hasCharge reports whether the ledger contains the charge with the given ID.
-func hasCharge(ledger account.Ledger, id string) bool {
-	return slices.ContainsFunc(ledger.Charges, func(charge account.Charge) bool { return charge.ID == id })
+func hasCharge(ledger lockout.Ledger, id string) bool {
+	return slices.ContainsFunc(ledger.Charges, func(charge lockout.Charge) bool { return charge.ID == id })
 }
 
 // lostChanges counts the user's refused password changes whose answer was lost. It includes the delayed ones if late is set.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 // An inFlightLogin is a login that may still reach Oracle.
@@ -28,7 +28,7 @@ func (w *world) addInFlight(name string, f inFlightLogin) {
 func (w *world) trackPendingLogins() {
 	for name, ledger := range w.ledgers() {
 		for _, charge := range ledger.Charges {
-			if charge.State != account.ChargePending || time.Until(charge.Deadline) >= 2*time.Minute {
+			if charge.State != lockout.ChargePending || time.Until(charge.Deadline) >= 2*time.Minute {
 				continue
 			}
 			f := inFlightLogin{until: charge.Deadline, charge: charge.ID}
@@ -44,7 +44,7 @@ func (w *world) trackPendingLogins() {
 
 // clearInFlight is called when p stores a ledger. If p was suspended and has now stored the result of its own login, that login
 // can no longer arrive. The engine has to wait only for unanswered logins.
-func (w *world) clearInFlight(p *process, name string, stored account.Ledger) {
+func (w *world) clearInFlight(p *process, name string, stored lockout.Ledger) {
 	own, pending := pendingOf(stored)
 	w.Lock()
 	defer w.Unlock()

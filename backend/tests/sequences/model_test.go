@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -146,7 +146,7 @@ func (w *world) loginsAtPod(name string) []oraclesim.Login {
 // them requested the login, wrote the password unverified, or started the rotation that it verifies.
 func (w *world) partyOf(ctx context.Context, p *process, name, password string) party {
 	charge, found := pendingOf(p.charge(name))
-	if !found || charge.By != account.ByPerson {
+	if !found || charge.By != lockout.ByPerson {
 		return engine
 	}
 	by := ctx.Value(byKey{})

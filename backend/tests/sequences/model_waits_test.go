@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -97,10 +98,10 @@ func (w *world) forgetWaits() {
 const maxFailedInARow = 4
 
 // holdEnds returns when the engine's second try is due according to a ledger, and whether there is one.
-func holdEnds(l account.Ledger, p account.Policy) (time.Time, bool) {
+func holdEnds(l lockout.Ledger, p account.Policy) (time.Time, bool) {
 	last := time.Time{}
 	for _, charge := range l.Charges {
-		if charge.State == account.ChargeRefused && charge.Time.After(last) {
+		if charge.State == lockout.ChargeRefused && charge.Time.After(last) {
 			last = charge.Time
 		}
 	}
@@ -123,10 +124,10 @@ func (w *world) untriedCandidates(name string) int {
 }
 
 // engineCharges counts the logins that are charged to the engine.
-func engineCharges(l account.Ledger) int {
+func engineCharges(l lockout.Ledger) int {
 	n := 0
 	for _, charge := range l.Charges {
-		if charge.By == account.ByEngine {
+		if charge.By == lockout.ByEngine {
 			n++
 		}
 	}

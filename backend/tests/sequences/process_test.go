@@ -14,7 +14,7 @@ import (
 	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
@@ -27,13 +27,13 @@ type process struct {
 	faultsHandled int // the number of faults that the test has already handled
 
 	mu       sync.Mutex
-	charges  map[string]account.Ledger // by user: the ledger as it was stored with the last pending charge
+	charges  map[string]lockout.Ledger // by user: the ledger as it was stored with the last pending charge
 	requests map[string]map[string]any // by path: the fields of the operator's request in progress
 }
 
 // boot starts a new process on the mount's storage, with its sweep.
 func (w *world) boot() {
-	p := &process{charges: map[string]account.Ledger{}, requests: map[string]map[string]any{}}
+	p := &process{charges: map[string]lockout.Ledger{}, requests: map[string]map[string]any{}}
 	p.injector = newFaultInjector(w.storage, func(entry *logical.StorageEntry) { w.observeWrite(p, entry) })
 	p.spy = &spy{w: w, process: p, until: map[string]time.Time{}}
 	w.process = p
@@ -158,20 +158,20 @@ func (p *process) requestTo(path string) (map[string]any, bool) {
 }
 
 // charge returns the user's ledger as the process stored it with its last pending charge.
-func (p *process) charge(name string) account.Ledger {
+func (p *process) charge(name string) lockout.Ledger {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.charges[name]
 }
 
 // pendingOf returns the charge of the login that is about to be sent, if there is one.
-func pendingOf(l account.Ledger) (account.Charge, bool) {
+func pendingOf(l lockout.Ledger) (lockout.Charge, bool) {
 	for _, charge := range l.Charges {
-		if charge.State == account.ChargePending {
+		if charge.State == lockout.ChargePending {
 			return charge, true
 		}
 	}
-	return account.Charge{}, false
+	return lockout.Charge{}, false
 }
 
 // deadlinePassed reports whether the deadline of the user's last charged login has passed.

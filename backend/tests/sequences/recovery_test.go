@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -182,7 +183,7 @@ func (w *world) recovery(rt *rapid.T) {
 }
 
 // recoveryBySecondTry returns how soon the engine's second try verifies a healthy account, and whether that is promised.
-func (w *world) recoveryBySecondTry(name string, l account.Ledger, p account.Policy) (time.Duration, bool) {
+func (w *world) recoveryBySecondTry(name string, l lockout.Ledger, p account.Policy) (time.Duration, bool) {
 	end, comes := holdEnds(l, p)
 	s := w.truth(name)
 	blocked := s.FailedInARow >= w.pod.Switches().LockThreshold-1
@@ -196,7 +197,7 @@ func (w *world) recoveryBySecondTry(name string, l account.Ledger, p account.Pol
 
 // recoveryByDirectory returns how soon the engine logs in because a directory that counts failed logins shows none, and whether
 // that is promised.
-func (w *world) recoveryByDirectory(name string, l account.Ledger, p account.Policy) (time.Duration, bool) {
+func (w *world) recoveryByDirectory(name string, l lockout.Ledger, p account.Policy) (time.Duration, bool) {
 	stored, _ := w.integration()
 	if stored.Directory == "" || !l.DirectorySeesLogins || !l.DirectoryCountedRefusal && refusedIn(l) > 0 ||
 		w.truth(name).FailedInARow > 0 || w.lag() > 0 || !w.directoryAnswers() {
@@ -212,10 +213,10 @@ func (w *world) recoveryByDirectory(name string, l account.Ledger, p account.Pol
 	return end + p.UnlockDelay + 2*p.CheckPeriod, true
 }
 
-func refusedIn(l account.Ledger) int {
+func refusedIn(l lockout.Ledger) int {
 	n := 0
 	for _, charge := range l.Charges {
-		if charge.State == account.ChargeRefused {
+		if charge.State == lockout.ChargeRefused {
 			n++
 		}
 	}

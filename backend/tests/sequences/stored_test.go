@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
@@ -31,8 +32,8 @@ func (w *world) keys() []string {
 }
 
 // ledgers returns every stored ledger, by user.
-func (w *world) ledgers() map[string]account.Ledger {
-	all := map[string]account.Ledger{}
+func (w *world) ledgers() map[string]lockout.Ledger {
+	all := map[string]lockout.Ledger{}
 	for _, key := range w.keys() {
 		if user, ledger, found := mounttest.DecodeLedger(w.peek(key)); found {
 			all[mounttest.UserOf(user)] = ledger

@@ -1,12 +1,12 @@
-package account_test
+package lockout_test
 
 import (
 	"fmt"
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 func TestFailedLoginShortensDeadline(t *testing.T) {
@@ -22,20 +22,20 @@ func TestFailedLoginShortensDeadline(t *testing.T) {
 		"by one that was late": {time.Minute, 35 * time.Second},
 	}
 	for name, tt := range tests {
-		l := account.Ledger{}.Charged(c).Failed(c, account.ChargeUnanswered, accounttest.Start.Add(tt.settled))
+		l := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeUnanswered, accounttest.Start.Add(tt.settled))
 		if got := l.Charges[0]; !got.Time.Equal(accounttest.Start.Add(tt.settled)) || got.ID != "x" || len(l.Charges) != 1 {
 			t.Errorf("%s: kept as %+v", name, got)
 		}
 		free := accounttest.Start.Add(tt.free)
-		if got := account.Allow(l, account.DefaultPolicy(), account.ByPerson, free.Add(-1)); got.Denial != account.DenyInFlight || !got.Until.Equal(free) {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, free.Add(-1)); got.Denial != lockout.DenyInFlight || !got.Until.Equal(free) {
 			t.Errorf("%s: before the margin has passed: %+v", name, got)
 		}
-		if got := account.Allow(l, account.DefaultPolicy(), account.ByPerson, free); got.Denial != account.Allowed {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, free); got.Denial != lockout.Allowed {
 			t.Errorf("%s: afterwards: %+v", name, got)
 		}
 	}
-	refused := account.Ledger{}.Charged(c).Failed(c, account.ChargeRefused, accounttest.Start)
-	if account.Allow(refused, account.DefaultPolicy(), account.ByPerson, accounttest.Start).Denial != account.Allowed {
+	refused := lockout.Ledger{}.Charged(c).Failed(c, lockout.ChargeRefused, accounttest.Start)
+	if lockout.Allow(refused, defaultLimits, lockout.ByPerson, accounttest.Start).Denial != lockout.Allowed {
 		t.Error("a refused login, which was answered, bars the next")
 	}
 }
@@ -45,37 +45,37 @@ func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	t.Parallel()
 	long, short := accounttest.Login("x", accounttest.Start), accounttest.Login("y", accounttest.Start)
 	short.Deadline = accounttest.Start.Add(time.Second)
-	l := account.Ledger{}.Charged(long)
+	l := lockout.Ledger{}.Charged(long)
 	l = l.Charged(short)
-	got := account.Allow(l, account.DefaultPolicy(), account.ByPerson, accounttest.Start.Add(10*time.Second))
-	if got.Denial != account.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
+	got := lockout.Allow(l, defaultLimits, lockout.ByPerson, accounttest.Start.Add(10*time.Second))
+	if got.Denial != lockout.DenyInFlight || !got.Until.Equal(accounttest.Start.Add(35*time.Second)) {
 		t.Errorf("got %+v", got)
 	}
-	if l.Charges[0].State != account.ChargeUnanswered || l.Charges[1].State != account.ChargePending || !l.Ping {
+	if l.Charges[0].State != lockout.ChargeUnanswered || l.Charges[1].State != lockout.ChargePending || !l.Ping {
 		t.Errorf("the one whose process died is %+v", l)
 	}
 }
 
 func TestKnowsRejected(t *testing.T) {
 	t.Parallel()
-	short, long := account.DefaultPolicy(), account.DefaultPolicy()
+	short, long := defaultLimits, defaultLimits
 	short.OperatorLoginWindow, long.OperatorLoginWindow = time.Minute, 3*time.Hour
-	l := account.Ledger{}.Rejected("p", accounttest.Start)
+	l := lockout.Ledger{}.Rejected("p", accounttest.Start)
 	tests := map[string]struct {
-		ledger account.Ledger
-		print  account.Fingerprint
-		policy account.Policy
+		ledger lockout.Ledger
+		print  lockout.Fingerprint
+		policy lockout.Limits
 		after  time.Duration
 		until  time.Duration // 0: not known
 	}{
-		"at once":                      {l, "p", account.DefaultPolicy(), 0, time.Hour},
+		"at once":                      {l, "p", defaultLimits, 0, time.Hour},
 		"at least an hour":             {l, "p", short, time.Hour - 1, time.Hour},
 		"no longer than an hour":       {l, "p", short, time.Hour, 0},
 		"as long as a longer window":   {l, "p", long, 3*time.Hour - 1, 3 * time.Hour},
 		"no longer than that":          {l, "p", long, 3 * time.Hour, 0},
 		"another password":             {l, "q", long, time.Minute, 0},
 		"no password":                  {l, "", long, time.Minute, 0},
-		"no password, noted":           {account.Ledger{}.Rejected("", accounttest.Start), "", long, time.Minute, 0},
+		"no password, noted":           {lockout.Ledger{}.Rejected("", accounttest.Start), "", long, time.Minute, 0},
 		"cleared by an accepted login": {l.Accepted(), "p", long, time.Minute, 0},
 		"not by another password":      {l.PasswordWritten("q", long, accounttest.Start), "p", long, time.Minute, 3 * time.Hour},
 		"refused again":                {l.Rejected("p", accounttest.Start.Add(time.Hour)), "p", long, 3 * time.Hour, 4 * time.Hour},
@@ -96,22 +96,22 @@ func TestKnowsRejected(t *testing.T) {
 
 func TestEmptyFingerprintIsNeverRejected(t *testing.T) {
 	t.Parallel()
-	if l := (account.Ledger{}).Rejected("", accounttest.Start); len(l.Rejections) != 0 {
+	if l := (lockout.Ledger{}).Rejected("", accounttest.Start); len(l.Rejections) != 0 {
 		t.Errorf("noted %+v", l.Rejections)
 	}
-	l := account.Ledger{Rejections: []account.Rejection{{Time: accounttest.Start}}}
-	if _, known := l.KnowsRejected("", account.DefaultPolicy(), accounttest.Start); known {
+	l := lockout.Ledger{Rejections: []lockout.Rejection{{Time: accounttest.Start}}}
+	if _, known := l.KnowsRejected("", defaultLimits, accounttest.Start); known {
 		t.Error("no password at all is known as refused")
 	}
 }
 
 func TestRejectionsAreBounded(t *testing.T) {
 	t.Parallel()
-	var l account.Ledger
+	var l lockout.Ledger
 	for i := range 20 {
-		l = l.Rejected(account.Fingerprint(fmt.Sprint(i)), accounttest.Start)
+		l = l.Rejected(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
 		if i%2 == 0 {
-			l = l.Rejected(account.Fingerprint(fmt.Sprint(i)), accounttest.Start)
+			l = l.Rejected(lockout.Fingerprint(fmt.Sprint(i)), accounttest.Start)
 		}
 	}
 	if len(l.Rejections) != 8 || l.Rejections[0].Fingerprint != "12" || l.Rejections[7].Fingerprint != "19" {
@@ -126,23 +126,23 @@ func TestRejectionsAreBounded(t *testing.T) {
 
 func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 	t.Parallel()
-	p, now := account.DefaultPolicy(), accounttest.Start.Add(time.Minute)
+	p, now := defaultLimits, accounttest.Start.Add(time.Minute)
 	held := accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused).Rejected("bad", accounttest.Start)
 	tests := map[string]struct {
-		ledger account.Ledger
-		print  account.Fingerprint
+		ledger lockout.Ledger
+		print  lockout.Fingerprint
 		at     time.Time
-		want   account.Decision
+		want   lockout.Decision
 	}{
-		"another password":              {held, "new", now, account.Decision{By: account.ByPerson}},
-		"the refused one":               {held, "bad", now, account.Decision{Denial: account.DenyWaits}},
-		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), account.Decision{By: account.ByPerson}},
-		"the refused one after another": {held.PasswordWritten("new", p, now), "bad", now, account.Decision{Denial: account.DenyWaits}},
-		"on a clean ledger":             {account.Ledger{}, "new", now, account.Decision{By: account.ByEngine}},
+		"another password":              {held, "new", now, lockout.Decision{By: lockout.ByPerson}},
+		"the refused one":               {held, "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
+		"the refused one, hours later":  {held, "bad", accounttest.Start.Add(2 * time.Hour), lockout.Decision{By: lockout.ByPerson}},
+		"the refused one after another": {held.PasswordWritten("new", p, now), "bad", now, lockout.Decision{Denial: lockout.DenyWaits}},
+		"on a clean ledger":             {lockout.Ledger{}, "new", now, lockout.Decision{By: lockout.ByEngine}},
 	}
 	for name, tt := range tests {
 		l := tt.ledger.PasswordWritten(tt.print, p, tt.at)
-		if got := account.Allow(l, p, account.ByEngine, tt.at); got != tt.want {
+		if got := lockout.Allow(l, p, lockout.ByEngine, tt.at); got != tt.want {
 			t.Errorf("%s: %+v", name, got)
 		}
 		if l.NewPassword && len(tt.ledger.Charges) == 0 {
@@ -157,16 +157,16 @@ func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 // If the operators' budget is spent, a new password is tried when that budget allows it or the hold ends, whichever is first.
 func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	t.Parallel()
-	p := account.DefaultPolicy()
+	p := defaultLimits
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
 	l := accounttest.Spent(accounttest.PersonRefused, accounttest.PersonRefused).PasswordWritten("new", p, accounttest.Start)
-	got := account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute))
-	if got.Denial != account.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
+	got := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
+	if got.Denial != lockout.DenyHeld || !got.Until.Equal(accounttest.Start.Add(24*time.Hour)) {
 		t.Errorf("the hold ends first: %+v", got)
 	}
 	p.OperatorLoginWindow = 12 * time.Hour
-	got = account.Allow(l, p, account.ByEngine, accounttest.Start.Add(time.Minute))
-	if got.Denial != account.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
+	got = lockout.Allow(l, p, lockout.ByEngine, accounttest.Start.Add(time.Minute))
+	if got.Denial != lockout.DenyPeopleBudget || !got.Until.Equal(accounttest.Start.Add(11*time.Hour)) {
 		t.Errorf("the window moves first: %+v", got)
 	}
 }
@@ -177,31 +177,31 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	full = accounttest.See(full, accounttest.LockedView(), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
 	full = accounttest.See(full, accounttest.Counted(1), accounttest.Start)
-	l := full.PasswordWritten("new", account.DefaultPolicy(), accounttest.Start).Accepted()
+	l := full.PasswordWritten("new", defaultLimits, accounttest.Start).Accepted()
 	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked ||
 		l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
 		t.Errorf("left %+v", l)
 	}
-	clean := accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start)
+	clean := accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start)
 	if l := clean.Accepted().Accepted(); l.Observation == nil || l.Observation.LedgerRevision != 2 || clean.Observation.LedgerRevision != 0 {
 		t.Errorf("a view that an accepted login confirms: %+v", l.Observation)
 	}
-	if left, known := (account.Snapshot{Ledger: clean.Accepted()}).AttemptsLeft(); !known || left != 5 {
+	if left, known := clean.Accepted().AttemptsLeft(); !known || left != 5 {
 		t.Errorf("%d left, known: %v", left, known)
 	}
-	for name, view := range map[string]func() account.Ledger{
-		"one with failed logins": func() account.Ledger {
-			return accounttest.See(account.Ledger{}, accounttest.Counted(1), accounttest.Start)
+	for name, view := range map[string]func() lockout.Ledger{
+		"one with failed logins": func() lockout.Ledger {
+			return accounttest.See(lockout.Ledger{}, accounttest.Counted(1), accounttest.Start)
 		},
-		"one with trouble": func() account.Ledger {
-			return accounttest.See(account.Ledger{}, accounttest.ExpiredView, accounttest.Start)
+		"one with trouble": func() lockout.Ledger {
+			return accounttest.See(lockout.Ledger{}, accounttest.ExpiredView, accounttest.Start)
 		},
-		"one from before": func() account.Ledger {
-			return accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start).PasswordWritten("new",
-				account.DefaultPolicy(), accounttest.Start)
+		"one from before": func() lockout.Ledger {
+			return accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start).PasswordWritten("new",
+				defaultLimits, accounttest.Start)
 		},
 	} {
-		if _, known := (account.Snapshot{Ledger: view().Accepted()}).AttemptsLeft(); known {
+		if _, known := view().Accepted().AttemptsLeft(); known {
 			t.Errorf("%s is evidence after an accepted login", name)
 		}
 	}
@@ -210,17 +210,17 @@ func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 func TestLedgerEmpty(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		ledger account.Ledger
+		ledger lockout.Ledger
 		want   bool
 	}{
-		"nothing":                  {account.Ledger{}, true},
-		"a view":                   {accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
+		"nothing":                  {lockout.Ledger{}, true},
+		"a view":                   {accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
 		"a charge":                 {accounttest.Spent(accounttest.EngineRefused), false},
-		"a ping to be made":        {account.Ledger{Ping: true}, false},
-		"a password that is known": {account.Ledger{}.Rejected("p", accounttest.Start), false},
-		"a lock that was seen":     {account.Ledger{SeenLocked: true}, false},
-		"a user seen inactive":     {account.Ledger{SeenInactive: true}, false},
-		"an unlock to wait after":  {account.Ledger{Lifted: accounttest.Start}, false},
+		"a ping to be made":        {lockout.Ledger{Ping: true}, false},
+		"a password that is known": {lockout.Ledger{}.Rejected("p", accounttest.Start), false},
+		"a lock that was seen":     {lockout.Ledger{SeenLocked: true}, false},
+		"a user seen inactive":     {lockout.Ledger{SeenInactive: true}, false},
+		"an unlock to wait after":  {lockout.Ledger{Lifted: accounttest.Start}, false},
 	} {
 		if got := tt.ledger.Empty(); got != tt.want {
 			t.Errorf("%s: %v", name, got)

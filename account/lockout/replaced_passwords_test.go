@@ -1,4 +1,4 @@
-package account_test
+package lockout_test
 
 import (
 	"fmt"
@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
 func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
@@ -28,17 +28,17 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 		"set again by hand":          {[]string{"first", "*a", "first"}, []string{}, []string{"first"}},
 		"the first of many":          {many, []string{"first", "*0", "*38"}, []string{"*39"}},
 	} {
-		var l account.Ledger
+		var l lockout.Ledger
 		for _, password := range tt.loggedIn {
-			l = l.VerifiedBy(account.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
+			l = l.VerifiedBy(lockout.Fingerprint(password), strings.HasPrefix(password, "*"), accounttest.Start)
 		}
 		for _, password := range tt.replaced {
-			if _, replaced := l.ReplacedOn(account.Fingerprint(password)); !replaced {
+			if _, replaced := l.ReplacedOn(lockout.Fingerprint(password)); !replaced {
 				t.Errorf("%s: %q is not known as replaced: %+v", name, password, l.Replaced)
 			}
 		}
 		for _, password := range tt.not {
-			if at, replaced := l.ReplacedOn(account.Fingerprint(password)); replaced {
+			if at, replaced := l.ReplacedOn(lockout.Fingerprint(password)); replaced {
 				t.Errorf("%s: %q is replaced on %v", name, password, at)
 			}
 		}
@@ -51,16 +51,16 @@ func TestReplacedOnKnowsRotatedPasswords(t *testing.T) {
 // CountReset drops an operator's failed logins, except those that still count against operator_login_budget.
 func TestCountReset(t *testing.T) {
 	t.Parallel()
-	p := account.DefaultPolicy()
-	refused := account.Charge{By: account.ByPerson, State: account.ChargeRefused}
+	p := defaultLimits
+	refused := lockout.Charge{By: lockout.ByPerson, State: lockout.ChargeRefused}
 	l := accounttest.Spent(refused, refused, refused, refused) // an hour apart, the last at start
 	for after, left := range map[time.Duration]int{0: 1, 59 * time.Minute: 1, time.Hour: 0} {
 		if got := l.CountReset(p, accounttest.Start.Add(after)); len(got.Charges) != left || len(l.Charges) != 4 {
 			t.Errorf("after %v %d are left", after, len(got.Charges))
 		}
 	}
-	pending := account.Charge{ID: "x", By: account.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), Deadline: accounttest.Start}
-	if got := (account.Ledger{}).Charged(pending).CountReset(p, accounttest.Start); len(got.Charges) != 1 {
+	pending := lockout.Charge{ID: "x", By: lockout.ByEngine, Time: accounttest.Start.Add(-5 * time.Hour), Deadline: accounttest.Start}
+	if got := (lockout.Ledger{}).Charged(pending).CountReset(p, accounttest.Start); len(got.Charges) != 1 {
 		t.Error("a login under way is forgotten")
 	}
 }

@@ -1,4 +1,4 @@
-package account
+package lockout
 
 import (
 	"slices"
@@ -15,13 +15,12 @@ type Replacement struct {
 	Refused bool `json:"refused,omitempty"`
 }
 
-func (r Replacement) byRotation() bool { return r.Rotated }
-
 // maxReplaced limits the replaced passwords remembered per user. When the list is full, entries are dropped from the middle. The
 // oldest must stay, because a playbook that is run again usually sends the integration's original password.
 const maxReplaced = 16
 
 // VerifiedBy records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
+// Set rotated if a rotation may have set the accepted password.
 func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
 	l.Replaced = withoutReplaced(l.Replaced, fingerprint)
 	if fingerprint == "" || fingerprint == l.AcceptedPassword {
@@ -31,7 +30,10 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	if l.AcceptedPassword != "" {
 		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.AcceptedPassword, Time: now})
 	}
+	l.AcceptedPassword = fingerprint
+	l.AcceptedPasswordSet = time.Time{}
 
+	// A rotation replaces all earlier passwords, including those that an operator had replaced before.
 	for i, r := range l.Replaced {
 		if rotated && !r.Rotated {
 			l.Replaced[i].Rotated = true
@@ -40,11 +42,9 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	}
 
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
-		l.Replaced = slices.Delete(l.Replaced, maxReplaced/2, maxReplaced/2+extra)
+		const middle = maxReplaced / 2
+		l.Replaced = slices.Delete(l.Replaced, middle, middle+extra)
 	}
-
-	l.AcceptedPassword = fingerprint
-	l.AcceptedPasswordSet = time.Time{}
 	return l
 }
 
@@ -59,6 +59,11 @@ func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool
 	return time.Time{}, false
 }
 
+// ReplacedAfter reports whether Oracle accepted another password for the user after the given time.
+func (l Ledger) ReplacedAfter(at time.Time) bool {
+	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Time.After(at) })
+}
+
 // WorkedEarlier reports whether Oracle accepted this password, and has accepted another one since.
 func (l Ledger) WorkedEarlier(fingerprint Fingerprint) bool {
 	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint })
@@ -67,12 +72,13 @@ func (l Ledger) WorkedEarlier(fingerprint Fingerprint) bool {
 // WithEarlierRefused records that a write has tried an earlier password again, and that Oracle refused it.
 func (l Ledger) WithEarlierRefused(fingerprint Fingerprint, now time.Time) Ledger {
 	l.Replaced = slices.Clone(l.Replaced)
-	at := slices.IndexFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint })
-	if at < 0 { // it was stored, but no login has shown that another password replaced it
-		at = len(l.Replaced)
-		l.Replaced = append(l.Replaced, Replacement{Fingerprint: fingerprint, Time: now})
+	if i := slices.IndexFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint }); i >= 0 {
+		l.Replaced[i].Refused = true
+		return l
 	}
-	l.Replaced[at].Refused = true
+
+	// The password was stored, but no login has shown that another one replaced it.
+	l.Replaced = append(l.Replaced, Replacement{Fingerprint: fingerprint, Time: now, Refused: true})
 	return l
 }
 
@@ -92,28 +98,5 @@ func (l Ledger) JustReplaced(fingerprint Fingerprint, now time.Time) bool {
 }
 
 func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
-	return slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Fingerprint == fingerprint })
-}
-
-// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the failed logins that
-// still count against a login budget, so that repeated resets do not allow extra attempts. It drops all refused tokens, because a
-// token-only user cannot clear them by logging in with a password.
-func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
-	since := now.Add(-p.OperatorLoginWindow)
-	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {
-		outsideBudgets := c.Token || (c.By == ByPerson && !c.Time.After(since))
-		return c.State != ChargePending && outsideBudgets
-	})
-	l.Rejections = slices.DeleteFunc(slices.Clone(l.Rejections), func(r Rejection) bool { return !r.Time.After(since) })
-	return l
-}
-
-// HeldFor returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with this ID.
-// Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
-func (l Ledger) HeldFor(id string) Ledger {
-	l.Charges = slices.Clone(l.Charges)
-	for i, c := range l.Charges {
-		l.Charges[i].Other = c.Other || (c.For != Subject{} && c.For.IntegrationID != id)
-	}
-	return l
+	return without(all, func(r Replacement) bool { return r.Fingerprint == fingerprint })
 }

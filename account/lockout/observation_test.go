@@ -1,33 +1,33 @@
-package account_test
+package lockout_test
 
 import (
 	"slices"
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // withUnprovenDirectory returns l with a directory that has not yet shown that it sees the pod's logins.
-func withUnprovenDirectory(l account.Ledger) account.Ledger {
+func withUnprovenDirectory(l lockout.Ledger) lockout.Ledger {
 	l.DirectorySeesLogins = false
 	return l
 }
 
 func TestObserved(t *testing.T) {
 	t.Parallel()
-	byDefault, noSecondTry := account.DefaultPolicy(), account.DefaultPolicy()
+	byDefault, noSecondTry := defaultLimits, defaultLimits
 	noSecondTry.HoldPeriod = 0
 	hour, dayLater := accounttest.Start.Add(time.Hour), accounttest.Start.Add(24*time.Hour)
-	wasLocked := func(charges ...account.Charge) account.Ledger {
+	wasLocked := func(charges ...lockout.Charge) lockout.Ledger {
 		return accounttest.See(accounttest.Spent(charges...), accounttest.LockedView(), accounttest.Start)
 	}
-	wasInactive := func(charges ...account.Charge) account.Ledger {
+	wasInactive := func(charges ...lockout.Charge) lockout.Ledger {
 		return accounttest.See(accounttest.Spent(charges...), accounttest.Uncounted(oracle.No), accounttest.Start)
 	}
-	wasCounted := func(charges ...account.Charge) account.Ledger {
+	wasCounted := func(charges ...lockout.Charge) lockout.Ledger {
 		at := accounttest.Start.Add(10 * time.Second) // past the margin of the last login
 		l := accounttest.See(accounttest.Spent(charges...), accounttest.Counted(len(charges)), at)
 		l.DirectoryCountedRefusal = true // as lookups before and after a login would show
@@ -39,9 +39,9 @@ func TestObserved(t *testing.T) {
 	lockedInactive := accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No })
 
 	tests := map[string]struct {
-		before       account.Ledger
+		before       lockout.Ledger
 		view         oracle.UserStatus
-		policy       account.Policy
+		policy       lockout.Limits
 		at           time.Time
 		kept         string
 		locked, idle bool // seen locked, seen inactive
@@ -64,7 +64,7 @@ func TestObserved(t *testing.T) {
 			withUnprovenDirectory(accounttest.Spent(accounttest.EngineUnanswered)), accounttest.Counted(0), byDefault, hour, "a",
 			false, false, false,
 		},
-		"nothing known before": {account.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
+		"nothing known before": {lockout.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
 		"locked":               {accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
 		"locked still":         {wasLocked(accounttest.EngineRefused), accounttest.LockedView(), byDefault, dayLater, "a", true, false, false},
 		"unlocked: the charges drop to 0": {
@@ -136,7 +136,7 @@ func TestObserved(t *testing.T) {
 			false, false, false,
 		},
 		"a password was set": {
-			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), setAt(30 * time.Minute), byDefault, hour, "ab",
+			wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.PasswordSetAt(30 * time.Minute), byDefault, hour, "ab",
 			false, false, false,
 		},
 		"inactive": {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), byDefault, hour, "a", false, true, false},
@@ -200,10 +200,10 @@ func TestObserved(t *testing.T) {
 // An observation is discarded if a login may still be counted after it, or if the ledger has changed since the lookup began.
 func TestObservedDiscardsStaleLookup(t *testing.T) {
 	t.Parallel()
-	byDefault := account.DefaultPolicy()
+	byDefault := defaultLimits
 	ended := accounttest.Start.Add(30 * time.Second) // the deadline of the last login
 	tests := map[string]struct {
-		before account.Ledger
+		before lockout.Ledger
 		behind int64 // ledger revisions since the lookup began
 		at     time.Time
 		drops  bool
@@ -222,7 +222,7 @@ func TestObservedDiscardsStaleLookup(t *testing.T) {
 		},
 	}
 	for name, tt := range tests {
-		l := tt.before.Observed(account.Observation{
+		l := tt.before.Observed(lockout.Observation{
 			Directory: accounttest.DirectoryID, Observed: tt.at, LedgerRevision: tt.before.Revision - tt.behind, Status: accounttest.LockedView(),
 		}, byDefault, tt.at)
 		if dropped := l.Observation == nil && !l.SeenLocked; dropped != tt.drops {
@@ -298,13 +298,13 @@ func TestCountedRefusalIsClearedWithCharges(t *testing.T) {
 func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 	t.Parallel()
 	later := accounttest.Start.Add(time.Hour)
-	for name, l := range map[string]account.Ledger{
+	for name, l := range map[string]lockout.Ledger{
 		"a count of 0": accounttest.Spent(accounttest.EnginePending),
 		"an unlock": accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.EnginePending),
 			accounttest.LockedView(), later),
 	} {
 		got := accounttest.See(l, accounttest.Counted(0), later)
-		if decision := account.Allow(got, account.DefaultPolicy(), account.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.Ping {
+		if decision := lockout.Allow(got, defaultLimits, lockout.ByEngine, later.Add(24*time.Hour)); len(got.Charges) != 0 || !decision.Ping {
 			t.Errorf("%s: left is %q, and the guard says %+v", name, accounttest.ChargeIDs(got), decision)
 		}
 	}
@@ -319,18 +319,18 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	bare := func(v oracle.UserStatus) oracle.UserStatus {
 		return accounttest.With(v, func(v *oracle.UserStatus) { v.Rules = oracle.Rules{} })
 	}
-	l := accounttest.See(accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start),
+	l := accounttest.See(accounttest.See(lockout.Ledger{}, accounttest.Counted(0), accounttest.Start),
 		bare(accounttest.Counted(4)), accounttest.Start.Add(time.Hour))
-	if got := account.Allow(l, account.DefaultPolicy(), account.ByEngine, accounttest.Start.Add(2*time.Hour)); got.Denial != account.DenyLastAttempt {
+	if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, accounttest.Start.Add(2*time.Hour)); got.Denial != lockout.DenyLastAttempt {
 		t.Errorf("the guard says %+v", got)
 	}
 	l = accounttest.See(l, withLockThreshold(4, 10), accounttest.Start.Add(2*time.Hour))
-	if left, _ := (account.Snapshot{Ledger: l}).AttemptsLeft(); left != 6 {
+	if left, _ := l.AttemptsLeft(); left != 6 {
 		t.Errorf("with another policy %d are left", left)
 	}
-	got := account.Allow(accounttest.See(account.Ledger{}, bare(accounttest.Counted(4)), accounttest.Start),
-		account.DefaultPolicy(), account.ByEngine, accounttest.Start)
-	if got.Denial != account.Allowed {
+	got := lockout.Allow(accounttest.See(lockout.Ledger{}, bare(accounttest.Counted(4)), accounttest.Start),
+		defaultLimits, lockout.ByEngine, accounttest.Start)
+	if got.Denial != lockout.Allowed {
 		t.Errorf("without any: %+v", got)
 	}
 }
@@ -338,11 +338,11 @@ func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start.Add(time.Minute))
-	gone := l.NotAnswered()
-	if got := account.Allow(gone, account.DefaultPolicy(), account.ByPerson, accounttest.Start.Add(time.Hour)); got.Denial != account.Allowed {
+	gone := l.LookupFailed()
+	if got := lockout.Allow(gone, defaultLimits, lockout.ByPerson, accounttest.Start.Add(time.Hour)); got.Denial != lockout.Allowed {
 		t.Errorf("what it last said still bars: %+v", got)
 	}
-	if gone.Revision != l.Revision+1 || gone.NotAnswered().Revision != gone.Revision || (account.Ledger{}).NotAnswered().Revision != 0 {
+	if gone.Revision != l.Revision+1 || gone.LookupFailed().Revision != gone.Revision || (lockout.Ledger{}).LookupFailed().Revision != 0 {
 		t.Errorf("generation %d", gone.Revision)
 	}
 	if !gone.SeenLocked || gone.Observation == nil || accounttest.ChargeIDs(gone) != "a" {

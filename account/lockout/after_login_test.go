@@ -1,11 +1,11 @@
-package account_test
+package lockout_test
 
 import (
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -37,7 +37,7 @@ func TestAfterLogin(t *testing.T) {
 		"not sent":                   {oracle.LoginUnproved, count(0), count(1), false, false},
 	} {
 		for _, known := range []bool{false, true} {
-			l := account.Ledger{DirectorySeesLogins: known}.AfterLogin(tt.before, tt.after, tt.login)
+			l := lockout.Ledger{DirectorySeesLogins: known}.AfterLogin(tt.before, tt.after, tt.login)
 			if l.DirectorySeesLogins != (known || tt.sees) || l.DirectoryCountedRefusal != tt.counted {
 				t.Errorf("%s, known before %t: got %+v", name, known, l)
 			}
@@ -49,12 +49,12 @@ func TestAfterLogin(t *testing.T) {
 func TestLateAcceptedLoginClearsNoLaterFailure(t *testing.T) {
 	t.Parallel()
 	ours, later := accounttest.Login("ours", accounttest.Start), accounttest.Login("later", accounttest.Start)
-	for name, l := range map[string]account.Ledger{
-		"ours is still charged": account.Ledger{}.Charged(ours),
-		"ours was cleared":      account.Ledger{}.Charged(ours).Accepted(),
+	for name, l := range map[string]lockout.Ledger{
+		"ours is still charged": lockout.Ledger{}.Charged(ours),
+		"ours was cleared":      lockout.Ledger{}.Charged(ours).Accepted(),
 	} {
-		l = l.Charged(later).Failed(later, account.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
-		l = account.WithOutcome(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
+		l = l.Charged(later).Failed(later, lockout.ChargeRefused, accounttest.Start).Rejected("wrong", accounttest.Start)
+		l = lockout.WithOutcome(l, ours, oracle.Findings{Login: oracle.LoginAccepted}, false, accounttest.Start)
 		if accounttest.ChargeIDs(l) != "later" || len(l.Rejections) != 1 {
 			t.Errorf("%s: got %+v", name, l)
 		}
@@ -73,9 +73,9 @@ func TestForeignFailuresExcludeEnginesOwn(t *testing.T) {
 
 func TestWrittenPasswordKeepsLockInDirectory(t *testing.T) {
 	t.Parallel()
-	p := account.DefaultPolicy()
-	l := accounttest.See(account.Ledger{}, accounttest.LockedView(), accounttest.Start).PasswordWritten("p", p, accounttest.Start)
-	if decision := account.Allow(l, p, account.ByEngine, accounttest.Start); decision.Denial != account.DenyLocked {
+	p := defaultLimits
+	l := accounttest.See(lockout.Ledger{}, accounttest.LockedView(), accounttest.Start).PasswordWritten("p", p, accounttest.Start)
+	if decision := lockout.Allow(l, p, lockout.ByEngine, accounttest.Start); decision.Denial != lockout.DenyLocked {
 		t.Errorf("got %+v", decision)
 	}
 }

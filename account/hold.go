@@ -1,0 +1,59 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+)
+
+// This file applies the lockout guard, which knows only an account's ledger, to an integration.
+
+// Hold returns the hold on password logins. Held is false if the integration has no password or Oracle has ended password logins.
+func (s Snapshot) Hold(now time.Time) lockout.Hold {
+	if s.Integration.NoPassword {
+		return lockout.Hold{Refused: s.Ledger.RefusedTokens()}
+	}
+	hold := lockout.HoldOf(s.Ledger, s.Policy.Limits, now)
+	if s.PasswordLoginsEnded() {
+		hold.Held = false
+		hold.Until = time.Time{}
+	}
+	return hold
+}
+
+// heldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
+func (s Snapshot) heldIndefinitely(now time.Time) bool {
+	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial.NeedsPerson()
+}
+
+// NeedsRelease reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
+// reconcile with action=release.
+func (s Snapshot) NeedsRelease(now time.Time) bool {
+	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
+}
+
+// AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
+// directory's next report, because an operator usually releases an account right after repairing it.
+func AllowRelease(s Snapshot, countReset bool, now time.Time) lockout.Decision {
+	ledger := s.Ledger
+	if countReset {
+		ledger = ledger.CountReset(s.Policy.Limits, now)
+	}
+
+	decision := lockout.Allow(ledger, s.Policy.Limits, lockout.ByPerson, now)
+	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
+		decision = lockout.AllowToken(ledger, now)
+	}
+
+	if decision.Denial != lockout.DenyPeopleBudget && decision.Denial != lockout.DenyInARow {
+		return lockout.Decision{By: lockout.ByPerson}
+	}
+	return decision
+}
+
+// asOf returns the snapshot without a lock that has ended. The verdict, its advice, creds/ and the time of the next check start from it.
+// A rotation or a move does not, because it trusts an unlock only when the directory or a login has shown it.
+func (s Snapshot) asOf(now time.Time) Snapshot {
+	s.Ledger = s.Ledger.AsOf(s.Policy.Limits, now)
+	return s
+}

@@ -1,0 +1,50 @@
+package lockout
+
+import "time"
+
+// InARowSpent reports whether MaxInARow logins have failed since the last lock ended, so that one more could lock the account. It returns
+// false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
+func (l Ledger) InARowSpent() bool {
+	status, fresh := l.Evidence()
+	hasNumbers := fresh && status.LoginAttempts != nil && status.Rules.LockAfter != nil
+	if hasNumbers && l.DirectoryCountedRefusal {
+		return false
+	}
+	return l.chargesSince(l.LockEnds()) >= MaxInARow
+}
+
+// EngineBudgetSpent reports whether the engine has caused LoginFailureBudget charges.
+func (l Ledger) EngineBudgetSpent(limits Limits) bool {
+	return l.budgetUsed(ByEngine, time.Time{}) >= limits.LoginFailureBudget
+}
+
+// SpentUnanswered reports whether the engine has no login left, at least partly because logins got no answer. It returns false while a
+// login is still in flight.
+func (l Ledger) SpentUnanswered(limits Limits, now time.Time) bool {
+	if l.inFlight(now) {
+		return false
+	}
+
+	byEngine := l.EngineBudgetSpent(limits) && l.Refusals() < limits.LoginFailureBudget
+	withReaders := l.SpentWithReaders() && l.Refusals() == 0
+	return byEngine || withReaders
+}
+
+// budgetUsed returns the number of password logins after since that are charged to an initiator.
+func (l Ledger) budgetUsed(by Initiator, since time.Time) int {
+	return l.countCharges(func(c Charge) bool { return c.By == by && !c.Token && c.Time.After(since) })
+}
+
+// oldestCharge returns the time of an initiator's first charge after since, or zero.
+func (l Ledger) oldestCharge(by Initiator, since time.Time) time.Time {
+	var oldest time.Time
+	for _, c := range l.Charges {
+		if c.By != by || !c.Time.After(since) {
+			continue
+		}
+		if oldest.IsZero() || c.Time.Before(oldest) {
+			oldest = c.Time
+		}
+	}
+	return oldest
+}

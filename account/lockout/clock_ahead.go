@@ -1,0 +1,45 @@
+package lockout
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// HasFutureTimestamps reports whether the ledger holds times written by a clock that was ahead.
+func (l Ledger) HasFutureTimestamps(now time.Time) bool {
+	latest := now.Add(clock.MaxStep)
+	return l.Lifted.After(latest) ||
+		slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Time.After(latest) }) ||
+		slices.ContainsFunc(l.Rejections, func(r Rejection) bool { return r.Time.After(latest) })
+}
+
+// Rebased moves future times back to now, so that a wrong clock cannot block logins for years. This errs on the safe side:
+// HoldPeriod and OperatorLoginWindow start again from now.
+func (l Ledger) Rebased(now time.Time) Ledger {
+	latest := now.Add(clock.MaxStep)
+
+	l.Charges = slices.Clone(l.Charges)
+	for i, c := range l.Charges {
+		if !c.Time.After(latest) {
+			continue
+		}
+		l.Charges[i].Time = now
+		if c.State != ChargePending { // the request has ended
+			l.Charges[i].Deadline = clock.Earlier(c.Deadline, now)
+		}
+	}
+
+	l.Rejections = slices.Clone(l.Rejections)
+	for i, r := range l.Rejections {
+		if r.Time.After(latest) {
+			l.Rejections[i].Time = now
+		}
+	}
+
+	if l.Lifted.After(latest) {
+		l.Lifted = now
+	}
+	return l
+}

@@ -1,0 +1,77 @@
+// Package lockout keeps the engine from locking an Oracle account. Oracle locks an account after about five failed logins in a
+// row. A [Ledger] records the logins that Oracle may count, and [Allow], the guard, decides from it whether to send another.
+//
+// All functions are pure. They take the time as an argument, and a method that changes a ledger returns a copy. Package rotation
+// locks the account, asks the guard, stores the ledger and sends the login.
+//
+// # Terms
+//
+//	charge       a login that Oracle may count: pending, refused with a 401, or unanswered    Charge
+//	ledger       the charges of one user on one pod, whichever entries of the mount use it    Ledger
+//	initiator    who wants a login: the engine, an operator, or a rotation that is settling   Initiator
+//	budget       the charges that the engine, or operators, may cause                         Limits
+//	hold         the time after a refusal in which the engine does not log in                 HoldOf
+//	release      an operator's request to log in despite a hold                               Ledger.WithUnlockDelay
+//	directory    a service that reports whether a user is locked, and may count failures      Observation
+//	reader       an application that reads the password, and reports its own failed logins    Report
+//	ping         a request without a password, to see whether the pod answers                 Decision.Ping
+//
+// # When a login is allowed
+//
+// A login is allowed unless one of these cases applies. The first that applies is the [Denial]. Nobody may log in if:
+//
+//  1. Another login may still reach Oracle: it has no answer, and its deadline is not yet five seconds past (DenyInFlight).
+//  2. The directory shows that the account is locked (DenyLocked), or that one more refusal would lock it (DenyLastAttempt).
+//  3. The ledger has [MaxInARow] charges since the last lock ended (DenyInARow). This limit does not apply if the directory
+//     counted a refusal and shows the lock threshold, because case 2 then has Oracle's own numbers.
+//
+// An operator may otherwise log in, even during a hold, unless:
+//
+//  4. Operators have caused OperatorLoginBudget charges within the last OperatorLoginWindow (DenyPeopleBudget).
+//
+// The engine may otherwise log in, unless:
+//
+//  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyUnable).
+//  6. The engine has caused LoginFailureBudget charges (DenyWaits, or DenyUnanswered if some got no answer).
+//  7. The charges and the failed logins of readers add up to more than MaxInARow, and no unlock or release has followed
+//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough (DenyUnanswered). Readers' failures are ignored
+//     once the directory has counted a refusal.
+//  8. An unlock, a reactivation or a refused release was less than UnlockDelay ago, so Oracle may still refuse the right password
+//     (DenyUnlocked). One login follows that delay, without waiting for the hold.
+//  9. Oracle refused the stored password less than HoldPeriod ago (DenyHeld). The hold lasts at most an hour if the directory
+//     counted the refusal and shows more than three attempts left. It has no end if HoldPeriod is zero, or if the sum of case 7
+//     is MaxInARow (DenyWaits). A refusal of another password starts no hold, and no hold stops a rotation that is settling.
+//
+// There is one exception to cases 6, 7 and 9. After an operator has written a new password, the engine may try it once on the
+// operators' budget.
+//
+// After an unanswered login, an allowed login starts with a ping.
+//
+// Callers deny some logins that the guard would allow. Package rotation does not send a password that Oracle refused recently
+// (DenyRejected), that a rotation has replaced (DenyReplaced), or that a running rotation may have replaced (DenyRotating).
+// The ledger remembers the first two.
+//
+// # When a token is allowed
+//
+// Oracle may count a refused access token too, so [AllowToken] guards each fresh one. It denies a token while another login is
+// in flight, if the directory shows one attempt left, and after MaxInARow charges since the last accepted token, unless the
+// directory shows more than two attempts left. A refused token counts towards MaxInARow, but uses no budget and starts no hold.
+//
+// # When a charge is added and removed
+//
+// Each login is stored as a charge before it is sent, so that a crash cannot hide it. A reader's refused test of the password is
+// a charge on the engine's budget too. Charges never expire. They are removed only in these cases:
+//
+//   - Nothing was sent, or Oracle answered anything but 401: that charge is removed ([WithOutcome]). So is the charge of a token
+//     or of a password change that got no answer.
+//   - Oracle accepted a login: all earlier charges are removed. An accepted token removes only those of tokens.
+//   - A directory that is known to count this user's logins shows an unlock, or a count of 0 outside a hold: the charges above
+//     its count are removed ([Ledger.Observed]).
+//   - An operator states that Oracle's count is 0 again: the charges that use no budget any more are removed ([Ledger.CountReset]).
+//
+// # When a directory is believed
+//
+// A report counts only while it is up to date ([Ledger.Evidence]). A lock by failed logins ends after the identity domain's
+// lock duration, even if the directory still shows it ([Ledger.LockEnded]). That counts as an unlock in case 8. If Oracle
+// refuses the login after the delay, the lock applies again.
+package lockout

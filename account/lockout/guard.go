@@ -1,0 +1,108 @@
+package lockout
+
+import "time"
+
+// Allow decides whether a login with a password may be sent now. The package comment lists its cases in the same order.
+func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
+	if end := l.InFlightUntil(now); now.Before(end) {
+		return Decision{Denial: DenyInFlight, Until: end}
+	}
+
+	l = l.AsOf(limits, now)
+	if denial := l.ObservedDenial(); denial != Allowed {
+		return Decision{Denial: denial}
+	}
+	if l.InARowSpent() {
+		return Decision{Denial: DenyInARow}
+	}
+
+	if by == ByPerson {
+		return l.allowPerson(limits, now)
+	}
+
+	engine := l.allowEngine(limits, by, now)
+	hasNewPassword := l.NewPassword && by != BySettling && !l.PredictsRefusal()
+	if engine.Denial != Allowed && hasNewPassword {
+		return l.allowNewPassword(limits, engine, now)
+	}
+	return engine
+}
+
+// allowPerson decides on a login that uses the operators' budget.
+func (l Ledger) allowPerson(limits Limits, now time.Time) Decision {
+	windowStart := now.Add(-limits.OperatorLoginWindow)
+	if l.budgetUsed(ByPerson, windowStart) >= limits.OperatorLoginBudget {
+		oldest := l.oldestCharge(ByPerson, windowStart)
+		return Decision{Denial: DenyPeopleBudget, Until: oldest.Add(limits.OperatorLoginWindow)}
+	}
+	return Decision{By: ByPerson, Ping: l.needsPing()}
+}
+
+// allowEngine decides on a login that uses the engine's budget.
+func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision {
+	switch {
+	case l.PredictsRefusal():
+		return Decision{Denial: DenyUnable}
+	case l.SpentUnanswered(limits, now):
+		return Decision{Denial: DenyUnanswered}
+	case l.EngineBudgetSpent(limits):
+		return Decision{Denial: DenyWaits}
+	case l.overspentWithReaders():
+		return Decision{Denial: DenyWaits}
+	case l.WaitsAfterUnlock(limits, now):
+		return Decision{Denial: DenyUnlocked, Until: l.unlockDelayEnds(limits)}
+	}
+
+	end, held := l.hold(limits, now)
+	switch {
+	case !held, by == BySettling:
+		return Decision{By: ByEngine, Ping: l.needsPing()}
+	case end.IsZero():
+		return Decision{Denial: DenyWaits}
+	default:
+		return Decision{Denial: DenyHeld, Until: end}
+	}
+}
+
+// allowNewPassword decides whether the engine, which allowEngine has denied, may try a newly written password on the operators'
+// budget. If both budgets deny the login, it returns the denial that ends first.
+func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) Decision {
+	if l.WaitsAfterUnlock(limits, now) { // Oracle would refuse even the right password, which would start a hold
+		return Decision{Denial: DenyUnlocked, Until: l.unlockDelayEnds(limits)}
+	}
+
+	person := l.allowPerson(limits, now)
+	endsFirst := engine.Until.IsZero() || person.Until.Before(engine.Until)
+	if person.Denial == Allowed || endsFirst {
+		return person
+	}
+	return engine
+}
+
+// needsPing reports whether a login got no answer, so that the next one must start with a ping.
+func (l Ledger) needsPing() bool { return l.Ping || l.AnyPending() }
+
+const (
+	// loginMargin is the extra wait after an unanswered login's deadline, so that a request sent at the last moment can reach Oracle.
+	loginMargin = 5 * time.Second
+	// maxInFlight exceeds the timeout of any login, so a deadline that is further away must come from a wrong clock.
+	maxInFlight = 2 * time.Minute
+)
+
+// InFlightUntil returns the latest time at which a pending or unanswered login could still reach Oracle, or zero if there is none.
+func (l Ledger) InFlightUntil(now time.Time) time.Time {
+	var end time.Time
+	for _, c := range l.Charges {
+		fromWrongClock := c.Deadline.After(now.Add(maxInFlight))
+		if c.State == ChargeRefused || fromWrongClock {
+			continue
+		}
+		if at := c.Deadline.Add(loginMargin); at.After(end) {
+			end = at
+		}
+	}
+	return end
+}
+
+// inFlight reports whether a login could still reach Oracle.
+func (l Ledger) inFlight(now time.Time) bool { return now.Before(l.InFlightUntil(now)) }

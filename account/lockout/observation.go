@@ -1,0 +1,207 @@
+package lockout
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file records a directory's reports in the ledger. evidence.go draws conclusions from them.
+
+// An Observation is a directory's report about a user at one time.
+type Observation struct {
+	Directory      string    `json:"directory"` // the directory's ID
+	Observed       time.Time `json:"observed"`
+	LedgerRevision int64     `json:"generation"`     // the ledger's revision before the lookup
+	ChargesBefore  int       `json:"charges_before"` // the number of charges when the report was recorded
+	// IntegrationID and CredentialVersion identify the stored password that Status.PasswordSet refers to.
+	IntegrationID     string            `json:"integration_id,omitempty"`
+	CredentialVersion int               `json:"credential_version,omitempty"`
+	Status            oracle.UserStatus `json:"view"`
+	// PreviousRules is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
+	PreviousRules bool `json:"rules_kept,omitempty"`
+
+	lockCleared bool // the directory showed a lock, which Ledger.AsOf has cleared from Status; not stored
+}
+
+// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, Observed may drop
+// the charges that exceed the directory's count. A report of a changed password is no reason to do so.
+func (l Ledger) Observed(report Observation, limits Limits, now time.Time) Ledger {
+	// The report may be outdated already if a login or write overlapped the lookup, or if a login may still arrive.
+	if report.LedgerRevision != l.Revision || l.inFlight(now) {
+		return l
+	}
+
+	l.Ping = l.needsPing() // remember that a login got no answer, even if its charge is dropped below
+	l = l.withLockStatus(report.Status, limits, now)
+	l = l.withActiveStatus(report.Status.Active, now)
+	if l.Refusals() == 0 {
+		l.DirectoryCountedRefusal = false
+	}
+
+	// If the password policy could not be read this time, its last known rules still apply.
+	if report.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
+		report.Status.Rules = l.Observation.Status.Rules
+		report.PreviousRules = report.Status.Rules != oracle.Rules{}
+	}
+
+	report.ChargesBefore = len(l.Charges)
+	l.Observation = &report
+	return l
+}
+
+// withLockStatus notes a lock or an unlock that a new report shows, and drops the charges that Oracle no longer counts.
+func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time.Time) Ledger {
+	hasCount := status.LoginAttempts != nil && l.DirectorySeesLogins
+
+	switch {
+	case status.Locked == oracle.Yes:
+		l.SeenLocked = true
+		l.Lifted = time.Time{}
+
+	case status.Locked != oracle.No: // The directory does not say.
+
+	case l.SeenLocked && l.refusedAfterLock(limits): // The lock ended by time, and its one retry has failed already.
+		l.SeenLocked = false
+		if hasCount {
+			keep := *status.LoginAttempts
+			if !l.DirectoryCountedRefusal { // the count may omit the engine's failed logins, so keep all since the lock ended
+				keep = max(keep, l.chargesSince(l.LockEnds()))
+			}
+			l.Charges = newest(l.Charges, keep)
+		}
+
+	case l.SeenLocked: // The account was unlocked, so one login follows after UnlockDelay.
+		l.SeenLocked = false
+		l.Lifted = now
+		l.Rejections = nil
+		if hasCount {
+			l.Charges = newest(l.Charges, *status.LoginAttempts)
+		}
+
+	case hasCount && *status.LoginAttempts == 0: // Oracle counts no failure, unless it counts our refusals elsewhere.
+		countsRefusals := l.DirectoryCountedRefusal || l.Refusals() == 0
+		if countsRefusals && !l.InHoldPeriod(limits, now) {
+			l.Charges = nil
+		}
+	}
+	return l
+}
+
+// newest returns the last n charges.
+func newest(charges []Charge, n int) []Charge {
+	if len(charges) <= n {
+		return charges
+	}
+	return slices.Clone(charges[len(charges)-n:])
+}
+
+// withActiveStatus notes a deactivation or a reactivation that a new report shows.
+func (l Ledger) withActiveStatus(active oracle.Fact, now time.Time) Ledger {
+	switch {
+	case active == oracle.No:
+		l.SeenInactive = true
+		l.Lifted = time.Time{}
+
+	case active == oracle.Yes && l.SeenInactive: // The user was reactivated, so the engine may log in again within its budget.
+		l.SeenInactive = false
+		if l.Lifted.IsZero() && !l.SeenLocked {
+			l.Lifted = now
+		}
+	}
+	return l
+}
+
+// LookupFailed returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
+// SeenInactive are kept so that a later unlock is noticed.
+func (l Ledger) LookupFailed() Ledger {
+	if _, fresh := l.Evidence(); fresh {
+		l.Revision++
+	}
+	return l
+}
+
+// PasswordSet marks the directory's last report as outdated, because the engine may have changed the password since.
+func (l Ledger) PasswordSet() Ledger {
+	l.Revision++
+	return l
+}
+
+// ObservedBy returns the ledger without anything learned from a directory other than the one with the given ID.
+func (l Ledger) ObservedBy(directory string) Ledger {
+	if l.Observation == nil || l.Observation.Directory == directory {
+		return l
+	}
+
+	l.Observation = nil
+	l.SeenLocked = false
+	l.SeenInactive = false
+	l.Lifted = time.Time{}
+	l.DirectorySeesLogins = false
+	l.DirectoryCountedRefusal = false
+	l.AcceptedPasswordSet = time.Time{}
+	return l
+}
+
+// NeedsSecondLookup reports whether to query the directory again after a login. That is needed if the last report is outdated, if a
+// login has failed, or to learn whether the directory's failure count covers this user's logins.
+func (l Ledger) NeedsSecondLookup() bool {
+	status, fresh := l.Evidence()
+	countUnproved := status.LoginAttempts != nil && !l.DirectorySeesLogins
+	return !fresh || len(l.Charges) > 0 || countUnproved
+}
+
+// AfterLogin records whether a login changed the user's last login time or failure count in the directory. Such a change proves that the
+// directory tracks this user's logins.
+func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
+	hasCounts := before.LoginAttempts != nil && after.LoginAttempts != nil
+
+	switch login {
+	case oracle.LoginAccepted:
+		countReset := hasCounts && *before.LoginAttempts > 0 && *after.LoginAttempts == 0
+		if countReset || after.LastLogin.After(before.LastLogin) {
+			l.DirectorySeesLogins = true
+		}
+
+	case oracle.LoginRefused:
+		if hasCounts && *after.LoginAttempts > *before.LoginAttempts {
+			l.DirectorySeesLogins = true
+			l.DirectoryCountedRefusal = true
+		}
+
+	case oracle.LoginUnanswered, oracle.LoginUnproved:
+	}
+	return l
+}
+
+// observationAfterAcceptance returns the directory's report to keep after an accepted login, which increases the ledger's revision.
+// Such a login resets Oracle's failure count to 0 (OCI SDK, ExtUserState loginAttempts). A report that already showed no failures
+// and no other problem therefore stays up to date. Any other report becomes outdated.
+func (l Ledger) observationAfterAcceptance() *Observation {
+	status, fresh := l.Evidence()
+	hasFailures := status.LoginAttempts != nil && *status.LoginAttempts != 0
+	if !fresh || hasFailures || HasProblem(status) {
+		return l.Observation
+	}
+
+	report := *l.Observation
+	report.LedgerRevision = l.Revision + 1
+	report.ChargesBefore = 0
+	return &report
+}
+
+// observationAfterWrite returns the directory's report to keep after an operator has stored another password, which increases the
+// ledger's revision. A write unlocks nothing, so a report of a locked or inactive user stays up to date, without the problems of
+// the old password. Any other report becomes outdated.
+func (l Ledger) observationAfterWrite() *Observation {
+	if !l.ShowsLockedOrInactive() {
+		return l.Observation
+	}
+
+	report := *l.Observation
+	report.LedgerRevision = l.Revision + 1
+	report.Status.Expired = oracle.NotKnown
+	report.Status.MustChange = oracle.NotKnown
+	return &report
+}

@@ -1,0 +1,22 @@
+package lockout
+
+import "vault-plugin-secrets-oracle-financials/oracle"
+
+// WithPasswordDate returns the ledger after an accepted login, with the password date that the directory showed just before that login.
+func (l Ledger) WithPasswordDate(before Ledger) Ledger {
+	if status, fresh := before.Evidence(); fresh {
+		l.AcceptedPasswordSet = status.PasswordSet
+	}
+	return l
+}
+
+// PasswordDateChanged reports whether status shows another password date than the directory did at the last accepted login.
+func (l Ledger) PasswordDateChanged(status oracle.UserStatus) bool {
+	bothKnown := !l.AcceptedPasswordSet.IsZero() && !status.PasswordSet.IsZero()
+	return bothKnown && !status.PasswordSet.Equal(l.AcceptedPasswordSet)
+}
+
+// SetSinceLogin is like PasswordDateChanged for the directory's last report, even if that is outdated.
+func (l Ledger) SetSinceLogin() bool {
+	return l.Observation != nil && l.PasswordDateChanged(l.Observation.Status)
+}

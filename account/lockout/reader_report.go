@@ -1,0 +1,73 @@
+package lockout
+
+import "time"
+
+// A Report is an application's count of its own logins that Oracle may have counted as failed.
+type Report struct {
+	Reporter
+	Logins int // those that have failed in a row, or still wait for an answer
+	// TestRefused means that Oracle refused the application's own test of the password, and that this test used the login that is kept for
+	// the engine's check. Logins includes the test.
+	TestRefused bool
+	// Cleared means that Oracle has accepted a login of the application since the failures that it reported earlier.
+	Cleared bool
+}
+
+// A Reporter is the reader of creds/ that sent a Report.
+type Reporter struct {
+	Actor  string         `json:"actor"`
+	Entity ReporterEntity `json:"entity,omitzero"`
+}
+
+// A ReporterEntity is Vault's identity of a Reporter. It is zero for a token without an entity.
+type ReporterEntity struct {
+	ID   string `json:"id"`
+	Name string `json:"name,omitempty"`
+}
+
+// maxChargesByReports is the number of charges from which a report adds no more. So many stop the engine. More would also use up the
+// logins of operators, and let a reader grow the ledger without limit.
+const maxChargesByReports = MaxLoginBudget
+
+// Reported records an application's report about a credential, and reports whether the ledger has changed.
+func (l Ledger) Reported(r Report, credential Subject, chargeID string, now time.Time) (next Ledger, changed bool) {
+	if r.Cleared {
+		changed = l.ReaderFailures > 0
+		l.ReaderFailures = 0
+		return l, changed
+	}
+
+	// A refused test uses the engine's budget, because the engine's own check could then be the login that locks the account.
+	failures := r.Logins
+	if r.TestRefused && len(l.Charges) < maxChargesByReports {
+		test := Charge{ID: chargeID, For: credential, By: ByEngine, Deadline: now, Reporter: &r.Reporter}
+		l = l.Failed(test, ChargeRefused, now)
+		failures-- // the charge already counts the test
+		changed = true
+	}
+
+	failures = min(failures, MaxInARow-1) // a higher number would change no decision
+	if failures > l.ReaderFailures {
+		l.ReaderFailures = failures
+		changed = true
+	}
+	return l, changed
+}
+
+// SpentWithReaders reports whether the failed logins that applications reported leave no room for another check by the engine.
+// The reports are not needed once the directory has counted a refusal.
+func (l Ledger) SpentWithReaders() bool {
+	if l.ReaderFailures <= 0 || l.DirectoryCountedRefusal {
+		return false
+	}
+	return l.ReaderFailures+len(l.Charges) >= MaxInARow
+}
+
+// ReleaseMayLock reports whether applications have left so few attempts that a release with a wrong password would lock the account.
+func (l Ledger) ReleaseMayLock() bool { return l.SpentWithReaders() && l.Lifted.IsZero() }
+
+// overspentWithReaders reports whether not even a rotation may log in before an unlock or a release. A rotation may verify a new
+// password after MaxInARow failures, but only once.
+func (l Ledger) overspentWithReaders() bool {
+	return l.ReleaseMayLock() && l.ReaderFailures+len(l.Charges) > MaxInARow
+}

@@ -1,0 +1,72 @@
+package lockout
+
+import (
+	"slices"
+	"time"
+)
+
+// A Fingerprint is a keyed hash of a password, or empty if there is no password. Testing a guess against it needs the mount's key.
+type Fingerprint string
+
+// A Rejection is a password that Oracle refused.
+type Rejection struct {
+	Fingerprint Fingerprint `json:"fingerprint"`
+	Time        time.Time   `json:"time"`
+}
+
+const (
+	// maxRejections limits Ledger.Rejections. The policy's login budgets allow fewer refusals than this within one OperatorLoginWindow.
+	maxRejections = 8
+	// minRejectionTime is the minimum time for which a refused password is remembered.
+	minRejectionTime = time.Hour
+)
+
+// Rejected notes a password that Oracle refused.
+func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
+	if fingerprint == "" {
+		return l
+	}
+
+	l.Rejections = without(l.Rejections, func(r Rejection) bool { return r.Fingerprint == fingerprint })
+	l.Rejections = append(l.Rejections, Rejection{Fingerprint: fingerprint, Time: now})
+	if extra := len(l.Rejections) - maxRejections; extra > 0 {
+		l.Rejections = l.Rejections[extra:]
+	}
+	return l
+}
+
+// KnowsRejected reports whether Oracle refused this password recently, and returns when it may be tried again. The refusal expires
+// because Oracle also refuses the right password for a while after an unlock.
+func (l Ledger) KnowsRejected(fingerprint Fingerprint, limits Limits, now time.Time) (until time.Time, known bool) {
+	if fingerprint == "" {
+		return time.Time{}, false
+	}
+
+	for _, r := range l.Rejections {
+		end := r.Time.Add(max(limits.OperatorLoginWindow, minRejectionTime))
+		if r.Fingerprint == fingerprint && now.Before(end) {
+			return end, true
+		}
+	}
+	return time.Time{}, false
+}
+
+// RejectedSince reports whether Oracle refused this password at or after since, and has accepted no login afterwards.
+func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
+	return fingerprint != "" && slices.ContainsFunc(l.Rejections, func(r Rejection) bool {
+		return r.Fingerprint == fingerprint && !r.Time.Before(since)
+	})
+}
+
+// PasswordWritten records that an operator wrote another password. The engine may try that password once even during a hold, unless Oracle
+// has already refused it. The login counts against OperatorLoginBudget.
+func (l Ledger) PasswordWritten(fingerprint Fingerprint, limits Limits, now time.Time) Ledger {
+	_, rejected := l.KnowsRejected(fingerprint, limits, now)
+	l.NewPassword = len(l.Charges) > 0 && !rejected
+	l.StoredRejected = rejected
+	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // an operator may deliberately restore a replaced password
+
+	l.Observation = l.observationAfterWrite()
+	l.Revision++
+	return l
+}

@@ -1,0 +1,128 @@
+package lockout
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// This file decides when a lock has ended, and handles the time after that, in which Oracle may still refuse the right password.
+
+// LongestLock is an identity domain's maximum lock duration (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440 minutes). It is
+// assumed if the domain's policy cannot be read.
+const LongestLock = 24 * time.Hour
+
+// LockedByLogins reports whether failed logins may have caused the lock in status.
+func LockedByLogins(status oracle.UserStatus) bool {
+	return status.LockReason == oracle.LockedByPassword || status.LockReason == oracle.LockReasonNotKnown
+}
+
+// LockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known.
+func (l Ledger) LockEnds() time.Time {
+	status, fresh := l.Evidence()
+	if !fresh {
+		return time.Time{}
+	}
+
+	locked := status.Locked == oracle.Yes || l.Observation.lockCleared
+	duration := lockDuration(status)
+	if !locked || status.LockedSince.IsZero() || duration == 0 {
+		return time.Time{}
+	}
+	return status.LockedSince.Add(duration + clock.MaxStep) // allow for the domain's clock being behind Vault's
+}
+
+// lockDuration returns how long the lock in status lasts, or zero if it does not end by itself.
+func lockDuration(status oracle.UserStatus) time.Duration {
+	switch {
+	case !LockedByLogins(status): // Oracle defines lockoutDuration only for failed logins
+		return 0
+	case status.Rules == oracle.Rules{}: // the policy could not be read
+		return LongestLock
+	case status.Rules.LockDuration == nil: // the policy has no automatic unlock
+		return 0
+	}
+	return *status.Rules.LockDuration
+}
+
+// LockEnded reports whether the lock that the directory shows has expired, and no login since suggests otherwise. A directory may show
+// an expired lock until the next login.
+func (l Ledger) LockEnded(limits Limits, now time.Time) bool {
+	end := l.LockEnds()
+	return !end.IsZero() && !now.Before(end) && !l.refusedAfterLock(limits)
+}
+
+// refusedAfterLock reports whether the one retry allowed after a lock has failed: Oracle refused a login at least UnlockDelay after
+// the lock expired.
+func (l Ledger) refusedAfterLock(limits Limits) bool {
+	end := l.LockEnds()
+	return !end.IsZero() && l.RefusedSince(end.Add(limits.UnlockDelay))
+}
+
+// AsOf returns the ledger as of now. If the lock has ended, it clears the lock and the directory's failure count, but not the charges.
+// LockEnds, LockEnded and Allow give the same answers for the result as for l. The result must not be stored.
+func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
+	if !l.LockEnded(limits, now) {
+		return l
+	}
+
+	unlocked := *l.Observation
+	unlocked.Status.Locked = oracle.No
+	unlocked.Status.LoginAttempts = nil
+	unlocked.lockCleared = true
+
+	l.Lifted = l.LockEnds()
+	l.Observation = &unlocked
+	l.SeenLocked = false
+	return l
+}
+
+// unlockDelayEnds returns the time UnlockDelay after the last unlock, reactivation or release. Without one, that is long ago.
+func (l Ledger) unlockDelayEnds(limits Limits) time.Time { return l.Lifted.Add(limits.UnlockDelay) }
+
+// WaitsAfterUnlock reports whether Oracle's API may still refuse logins because of a recently lifted lock.
+func (l Ledger) WaitsAfterUnlock(limits Limits, now time.Time) bool {
+	return !l.Lifted.IsZero() && now.Before(l.unlockDelayEnds(limits))
+}
+
+// LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
+// Unlike WaitsAfterUnlock, it also notices a lock that has ended by time.
+func (l Ledger) LagsUntil(limits Limits, now time.Time) (until time.Time, lags bool) {
+	l = l.AsOf(limits, now)
+	return l.unlockDelayEnds(limits), l.WaitsAfterUnlock(limits, now)
+}
+
+// WithUnlockDelay updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
+// still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod.
+// The argument before is the ledger without that refusal, and released is set if the login was a release.
+func (l Ledger) WithUnlockDelay(before Ledger, limits Limits, released bool, now time.Time) Ledger {
+	before = before.AsOf(limits, now)
+	switch {
+	case before.WaitsAfterUnlock(limits, now): // the login came too early, so it does not use up the retry
+		l.Lifted = before.Lifted
+	case !before.Lifted.IsZero(): // the login was the retry
+		l.LagsOn = true
+	}
+
+	// The delay starts again each time an operator releases the hold.
+	if released && limits.UnlockDelay > 0 {
+		l.Lifted = now
+	}
+	return l
+}
+
+// AwaitsRetry reports whether the account was unlocked or released, and the engine has a login left to try it again.
+func (l Ledger) AwaitsRetry(limits Limits) bool {
+	return !l.Lifted.IsZero() && !l.EngineBudgetSpent(limits) && !l.InARowSpent()
+}
+
+// RefusedAfterRelease reports whether Oracle still refused the stored password UnlockDelay after an unlock or an operator's login.
+func (l Ledger) RefusedAfterRelease(limits Limits) bool {
+	lastRefusal := l.holdStart()
+	return l.LagsOn || slices.ContainsFunc(l.Charges, func(c Charge) bool {
+		refusedRelease := c.By == ByPerson && c.State == ChargeRefused && !c.Other
+		return refusedRelease && !lastRefusal.Before(c.Time.Add(limits.UnlockDelay))
+	})
+}

@@ -1,0 +1,67 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// TokenYields reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins share one limit
+// (lockout.MaxInARow), so sending more tokens could leave no attempts for retrying the password.
+func (s Snapshot) TokenYields() bool {
+	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c lockout.Charge) bool { return c.TokenSince })
+	return s.Access() == AccessBoth && s.Ledger.RefusedTokens() > 0 && !tokensOutlivedPassword
+}
+
+// TokenDueAt returns the time of the next token check: the scheduled time, or an hour after a failure. If the pod refuses tokens,
+// the delays grow, because refusals may count towards a lock.
+func (s Snapshot) TokenDueAt(now time.Time) time.Time {
+	if s.Token == nil {
+		return time.Time{}
+	}
+
+	due := s.NextSlot(now)
+	switch r := s.TokenRecord(); {
+	case s.Token.Record.Of != s.TokenSubject():
+		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the accounts of the pair have swapped, so check the new user's token
+			due = now
+		}
+	case !r.RetryAt.IsZero():
+		due = clock.Earlier(due, r.RetryAt)
+	case s.signerRecovered():
+		due = clock.Earlier(due, s.Token.Signer.Health.Since)
+	case s.TokenYields():
+	case r.Login == LoginRefused:
+		decision := lockout.AllowToken(s.Ledger, now)
+		if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight {
+			due = clock.Later(s.freshTokenAt(r), decision.Until)
+		} else if s.Integration.Directory != "" { // a directory lookup may show that it is safe to send another token
+			due = clock.Later(due, s.freshTokenAt(r))
+		} // without a directory, checks stay on schedule but do not send a token to the pod
+	case r.Cause == ReasonTokenDenied || r.Failures > 0:
+		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
+	}
+
+	return clock.Later(due, s.Integration.PausedUntil)
+}
+
+// freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops
+// to an hour if the signer has recovered since.
+func (s Snapshot) freshTokenAt(r Record) time.Time {
+	const (
+		longer  = 5
+		longest = 3
+	)
+	pause := keyRetry
+	for range min(s.Ledger.RefusedTokens(), longest) - 1 {
+		pause *= longer
+	}
+
+	at := r.LastCheck.Add(pause)
+	if health := s.Token.Signer.Health; health.State == SignerOK && health.Since.After(r.LastCheck) {
+		at = clock.Earlier(at, clock.Later(health.Since, r.LastCheck.Add(keyRetry)))
+	}
+	return at
+}
