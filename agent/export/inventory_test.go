@@ -1,6 +1,7 @@
 package export
 
 import (
+	"reflect"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -29,5 +30,29 @@ func TestInventoryCountsEventsOfPeriod(t *testing.T) {
 	d, _ := write(t, exportOf(t, fakeEngine{events: events}, Period{From: day(100)}, 150, ""))
 	if u := d.Inventory[0]; u.Rotations != 1 || u.FailedRotations != 2 || u.RoleChanges != 1 || u.OldestDays != 80 {
 		t.Errorf("got %+v", u)
+	}
+}
+
+// The columns come from the types, so the test covers a new one as soon as it is declared.
+func TestInventoryCopiesEachTextThatItSharesWithStatus(t *testing.T) {
+	x := exportOf(t, fakeEngine{}, Period{}, 150, "")
+	status := reflect.ValueOf(&x.Mounts[0].Statuses[0]).Elem()
+	want := map[string]string{}
+	for column := range reflect.TypeFor[User]().Fields() {
+		source := status.FieldByName(column.Name)
+		if !source.IsValid() || source.Type() != reflect.TypeFor[string]() {
+			continue
+		}
+		if source.IsZero() {
+			source.SetString("value of " + column.Name)
+		}
+		want[column.Name] = source.String()
+	}
+
+	d, _ := write(t, x)
+	for column, value := range want {
+		if got := reflect.ValueOf(d.Inventory[0]).FieldByName(column).String(); got != value {
+			t.Errorf("User.%s is %q, want %q: copy it in inventory.addStatus", column, got, value)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -8,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
 func ownedBy(owner string) func(*estate.Status) {
@@ -32,6 +34,26 @@ func TestEveryMessageNamesTheOwner(t *testing.T) {
 					t.Errorf("%s %q has %+v", m.Kind, m.Title, m.About)
 				}
 			}
+		}
+	}
+}
+
+// The fields come from the type, so the test covers a new one as soon as it is declared.
+func TestMessageHasEveryFieldOfAbout(t *testing.T) {
+	t.Parallel()
+	status := integration("gl", account.StateLocked, 1)
+	for field := range reflect.TypeFor[receiver.About]().Fields() {
+		source := reflect.ValueOf(&status).Elem().FieldByName(field.Name)
+		if !source.IsValid() {
+			t.Fatalf("estate.Status has no field %s, which About.%[1]s comes from", field.Name)
+		}
+		source.SetString("value of " + field.Name)
+	}
+
+	m := newRestartingPlanner(t, defaultReceiver())(1, 0, status)[0]
+	for field, value := range reflect.ValueOf(m.About).Fields() {
+		if want := "value of " + field.Name; value.String() != want {
+			t.Errorf("About.%s is %q, want %q: copy it in aboutOf", field.Name, value, want)
 		}
 	}
 }

@@ -3,6 +3,7 @@ package receiver
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,14 +13,15 @@ import (
 )
 
 // fact is one row in a message's table of details.
-type fact struct{ label, value string }
+type fact struct {
+	label string
+	value string
+	// markup lets a receiver put the row into its markup language, to emphasize the label. Free text from users must not have it.
+	markup bool
+}
 
-// Labels of the detail rows that hold free text from users.
-const (
-	labelUser        = "Oracle user"
-	labelOwner       = "Owner"
-	labelDescription = "Description"
-)
+// labelDescription is the label of the integration's description.
+const labelDescription = "Description"
 
 // key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
 // already use "description" for the message's text.
@@ -32,32 +34,34 @@ func (f fact) key() string {
 
 // facts returns the non-empty details of the message.
 func (m Message) facts() []fact {
-	var facts []fact
-	add := func(label, value string) {
-		if value != "" {
-			facts = append(facts, fact{label, value})
-		}
+	facts := []fact{
+		{label: "Severity", value: m.severityText(), markup: true},
+		{label: "State", value: m.stateText(), markup: true},
+		{label: "Oracle user", value: m.Username},
+		{label: "Vault namespace", value: m.Namespace, markup: true},
+		{label: "Vault path", value: m.vaultPath(), markup: true},
+		{label: "Server", value: m.ServerURL, markup: true},
+		{label: "Since", value: displayTime(m.Since), markup: true},
+		{label: m.expiryLabel(), value: m.expiryText(), markup: true},
+		{label: "Owner", value: m.Owner},
+		{label: labelDescription, value: m.Description},
 	}
+	return slices.DeleteFunc(facts, func(f fact) bool { return f.value == "" })
+}
 
-	add("Severity", m.severityText())
-	add("State", m.stateText())
-	add(labelUser, m.Username)
-	add("Vault namespace", m.Namespace)
-	add("Vault path", m.vaultPath())
-	add("Server", m.ServerURL)
-	add("Since", displayTime(m.Since))
-
-	if m.Expiry != nil && !m.ExpiryMisleads {
-		label := "Password expires"
-		if m.Reason == string(account.ReasonPastMaxAge) {
-			label = "Maximum age reached"
-		}
-		add(label, displayTime(*m.Expiry))
+func (m Message) expiryLabel() string {
+	if m.Reason == string(account.ReasonPastMaxAge) {
+		return "Maximum age reached"
 	}
+	return "Password expires"
+}
 
-	add(labelOwner, m.Owner)
-	add(labelDescription, m.Description)
-	return facts
+// expiryText returns the password's expiry, or "" if it has none that people should see.
+func (m Message) expiryText() string {
+	if m.Expiry == nil || m.ExpiryMisleads {
+		return ""
+	}
+	return displayTime(*m.Expiry)
 }
 
 func (m Message) severityText() string {

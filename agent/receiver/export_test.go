@@ -36,6 +36,9 @@ func GreetingName(host string, local net.Addr) string { return greetingName(host
 // OneLine exports oneLine.
 func OneLine(text string, limit int) string { return oneLine(text, limit) }
 
+// Sanitized exports Message.sanitized.
+func Sanitized(m Message) Message { return m.sanitized() }
+
 // QuotedID exports quotedID.
 func QuotedID(id string) string { return quotedID(id) }
 

@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -94,6 +95,22 @@ func locked() receiver.Message {
 	}
 }
 
+// aboutFields returns the names of the fields of About.
+func aboutFields() (names []string) {
+	for field := range reflect.TypeFor[receiver.About]().Fields() {
+		names = append(names, field.Name)
+	}
+	return names
+}
+
+// filledAbout returns an About in which every field holds the text for its name. It panics for a field that is not text.
+func filledAbout(textFor func(field string) string) (about receiver.About) {
+	for _, field := range aboutFields() {
+		reflect.ValueOf(&about).Elem().FieldByName(field).SetString(textFor(field))
+	}
+	return about
+}
+
 // group returns a message about an unreachable pod with count integrations.
 func group(count int) receiver.Message {
 	m := locked()
@@ -117,7 +134,7 @@ const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(
 func hostileMessage(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
-	m.About = receiver.About{Username: text, Owner: text, Description: text}
+	m.About = filledAbout(func(string) string { return text })
 	for i := range m.Members {
 		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, Action: text, About: m.About}
 	}

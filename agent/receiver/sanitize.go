@@ -2,6 +2,7 @@ package receiver
 
 import (
 	"net/url"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -91,33 +92,32 @@ func (m Message) sanitized() Message {
 	m.Text = cleanLines(m.Text, maxText)
 	m.Action = pasteable(m.Action)
 	m.Link = webLink(m.Link)
-	m.About = m.About.sanitized()
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
+	m.About.sanitize()
 
-	members := make([]Member, 0, min(len(m.Members), MaxMembers))
-	for _, member := range m.Members[:min(len(m.Members), MaxMembers)] {
-		members = append(members, Member{
-			Name:   oneLine(member.Name, maxName),
-			State:  oneLine(member.State, maxName),
-			Reason: oneLine(member.Reason, maxName),
-			Action: pasteable(member.Action),
-			About:  member.sanitized(),
-		})
+	// The members are copied first, because the caller still has the slice.
+	m.Members = slices.Clone(m.Members[:min(len(m.Members), MaxMembers)])
+	for i := range m.Members {
+		m.Members[i].sanitize()
 	}
-
-	m.Members = members
 	m.MemberCount = max(m.MemberCount, len(m.Members))
 	return m
 }
 
-func (a About) sanitized() About {
-	return About{
-		Username:    oneLine(a.Username, maxName),
-		Owner:       oneLine(a.Owner, maxName),
-		Description: oneLine(a.Description, maxDescription),
-	}
+func (m *Member) sanitize() {
+	m.Name = oneLine(m.Name, maxName)
+	m.State = oneLine(m.State, maxName)
+	m.Reason = oneLine(m.Reason, maxName)
+	m.Action = pasteable(m.Action)
+	m.About.sanitize()
+}
+
+func (a *About) sanitize() {
+	a.Username = oneLine(a.Username, maxName)
+	a.Owner = oneLine(a.Owner, maxName)
+	a.Description = oneLine(a.Description, maxDescription)
 }
 
 // webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.

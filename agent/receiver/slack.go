@@ -22,6 +22,9 @@ const (
 // slackMembers limits the group members in one Slack section, so that their lines fit into slackText characters.
 const slackMembers = 10
 
+// slackFields is the most fields that Slack accepts in one section.
+const slackFields = 10
+
 type slackMessage struct {
 	Text   string       `json:"text"` // fallback for push notifications and screen readers
 	Blocks []slackBlock `json:"blocks"`
@@ -43,40 +46,42 @@ type slackTextObject struct {
 
 // encodeSlack returns a message for an incoming webhook.
 func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
-	out := slackMessage{Text: slackEscaped(m.heading()+"\n"+m.text(), slackText)}
-	out.Blocks = append(out.Blocks, slackBlock{Type: "header", Text: &slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackHeader)}})
+	heading := slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackHeader)}
+	blocks := []slackBlock{{Type: "header", Text: &heading}}
 	if m.Text != "" {
-		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.text(), slackText)))
+		blocks = append(blocks, slackSection(slackEscaped(m.text(), slackText)))
 	}
-
-	out.Blocks = append(out.Blocks, slackCommand(m.command())...)
-	for named := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
-		out.Blocks = append(out.Blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(named, "\n• "), slackText)})
+	blocks = append(blocks, slackCommand(m.command())...)
+	for lines := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
+		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(lines, "\n• "), slackText)})
 	}
-
-	table := slackBlock{Type: "section"}
-	for _, fact := range m.facts() {
-		if fact.label == labelUser || fact.label == labelOwner || fact.label == labelDescription {
-			table.Fields = append(table.Fields, *slackPlain(fact.label+"\n"+fact.value, slackField))
-			continue
-		}
-		table.Fields = append(table.Fields, slackTextObject{
-			Type:     "mrkdwn",
-			Verbatim: true,
-			Text:     "*" + fact.label + "*\n" + slackEscaped(fact.value, slackField-len(fact.label)-3),
-		})
+	for facts := range slices.Chunk(m.facts(), slackFields) {
+		blocks = append(blocks, slackTable(facts))
 	}
-
-	out.Blocks = append(out.Blocks, table)
 	if m.Link != "" {
-		out.Blocks = append(out.Blocks, slackSection(slackLink(m.Link, "Open the status page")))
+		blocks = append(blocks, slackSection(slackLink(m.Link, "Open the status page")))
 	}
 
-	body, err := json.Marshal(out)
+	body, err := json.Marshal(slackMessage{Text: slackEscaped(m.heading()+"\n"+m.text(), slackText), Blocks: blocks})
 	if err != nil {
 		return payload{}, fmt.Errorf("write the message: %w", err)
 	}
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+}
+
+// slackTable returns a section with a field for each fact. A field is plain text unless its fact allows markup.
+func slackTable(facts []fact) slackBlock {
+	table := slackBlock{Type: "section"}
+	for _, fact := range facts {
+		field := *slackPlain(fact.label+"\n"+fact.value, slackField)
+		if fact.markup {
+			boldLabel := "*" + fact.label + "*\n"
+			text := boldLabel + slackEscaped(fact.value, slackField-len(boldLabel))
+			field = slackTextObject{Type: "mrkdwn", Text: text, Verbatim: true}
+		}
+		table.Fields = append(table.Fields, field)
+	}
+	return table
 }
 
 // slackCommand returns the blocks that show a command, or none if there is no command or it would have to be cut.

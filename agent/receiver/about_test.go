@@ -1,0 +1,107 @@
+package receiver_test
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// These tests take the fields of About from its type, so they cover a new field as soon as it is declared.
+
+// markedWith returns a message with every fact, in which each field of About holds its own name between two marks.
+func markedWith(mark string) receiver.Message {
+	m := locked()
+	m.Namespace = "finance"
+	m.About = filledAbout(func(field string) string { return mark + "value-of-" + field + mark })
+	return m
+}
+
+// deliveredBodies sends m to a receiver of each type, and returns what arrives, by type.
+func deliveredBodies(t *testing.T, m receiver.Message) map[config.ReceiverType]string {
+	t.Helper()
+	bodies := map[config.ReceiverType]string{config.ReceiverEmail: received(t, m)[0].Body}
+	for _, kind := range httpTypes() {
+		to, fake := withFake(t, kind)
+		if err := to.Send(t.Context(), m); err != nil {
+			t.Errorf("%s refuses the message: %.500s\nA new field of About must be in deploy/agent/webhook.schema.json, "+
+				"both in data and in members.", kind, fake.Problems())
+			continue
+		}
+		bodies[kind] = string(fake.Delivered()[0].Body)
+	}
+	return bodies
+}
+
+func TestEveryFieldOfAboutReachesEveryReceiver(t *testing.T) {
+	t.Parallel()
+	for kind, body := range deliveredBodies(t, markedWith("")) {
+		for _, field := range aboutFields() {
+			if !strings.Contains(body, "value-of-"+field) {
+				t.Errorf("%s does not get About.%s: add it to Message.facts", kind, field)
+			}
+		}
+	}
+}
+
+func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
+	t.Parallel()
+	m := markedWith("\u202e")
+	m.Members = []receiver.Member{{Name: "gl", State: "locked", Reason: "account_locked", About: m.About}}
+	sent := m.Members[0]
+
+	clean := receiver.Sanitized(m)
+	for where, about := range map[string]receiver.About{"the message": clean.About, "a member": clean.Members[0].About} {
+		for _, field := range aboutFields() {
+			got := reflect.ValueOf(about).FieldByName(field).String()
+			if want := "\uFFFDvalue-of-" + field + "\uFFFD"; got != want {
+				t.Errorf("About.%s of %s is %+q, want %+q: clean it in About.sanitize", field, where, got, want)
+			}
+		}
+	}
+	if m.Members[0] != sent {
+		t.Errorf("the caller's member has changed to %+v", m.Members[0])
+	}
+}
+
+func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
+	t.Parallel()
+	m := markedWith("*")
+	m.MemberCount = 1
+	m.Members = []receiver.Member{{Name: "gl", About: filledAbout(func(field string) string { return "_value-of-" + field + "_" })}}
+	bodies := deliveredBodies(t, m)
+
+	// These are the types of elements in which Slack and Teams show text as it is.
+	for kind, plainType := range map[config.ReceiverType]string{config.ReceiverSlack: "plain_text", config.ReceiverTeams: "TextRun"} {
+		var document any
+		if err := json.Unmarshal([]byte(bodies[kind]), &document); err != nil {
+			t.Fatalf("%s: %v", kind, err)
+		}
+		eachText(document, func(elementType, text string) {
+			if strings.Contains(text, "value-of-") && elementType != plainType {
+				t.Errorf("%s gets %q in an element of the type %q, want %q: its fact must not allow markup", kind, text, elementType, plainType)
+			}
+		})
+	}
+}
+
+// eachText calls visit for each string in a JSON document, with the field "type" of the object that holds it.
+func eachText(document any, visit func(elementType, text string)) {
+	switch node := document.(type) {
+	case []any:
+		for _, child := range node {
+			eachText(child, visit)
+		}
+	case map[string]any:
+		elementType, _ := node["type"].(string)
+		for _, child := range node {
+			if text, isText := child.(string); isText {
+				visit(elementType, text)
+			}
+			eachText(child, visit)
+		}
+	}
+}
