@@ -36,28 +36,29 @@ func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []
 	}
 
 	// A series begins at each time that is not close to the one before.
-	var firsts []time.Time
+	var seriesStarts []time.Time
 	sorted := slices.SortedFunc(slices.Values(starts), time.Time.Compare)
 	for i, at := range sorted {
 		if i == 0 || at.Sub(sorted[i-1]) >= CauseWindow {
-			firsts = append(firsts, at)
+			seriesStarts = append(seriesStarts, at)
 		}
 	}
 
-	all := make([][]T, len(firsts))
+	// A problem belongs to the last series that began no later than it did.
+	candidates := make([][]T, len(seriesStarts))
 	for i, problem := range problems {
-		n, isFirst := slices.BinarySearchFunc(firsts, starts[i], time.Time.Compare)
-		if !isFirst {
+		n, beginsSeries := slices.BinarySearchFunc(seriesStarts, starts[i], time.Time.Compare)
+		if !beginsSeries {
 			n--
 		}
-		all[n] = append(all[n], problem)
+		candidates[n] = append(candidates[n], problem)
 	}
 
-	for _, one := range all {
-		if len(one) >= GatherFrom {
-			series = append(series, one)
+	for _, candidate := range candidates {
+		if len(candidate) >= GatherFrom {
+			series = append(series, candidate)
 		} else {
-			rest = append(rest, one...)
+			rest = append(rest, candidate...)
 		}
 	}
 	return series, rest

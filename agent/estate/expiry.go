@@ -10,13 +10,15 @@ import (
 
 // OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
 func (s Status) OutlivesMaxAge() bool {
-	return s.Reason == account.ReasonPastMaxAge || (s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced)
+	notEnforced := s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
+	return s.Reason == account.ReasonPastMaxAge || notEnforced
 }
 
+// PastExpiry reports whether Expiry has passed, whether or not Oracle enforces it.
+func (s Status) PastExpiry(now time.Time) bool { return s.Expiry != nil && !now.Before(*s.Expiry) }
+
 // PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
-func (s Status) PastMaxAge(now time.Time) bool {
-	return s.OutlivesMaxAge() && s.Expiry != nil && !now.Before(*s.Expiry)
-}
+func (s Status) PastMaxAge(now time.Time) bool { return s.OutlivesMaxAge() && s.PastExpiry(now) }
 
 // A PasswordFault is the reason why a password does not last until its expiry date.
 type PasswordFault int
@@ -33,7 +35,7 @@ const (
 // PasswordFault returns why Expiry does not apply. Expiry follows from the password's age alone, so it knows nothing of a password that was
 // expired, replaced or turned off early. A date in the past always applies.
 func (s Status) PasswordFault(now time.Time) PasswordFault {
-	if s.Access == account.AccessToken || (s.Expiry != nil && !now.Before(*s.Expiry)) {
+	if s.Access == account.AccessToken || s.PastExpiry(now) {
 		return NoPasswordFault
 	}
 	if s.State == account.StateExpired && s.Reason != account.ReasonCertificateExpired {
@@ -43,8 +45,8 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 	switch s.Reason { //nolint:exhaustive // the others say nothing about the password
 	case account.ReasonMustChange:
 		return PasswordMustChange
-	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser, account.ReasonPasswordsEnded,
-		account.ReasonPasswordTrouble:
+	case account.ReasonWrongPassword, account.ReasonSetElsewhere, account.ReasonNoSuchUser,
+		account.ReasonPasswordsEnded, account.ReasonPasswordTrouble:
 		return PasswordUnusable
 	case account.ReasonUnresolved, account.ReasonUnsettled:
 		return PasswordUnknown
@@ -53,7 +55,6 @@ func (s Status) PasswordFault(now time.Time) PasswordFault {
 			return PasswordExpired
 		}
 	}
-
 	return NoPasswordFault
 }
 
@@ -91,8 +92,8 @@ func (s Status) PasswordEnded(now time.Time) bool {
 	case account.ReasonExpired, account.ReasonMustChange, account.ReasonSetElsewhere:
 		return true
 	case account.ReasonLocked, account.ReasonUnlockedWaiting:
-		pastExpiry := s.Expiry != nil && !now.Before(*s.Expiry) && !s.OutlivesMaxAge()
-		return s.View.Expired || s.View.MustChange || pastExpiry || s.replaced()
+		expiredByAge := s.PastExpiry(now) && !s.OutlivesMaxAge()
+		return s.View.Expired || s.View.MustChange || expiredByAge || s.replaced()
 	}
 	return false
 }

@@ -36,32 +36,36 @@ type Mount struct {
 func (m Mount) With(pages ...Report) Mount {
 	first := pages[0]
 	last := pages[len(pages)-1]
-	known := map[string]Status{}
+
+	// A report of changes is applied to the known statuses, and a full one replaces them.
+	statuses := map[string]Status{}
 	if !first.Full {
 		for _, status := range m.Statuses {
-			known[status.Name] = status
+			statuses[status.Name] = status
 		}
 	}
-
 	for _, page := range pages {
 		for _, name := range page.Deleted {
-			delete(known, name)
+			delete(statuses, name)
 		}
 		for _, status := range page.Statuses {
-			known[status.Name] = status
+			statuses[status.Name] = status
 		}
 	}
+	m.Statuses = slices.SortedFunc(maps.Values(statuses), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
 
-	m.Statuses = slices.SortedFunc(maps.Values(known), func(a, z Status) int { return strings.Compare(a.Name, z.Name) })
+	// What concerns the whole mount comes from the newest page.
 	m.Directories = last.Directories
+	m.Signers = last.Signers
 	m.Counts = last.Counts
+	m.Access = last.Access
+	m.PasswordEnd = last.PasswordEnd
 	m.Sweep = last.Sweep
 	m.Version = last.Version
 	m.Namespace = last.Namespace
 	m.Generated = last.Generated
-	m.Signers = last.Signers
-	m.Access = last.Access
-	m.PasswordEnd = last.PasswordEnd
+
+	// With the oldest revision, the next report includes what changed while the pages were read.
 	m.Revision = first.Revision
 	m.Up = true
 	m.Fault = ""
@@ -108,7 +112,12 @@ func (s Snapshot) Read() bool {
 // ByUrgency returns a copy of statuses sorted by severity (worst first), expiry, mount and name.
 func ByUrgency(statuses []Status) []Status {
 	return slices.SortedStableFunc(slices.Values(statuses), func(a, z Status) int {
-		return cmp.Or(rank(a.Severity)-rank(z.Severity), CompareTimes(a.Expiry, z.Expiry), strings.Compare(a.Mount, z.Mount), strings.Compare(a.Name, z.Name))
+		return cmp.Or(
+			rank(a.Severity)-rank(z.Severity),
+			CompareTimes(a.Expiry, z.Expiry),
+			strings.Compare(a.Mount, z.Mount),
+			strings.Compare(a.Name, z.Name),
+		)
 	})
 }
 

@@ -38,13 +38,13 @@ type Reader struct {
 
 // RecentReaders returns the clients that read the password within account.UsageWindow, the latest first.
 func (u Usage) RecentReaders(now time.Time) []Reader {
-	var still []Reader
+	var recent []Reader
 	for _, reader := range u.Readers {
 		if now.Sub(reader.Time) < account.UsageWindow {
-			still = append(still, reader)
+			recent = append(recent, reader)
 		}
 	}
-	return still
+	return recent
 }
 
 // Brief reports whether reads were recorded for less than account.UsageWindow.
@@ -83,7 +83,7 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepEnable
 	case s.Token == nil:
 		return StepSigner
-	case s.Token.Reason == account.ReasonSigner, s.Token.Severity == account.SeverityCritical && s.Token.State != account.StateUnreachable:
+	case s.Token.needsRepair():
 		return StepToken
 	case s.Token.LastSuccess == nil, s.Token.State == account.StateUnreachable:
 		return StepVerify
@@ -94,6 +94,11 @@ func (s Status) NextStep(now time.Time) Step {
 	case s.Usage.LastRead == nil && s.Usage.Brief(now):
 		return StepWait
 	}
-
 	return StepRemove
+}
+
+// needsRepair reports whether the token is known not to work. An unreachable pod does not show that.
+func (t Token) needsRepair() bool {
+	fails := t.Severity == account.SeverityCritical && t.State != account.StateUnreachable
+	return t.Reason == account.ReasonSigner || fails
 }

@@ -15,30 +15,34 @@ type Problem []Status
 // GroupProblems groups the statuses whose severity is not ok, and returns the most severe problems first. Within a severity, problems that
 // affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
 func GroupProblems(statuses []Status) []Problem {
-	type key struct {
-		mount, pod string
-		state      account.State
-		severity   account.Severity
-		reason     account.Reason
+	type problemKey struct {
+		mount    string
+		pod      string
+		state    account.State
+		severity account.Severity
+		reason   account.Reason
 	}
 
 	var problems []Problem
-	index := map[key]int{}
+	index := map[problemKey]int{}
 	for _, s := range ByUrgency(statuses) {
 		if s.Severity == account.SeverityOK {
-			break
+			break // the rest are ok too
 		}
-		k := key{s.Mount, s.Pod(), s.State, s.Severity, s.Reason}
-		if i, found := index[k]; found && k.pod != "" {
+
+		key := problemKey{s.Mount, s.Pod(), s.State, s.Severity, s.Reason}
+		if i, found := index[key]; found && key.pod != "" {
 			problems[i] = append(problems[i], s)
 			continue
 		}
-		index[k] = len(problems)
+		index[key] = len(problems)
 		problems = append(problems, Problem{s})
 	}
 
+	// Only one or several counts, not how many, so that the larger problems keep their order of urgency.
 	slices.SortStableFunc(problems, func(a, z Problem) int {
-		return cmp.Or(rank(a[0].Severity)-rank(z[0].Severity), min(len(z), 2)-min(len(a), 2))
+		severalFirst := min(len(z), 2) - min(len(a), 2)
+		return cmp.Or(rank(a[0].Severity)-rank(z[0].Severity), severalFirst)
 	})
 	return problems
 }
@@ -72,26 +76,32 @@ func (p Problem) gather() (series [][]Status, rest []Status) {
 
 // Shared reports whether the integrations of a problem from GroupCauses are reported as one, because they have one cause or are many.
 func (p Problem) Shared() bool {
+	first := p[0]
+	oneRepair := first.Unreachable() ||
+		first.Reason == account.ReasonStorageFailing ||
+		first.Reason == account.ReasonPasswordsEnded
 	series, _ := p.gather()
-	oneRepair := p[0].Unreachable() || p[0].Reason == account.ReasonStorageFailing || p[0].Reason == account.ReasonPasswordsEnded
 	return oneRepair || len(series) > 0 || len(p) > GroupAbove
 }
 
 // Advice returns the advice of the first integration, or that for the refusals of a pod. It reports whether that applies to all of them.
 func (p Problem) Advice() (advice account.Advice, forAll bool) {
 	first := p[0]
-	if advice, refused := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason); refused && len(p) > 1 && p.Shared() {
-		return advice, true
+	podAdvice, isRefusal := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason)
+	if isRefusal && len(p) > 1 && p.Shared() {
+		return podAdvice, true
 	}
 
+	advice = account.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}
 	differs := func(s Status) bool { return s.Message != first.Message || s.Action != first.Action }
-	return account.Advice{Message: first.Message, Action: first.Action, Warnings: first.Warnings}, !slices.ContainsFunc(p, differs)
+	return advice, !slices.ContainsFunc(p, differs)
 }
 
 // PodRefusal returns the advice for the pod's refusals, and reports whether s has one of them.
 func PodRefusal(all []Status, s Status) (account.Advice, bool) {
+	isSame := func(member Status) bool { return member.Mount == s.Mount && member.Name == s.Name }
 	for _, p := range GroupCauses(all) {
-		if len(p) > 1 && p.Shared() && slices.ContainsFunc(p, func(member Status) bool { return member.Mount == s.Mount && member.Name == s.Name }) {
+		if len(p) > 1 && p.Shared() && slices.ContainsFunc(p, isSame) {
 			return PodAdvice(s.Mount, s.ServerURL, s.Name, s.Reason)
 		}
 	}

@@ -3,11 +3,9 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // Report is one page of a response from a mount's report path. It holds either the full state or only changes.
@@ -36,105 +34,9 @@ type Sweep struct {
 	Due      int        `json:"due"`
 }
 
-// Directory is the status of a directory.
-type Directory struct {
-	Mount string `json:"-"`
-	Name  string `json:"name"`
-
-	Type          string                 `json:"type"`
-	URL           string                 `json:"url"`
-	State         account.DirectoryState `json:"state"`
-	Message       string                 `json:"message"`
-	Action        string                 `json:"action"` // the repair as a shell command, or ""
-	Warnings      []string               `json:"warnings,omitempty"`
-	Phase         account.Phase          `json:"rotation_phase"`
-	RotationError string                 `json:"last_rotation_error"`
-	LastSuccess   *time.Time             `json:"last_success_time"`
-	HeldSince     *time.Time             `json:"held_since"`
-	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
-	PasswordSet   *time.Time             `json:"password_set_time"`
-	NextRotation  *time.Time             `json:"next_rotation_time"`
-
-	Raw json.RawMessage `json:"-"`
-}
-
-// States that the agent derives from the age and the rotation of a directory's own secret.
-const (
-	// DirectoryUnresolved means that it is unknown after a rotation whether the old or new secret is valid. It overrides other states.
-	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
-	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
-	DirectoryRotationFailed account.DirectoryState = "rotation_failed"
-	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its date, and no rotation precedes that.
-	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
-)
-
-// DirectoryStates returns the possible results of Directory.Standing.
-func DirectoryStates() []account.DirectoryState {
-	return []account.DirectoryState{
-		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
-		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed, DirectoryExpiring,
-	}
-}
-
-// Standing returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
-func (d Directory) Standing() account.DirectoryState {
-	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
-	failure, _ := ParseRotationError(d.RotationError)
-	switch {
-	case d.Phase == account.PhaseUnresolved:
-		return DirectoryUnresolved
-	case healthy && failure != account.NoFailure && failure != account.StoppedByPerson: // a rotation that an operator stopped needs no alert
-		return DirectoryRotationFailed
-	case d.State == account.DirectoryOK && d.warnsOfExpiry() && CompareTimes(d.NextRotation, d.Expiry) >= 0:
-		return DirectoryExpiring
-	}
-
-	return d.State
-}
-
-// warnsOfExpiry reports whether the engine may warn of the expiry of the directory's own password, as it does within the policy's
-// expiry_warning. Only then does a directory that works have an action. Other trouble hides whether that time has begun.
-func (d Directory) warnsOfExpiry() bool {
-	return d.Expiry != nil && (d.Action != "" || d.State != account.DirectoryOK)
-}
-
-// ExpiringDirectory returns the name of the integration's directory if the expiry of that directory's own password explains the
-// integration's problem. Otherwise it returns "".
-func (m Mount) ExpiringDirectory(s Status) string {
-	explains := func(d Directory) bool { return d.Name == s.Directory && d.warnsOfExpiry() }
-	if s.Reason != account.ReasonConfiguration || !slices.ContainsFunc(m.Directories, explains) {
-		return ""
-	}
-	return s.Directory
-}
-
-// Severity returns the severity of Standing. Applications keep working without the directory, so its trouble is a warning. Only an
-// unresolved rotation of its own password is critical.
-func (d Directory) Severity() account.Severity {
-	switch d.Standing() { //nolint:exhaustive // every other state is trouble, also one that a newer engine adds
-	case account.DirectoryOK:
-		return account.SeverityOK
-	case account.DirectoryUnchecked:
-		return account.SeverityUnknown
-	case DirectoryUnresolved:
-		return account.SeverityCritical
-	}
-	return account.SeverityWarning
-}
-
-// Advice returns the message and the action for Standing. They are the engine's, except after a failed rotation, which d.Message omits.
-func (d Directory) Advice() (message, action string) {
-	if d.Standing() != DirectoryRotationFailed {
-		return d.Message, d.Action
-	}
-	_, why := ParseRotationError(d.RotationError)
-	return "Applications are not affected yet. The directory's own password was not rotated: " + why +
-			". Solve that, then let a Vault administrator rotate it again.",
-		shell.Mount(d.Mount).Write("directories/" + d.Name + "/rotate")
-}
-
 // ReadReport parses the data of a response from a mount's report path.
 func ReadReport(mount string, data []byte) (Report, error) {
+	// The rows are parsed one by one, because each keeps its JSON.
 	var raw struct {
 		Generated    time.Time              `json:"generated_time"`
 		Revision     string                 `json:"revision"`
@@ -157,42 +59,46 @@ func ReadReport(mount string, data []byte) (Report, error) {
 			"(vault secrets list shows it)", mount)
 	}
 
-	report := Report{
-		Generated:   raw.Generated,
-		Revision:    raw.Revision,
-		Full:        raw.Full,
-		Counts:      raw.Counts,
-		Deleted:     raw.Deleted,
-		Sweep:       raw.Sweep,
-		Version:     raw.Version,
-		Access:      raw.Access,
-		PasswordEnd: raw.PasswordEnd,
+	statuses, err := readStatuses(mount, raw.Integrations)
+	if err != nil {
+		return Report{}, err
 	}
-
-	for _, row := range raw.Integrations {
-		status, err := ReadStatus(mount, "", row)
-		if err != nil {
-			return Report{}, err
-		}
-		if status.Name == "" {
-			return Report{}, fmt.Errorf("read the report of %s: an integration in it has no name", mount)
-		}
-		report.Statuses = append(report.Statuses, status)
+	directories, err := readDirectories(mount, raw.Directories)
+	if err != nil {
+		return Report{}, err
 	}
-
-	for _, row := range raw.Directories {
-		directory := Directory{Mount: mount, Raw: row}
-		if err := json.Unmarshal(row, &directory); err != nil {
-			return Report{}, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
-		}
-		report.Directories = append(report.Directories, directory)
-	}
-
 	signers, err := readSigners(mount, raw.Signers)
 	if err != nil {
 		return Report{}, err
 	}
 
-	report.Signers = signers
-	return report, nil
+	return Report{
+		Generated:   raw.Generated,
+		Revision:    raw.Revision,
+		Full:        raw.Full,
+		Counts:      raw.Counts,
+		Statuses:    statuses,
+		Directories: directories,
+		Signers:     signers,
+		Access:      raw.Access,
+		PasswordEnd: raw.PasswordEnd,
+		Deleted:     raw.Deleted,
+		Sweep:       raw.Sweep,
+		Version:     raw.Version,
+	}, nil
+}
+
+func readStatuses(mount string, rows []json.RawMessage) ([]Status, error) {
+	var statuses []Status
+	for _, row := range rows {
+		status, err := ReadStatus(mount, "", row)
+		if err != nil {
+			return nil, err
+		}
+		if status.Name == "" {
+			return nil, fmt.Errorf("read the report of %s: an integration in it has no name", mount)
+		}
+		statuses = append(statuses, status)
+	}
+	return statuses, nil
 }

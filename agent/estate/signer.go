@@ -40,12 +40,12 @@ type Certificate struct {
 
 // Permits reports whether the signer's allowlists include the integration's name, user and pod.
 func (s Signer) Permits(status Status) bool {
-	rule := account.Signer{
+	allowlists := account.Signer{
 		AllowedUsernames:    s.AllowedUsernames,
 		AllowedServerHosts:  s.AllowedServerHosts,
 		AllowedIntegrations: s.AllowedIntegrations,
 	}
-	return rule.Serves(status.Name, status.Username, status.ServerURL) == nil
+	return allowlists.Serves(status.Name, status.Username, status.ServerURL) == nil
 }
 
 // CertificateEnds returns the expiry of the current certificate, or nil if there is none.
@@ -151,9 +151,14 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 
 // FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
-	if s.Token == nil || (s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble) {
+	if s.Token == nil {
 		return ""
 	}
+	causedByToken := s.Reason == s.Token.Reason || s.Reason == account.ReasonTokenTrouble
+	if !causedByToken {
+		return ""
+	}
+
 	switch s.Token.Reason {
 	case account.ReasonSigner, account.ReasonSignerDisabled, account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
 		return s.Token.Signer

@@ -1,0 +1,123 @@
+package estate
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+)
+
+// Directory is the status of a directory.
+type Directory struct {
+	Mount string `json:"-"`
+	Name  string `json:"name"`
+
+	Type          string                 `json:"type"`
+	URL           string                 `json:"url"`
+	State         account.DirectoryState `json:"state"`
+	Message       string                 `json:"message"`
+	Action        string                 `json:"action"` // the repair as a shell command, or ""
+	Warnings      []string               `json:"warnings,omitempty"`
+	Phase         account.Phase          `json:"rotation_phase"`
+	RotationError string                 `json:"last_rotation_error"`
+	LastSuccess   *time.Time             `json:"last_success_time"`
+	HeldSince     *time.Time             `json:"held_since"`
+	Expiry        *time.Time             `json:"password_expiry_time"` // of a fusion directory's own password
+	PasswordSet   *time.Time             `json:"password_set_time"`
+	NextRotation  *time.Time             `json:"next_rotation_time"`
+
+	Raw json.RawMessage `json:"-"`
+}
+
+// States that the agent derives from the age and the rotation of a directory's own secret.
+const (
+	// DirectoryUnresolved means that it is unknown after a rotation whether the old or new secret is valid. It overrides other states.
+	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
+	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
+	DirectoryRotationFailed account.DirectoryState = "rotation_failed"
+	// DirectoryExpiring means that the directory works, but its own password expires soon or is past its date, and no rotation precedes that.
+	DirectoryExpiring = account.DirectoryState(account.StateExpiring)
+)
+
+// DirectoryStates returns the possible results of Directory.Standing.
+func DirectoryStates() []account.DirectoryState {
+	return []account.DirectoryState{
+		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
+		account.DirectoryUnchecked, DirectoryUnresolved, DirectoryRotationFailed, DirectoryExpiring,
+	}
+}
+
+// Standing returns the state to display: d.State, unless the directory's secret expires, or its rotation failed or is unresolved.
+func (d Directory) Standing() account.DirectoryState {
+	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
+	failure, _ := ParseRotationError(d.RotationError)
+	rotationFailed := failure != account.NoFailure && failure != account.StoppedByPerson // an operator's stop needs no alert
+	rotatesFirst := CompareTimes(d.NextRotation, d.Expiry) < 0
+
+	switch {
+	case d.Phase == account.PhaseUnresolved:
+		return DirectoryUnresolved
+	case healthy && rotationFailed:
+		return DirectoryRotationFailed
+	case d.State == account.DirectoryOK && d.warnsOfExpiry() && !rotatesFirst:
+		return DirectoryExpiring
+	}
+	return d.State
+}
+
+// warnsOfExpiry reports whether the engine may warn of the expiry of the directory's own password, as it does within the policy's
+// expiry_warning. Only then does a directory that works have an action. Other trouble hides whether that time has begun.
+func (d Directory) warnsOfExpiry() bool {
+	return d.Expiry != nil && (d.Action != "" || d.State != account.DirectoryOK)
+}
+
+// ExpiringDirectory returns the name of the integration's directory if the expiry of that directory's own password explains the
+// integration's problem. Otherwise it returns "".
+func (m Mount) ExpiringDirectory(s Status) string {
+	explains := func(d Directory) bool { return d.Name == s.Directory && d.warnsOfExpiry() }
+	if s.Reason != account.ReasonConfiguration || !slices.ContainsFunc(m.Directories, explains) {
+		return ""
+	}
+	return s.Directory
+}
+
+// Severity returns the severity of Standing. Applications keep working without the directory, so its trouble is a warning. Only an
+// unresolved rotation of its own password is critical.
+func (d Directory) Severity() account.Severity {
+	switch d.Standing() { //nolint:exhaustive // every other state is trouble, also one that a newer engine adds
+	case account.DirectoryOK:
+		return account.SeverityOK
+	case account.DirectoryUnchecked:
+		return account.SeverityUnknown
+	case DirectoryUnresolved:
+		return account.SeverityCritical
+	}
+	return account.SeverityWarning
+}
+
+// Advice returns the message and the action for Standing. They are the engine's, except after a failed rotation, which d.Message omits.
+func (d Directory) Advice() (message, action string) {
+	if d.Standing() != DirectoryRotationFailed {
+		return d.Message, d.Action
+	}
+
+	_, explanation := ParseRotationError(d.RotationError)
+	message = "Applications are not affected yet. The directory's own password was not rotated: " + explanation +
+		". Solve that, then let a Vault administrator rotate it again."
+	return message, shell.Mount(d.Mount).Write("directories/" + d.Name + "/rotate")
+}
+
+func readDirectories(mount string, rows []json.RawMessage) ([]Directory, error) {
+	var directories []Directory
+	for _, row := range rows {
+		directory := Directory{Mount: mount, Raw: row}
+		if err := json.Unmarshal(row, &directory); err != nil {
+			return nil, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
+		}
+		directories = append(directories, directory)
+	}
+	return directories, nil
+}
