@@ -17,17 +17,21 @@ const sendTimeout = 40 * time.Second
 
 // Run sends notifications until ctx ends. It then waits for all deliveries to stop, and up to storeTimeout for a final disk write.
 func (n *Notifier) Run(ctx context.Context) {
-	writing, stopWriting := context.WithCancel(context.WithoutCancel(ctx))
-	written := make(chan struct{})
+	// The writer outlives ctx, so that it can store the results of the last deliveries.
+	writerCtx, stopWriter := context.WithCancel(context.WithoutCancel(ctx))
+	writerEnded := make(chan struct{})
 	go func() {
-		n.writeLoop(writing)
-		close(written)
+		n.writeLoop(writerCtx)
+		close(writerEnded)
 	}()
+
+	// Each turn serves one list of receivers, until a reload replaces it.
 	running := map[string]delivery{}
 	for ctx.Err() == nil {
 		n.mu.Lock()
 		g := n.generation
 		n.mu.Unlock()
+
 		n.changeDeliveries(ctx, running, g)
 		n.watch(ctx, g)
 	}
@@ -35,56 +39,57 @@ func (n *Notifier) Run(ctx context.Context) {
 	for _, d := range running {
 		<-d.ended
 	}
-
-	stopWriting() // makes writeLoop store the state one last time
-	pause(context.WithoutCancel(ctx), written, storeTimeout)
+	stopWriter() // makes writeLoop store the state one last time
+	pause(context.WithoutCancel(ctx), writerEnded, storeTimeout)
 }
 
 // delivery is the goroutine that sends the pending messages of one receiver.
 type delivery struct {
 	settings config.Receiver
-	end      context.CancelFunc
+	stop     context.CancelFunc
 	ended    chan struct{}
 }
 
 // changeDeliveries stops and starts delivery goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running.
 // Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
 func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *generation) {
-	stays := map[string]bool{}
-	for _, to := range g.to {
+	unchanged := map[string]bool{}
+	for _, to := range g.receivers {
 		name := to.Settings.Name
-		stays[name] = reflect.DeepEqual(running[name].settings, to.Settings)
+		unchanged[name] = reflect.DeepEqual(running[name].settings, to.Settings)
 	}
 
+	// Stop all before waiting for any, so that they end at the same time.
 	for name, d := range running {
-		if !stays[name] {
-			d.end()
+		if !unchanged[name] {
+			d.stop()
 		}
 	}
-
 	for name, d := range running {
-		if !stays[name] {
+		if !unchanged[name] {
 			<-d.ended
 			delete(running, name)
 		}
 	}
 
-	for _, to := range g.to {
+	for _, to := range g.receivers {
 		name := to.Settings.Name
-		if _, runs := running[name]; runs {
-			continue
+		if _, isRunning := running[name]; !isRunning {
+			running[name] = n.startDelivery(ctx, to, g.wake[name])
 		}
-
-		own, end := context.WithCancel(ctx)
-		d := delivery{settings: to.Settings, end: end, ended: make(chan struct{})}
-		running[name] = d
-
-		go func() {
-			defer close(d.ended)
-			defer end()
-			n.deliver(own, to, g.wake[name])
-		}()
 	}
+}
+
+// startDelivery starts the goroutine of one receiver.
+func (n *Notifier) startDelivery(ctx context.Context, to To, wake <-chan struct{}) delivery {
+	ctx, stop := context.WithCancel(ctx)
+	d := delivery{settings: to.Settings, stop: stop, ended: make(chan struct{})}
+	go func() {
+		defer close(d.ended)
+		defer stop()
+		n.deliver(ctx, to, wake)
+	}()
+	return d
 }
 
 // watch periodically queues new notifications, until ctx ends or a reload replaces the receiver list g.
@@ -104,40 +109,49 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 	}
 }
 
-// deliver sends the pending messages of one receiver, one at a time, until ctx ends.
+// deliver sends the pending messages of one receiver, one at a time, until ctx ends. When none is due, it probes the receiver or resends
+// its open incidents, if the receiver needs that.
 func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	name := to.Settings.Name
 	var q queue
-	resend := newRefresh(to, time.Now())
-	var test probe
-	test.to, _ = to.Receiver.(receiver.Prober)
+	var probes probe
+	probes.to, _ = to.Receiver.(receiver.Prober)
+	refreshes := newRefresh(to, time.Now())
+
 	for ctx.Err() == nil {
 		now := time.Now()
-		pending := test.orPending(n.pending(name), now)
+		pending := probes.orPending(n.pending(name), now)
 		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)
+
 		switch {
 		case found && m.ID == probeID:
-			q = n.runProbe(ctx, name, &test, q)
-			continue
+			q = n.runProbe(ctx, name, &probes, q)
 		case found:
-			n.awaitStored(ctx, name, m.ID)
-			if ctx.Err() != nil {
-				return
-			}
-			err := n.send(ctx, to, m)
-			if ctx.Err() != nil && err != nil {
-				return // cancellation is not a failure; the message stays pending
-			}
-			q = n.recordDelivery(name, q, m, err)
-			continue
-		case resend.due(now):
-			n.refresh(ctx, &resend, pending) // resends only one batch of open incidents, so that new messages need not wait long
-			continue
+			q = n.deliverMessage(ctx, to, m, q)
+		case refreshes.due(now):
+			n.refresh(ctx, &refreshes, pending) // only one batch, so that new messages need not wait long
+		default:
+			wait = probes.soonest(wait, now)
+			wait = refreshes.soonest(wait, now)
+			pause(ctx, wake, wait)
 		}
-
-		pause(ctx, wake, resend.soonest(test.soonest(wait, now), now))
 	}
+}
+
+// deliverMessage makes one attempt to send m, once that is stored. It returns the updated queue.
+func (n *Notifier) deliverMessage(ctx context.Context, to To, m receiver.Message, q queue) queue {
+	name := to.Settings.Name
+	n.awaitStored(ctx, name, m.ID)
+	if ctx.Err() != nil {
+		return q
+	}
+
+	err := n.send(ctx, to, m)
+	if ctx.Err() != nil && err != nil {
+		return q // cancellation is not a failure; the message stays pending
+	}
+	return n.recordDelivery(name, q, m, err)
 }
 
 // pause blocks until the wake channel fires, ctx ends or the duration has passed. A zero duration means no time limit.
@@ -166,14 +180,15 @@ func (n *Notifier) send(ctx context.Context, to To, m receiver.Message) error {
 func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err error) queue {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-
 	log := n.options.Log.With("receiver", name)
+
+	// A message that will never reach some recipients leaves the queue. Its fault shows until a message reaches all of them.
 	if _, partial := errors.AsType[*receiver.PartialError](err); partial {
 		n.count(name, Failed, 1)
 		log.Error("notification not delivered to all recipients, and not tried again", "id", m.ID, "error", err)
 		q = q.afterSuccess(m.ID)
 		n.dequeue(name, m.ID, q)
-		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()} // shown until a message reaches every recipient
+		n.failures[name] = failure{since: n.failures[name].since, fault: err.Error()}
 		return q
 	}
 
@@ -191,7 +206,6 @@ func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err 
 	if shouldLog {
 		log.Info("notifications are delivered again")
 	}
-
 	n.dequeue(name, m.ID, q)
 	return q
 }

@@ -150,20 +150,21 @@ func load(disk Disk) (state State, warning string, mustRename bool) {
 		return State{}, "", false
 	}
 
-	what := "read"
+	failedStep := "read"
 	if err == nil {
-		what = "used"
-		if state, err = decode(data); err == nil {
-			return state, "", false
-		}
+		failedStep = "used"
+		state, err = decode(data)
+	}
+	if err == nil {
+		return state, "", false
 	}
 
-	name, failed := disk.SetAside()
-	if failed != nil {
-		return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v) or renamed: check state_dir: %v", what, err, failed), true
+	problem := fmt.Sprintf("the record of sent notifications cannot be %s (%v)", failedStep, err)
+	newName, err := disk.SetAside()
+	if err != nil {
+		return State{}, fmt.Sprintf("%s or renamed: check state_dir: %v", problem, err), true
 	}
-	return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v): it was renamed to %s, and all open problems are sent again",
-		what, err, name), false
+	return State{}, fmt.Sprintf("%s: it was renamed to %s, and all open problems are sent again", problem, newName), false
 }
 
 // preservingDisk is a Disk that renames an unreadable state file before the first write, so that the file is not overwritten.

@@ -3,4 +3,14 @@
 // The decisions are pure functions. Look finds the current problems, called incidents. Next compares them with a Ledger, the record of what
 // a receiver has been told. A message is stored before it is sent, and stays stored until the receiver accepts it. After a crash the
 // message is sent again with the same ID.
+//
+// The files follow a notification from the snapshot to the receiver:
+//
+//	what is wrong               findings*.go build the types of incident.go
+//	which messages are due      plan.go calls announce.go, group.go, outage.go, resolve.go, expiry.go and roles.go
+//	what a receiver knows       ledger.go; cooldown.go limits messages about a problem that comes and goes
+//	why an alert has ended      outcome.go
+//	what Alertmanager needs     open.go rebuilds the open alerts, and refresh.go resends them
+//	what is stored              state.go, store.go and disk.go
+//	delivery                    notifier.go queues the messages; deliver.go, queue.go and probe.go send and retry them
 package notify

@@ -5,7 +5,7 @@ import "vault-plugin-secrets-oracle-financials/account"
 // emptiedMounts returns an incident for each mount that has had integrations, and has none. A new mount is empty too, so only the ledger
 // can tell the difference.
 func (p *planner) emptiedMounts() (incidents []Incident) {
-	for _, mount := range sortedKeys(p.seen.Empty) {
+	for _, mount := range sortedKeys(p.findings.Empty) {
 		if p.ledger.Filled[mount] {
 			incidents = append(incidents, Incident{
 				Key:      keyOf("empty", mount),
@@ -25,8 +25,8 @@ func (p *planner) emptiedMounts() (incidents []Incident) {
 
 // filledMounts returns the next value of Ledger.Filled, which forgets the mounts that are no longer configured.
 func (p *planner) filledMounts() (filled map[string]bool) {
-	for mount := range p.seen.Mounts {
-		hasIntegrations := !p.seen.Unread[mount] && !p.seen.Empty[mount]
+	for mount := range p.findings.Mounts {
+		hasIntegrations := !p.findings.Unread[mount] && !p.findings.Empty[mount]
 		if !hasIntegrations && !p.ledger.Filled[mount] {
 			continue
 		}

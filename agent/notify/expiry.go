@@ -22,41 +22,53 @@ func (f *Findings) expiring(key string) (Expiring, bool) {
 
 // stillDue reports whether the password with this key still expires on the given day, and has not expired yet.
 func (p *planner) stillDue(key, day string) bool {
-	due, found := p.seen.expiring(key)
+	due, found := p.findings.expiring(key)
 	return found && due.day() == day
 }
 
-// expiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
-// that has passed several thresholds at once gets only one reminder. A critical one is sent again if no critical alert is open.
-func (p *planner) expiries() {
+// remindOfExpiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
+// that has passed several thresholds at once gets only one reminder.
+func (p *planner) remindOfExpiries() {
 	var due []Expiring
 	alerted := p.criticalAlerts()
-	for _, e := range p.seen.Expiries {
-		critical := e.Severity == account.SeverityCritical
-		last := p.ledger.Expiries[e.Key]
-		e.repeated = last.Day == e.day() && last.Threshold <= e.Threshold
-		switch {
-		case e.Silent, !p.wants(e.Severity):
-		case critical && e.repeated && alerted[e.Key]:
-		case !critical && (e.repeated || p.quiet || p.postponed(e)):
-		default:
-			p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
-			if critical || !p.announcedToday(e.Key) {
-				due = append(due, e)
-			}
+	for _, password := range p.findings.Expiries {
+		last := p.ledger.Expiries[password.Key]
+		password.repeated = last.Day == password.day() && last.Threshold <= password.Threshold
+		if !p.needsReminder(password, alerted[password.Key]) {
+			continue
+		}
+
+		// A warning that today's alert makes redundant is recorded too, so that it is skipped and not postponed.
+		p.ledger.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: password.Threshold, Mount: password.Mount}
+		if password.Severity == account.SeverityCritical || !p.announcedToday(password.Key) {
+			due = append(due, password)
 		}
 	}
 
-	similarity := func(e Expiring) string {
-		return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
-	}
-	for _, batch := range batches(due, similarity) {
+	for _, batch := range batches(due, Expiring.groupKey) {
 		if len(batch) > 1 {
-			p.remindExpiryGroup(batch)
+			p.remindOfGroup(batch)
 		} else {
-			p.remindExpiry(batch[0])
+			p.remindOfPassword(batch[0])
 		}
 	}
+}
+
+// groupKey returns the key of the passwords that can share a reminder with e.
+func (e Expiring) groupKey() string {
+	return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold, e.OnlyMaxAge)
+}
+
+// needsReminder reports whether a reminder of the password's expiry is due for this receiver.
+func (p *planner) needsReminder(password Expiring, hasCriticalAlert bool) bool {
+	switch {
+	case password.Silent, !p.wants(password.Severity):
+		return false
+	case password.Severity == account.SeverityCritical:
+		// A critical reminder never waits, and is sent again whenever no critical alert is open.
+		return !password.repeated || !hasCriticalAlert
+	}
+	return !password.repeated && !p.quiet && !p.postponed(password)
 }
 
 // criticalAlerts returns the keys that have an open critical alert, either their own or the reminder of a group.
@@ -76,40 +88,47 @@ func (p *planner) criticalAlerts() map[string]bool {
 	return alerted
 }
 
-// postponed reports whether a reminder that is only a warning should wait for a worse problem to end. It waits during a critical
-// incident. It also waits while the pod is unreachable or the signer is failing, until the last days.
+// postponed reports whether a reminder that is only a warning should wait for a worse problem to end.
 func (p *planner) postponed(due Expiring) bool {
-	_, covered := p.seen.Covered[due.Key]
-	const own = string(account.ReasonExpiring)
-	i := p.current[due.Key]
-	e := p.ledger.Entries[due.Key] // a critical incident also counts if it has ended but the receiver has not been told yet
-	return (i.Severity == account.SeverityCritical && i.Reason != own) || (e.isCritical() && e.Reason != own) ||
-		(covered && due.Threshold > estate.UrgentDays)
+	// It waits during another critical problem, until the receiver has been told of the end.
+	const expiring = string(account.ReasonExpiring)
+	if i := p.current[due.Key]; i.Severity == account.SeverityCritical && i.Reason != expiring {
+		return true
+	}
+	if e := p.ledger.Entries[due.Key]; e.isCritical() && e.Reason != expiring {
+		return true
+	}
+
+	// It also waits while the pod is unreachable or the signer is failing, until the last days.
+	_, covered := p.findings.Covered[due.Key]
+	return covered && due.Threshold > estate.UrgentDays
 }
 
 // announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
 // date, so a reminder that is only a warning would be redundant.
 func (p *planner) announcedToday(key string) bool {
 	e, known := p.ledger.Entries[key]
-	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day
+	return known && e.hasOwnAlert() && e.Group == "" && !e.isReminder() && elapsed(e.Changed, p.now) < account.Day
 }
 
-// remindExpiry adds the expiry reminder for one password, and records it in the ledger as an incident that is resolved when the expiry
-// date changes or passes. If the integration has an open incident, the reminder joins that instead, unless it is more severe.
-func (p *planner) remindExpiry(due Expiring) {
-	m := p.reminderOf(due)
+// remindOfPassword adds the expiry reminder for one password.
+func (p *planner) remindOfPassword(due Expiring) {
 	e, known := p.ledger.Entries[due.Key]
+	m := p.reminderOf(due)
 	m.Thread = e.openThread()
 	if due.repeated { // receivers may drop a message whose ID they have seen
 		m.ID = fmt.Sprintf("%s/%d", m.ID, p.now.Unix())
 	}
 
+	// The reminder is recorded as an incident, which is resolved when the expiry date changes or passes.
+	hasOpenIncident := known && !e.Resolved && !e.isReminder()
 	moreSevere := m.Severity == account.SeverityCritical && !e.isCritical()
-	if !known || e.Resolved || e.Day != "" || moreSevere {
-		p.openReminder(m, due.day(), nil)
+	if !hasOpenIncident || moreSevere {
+		p.announceReminder(m, due.day(), nil)
 		return
 	}
 
+	// Otherwise it joins the open incident. A member of a group has then had a message of its own, and needs its own end.
 	if e.Group != "" && e.Interrupted == nil {
 		e.Own = true
 		p.ledger.Entries[due.Key] = e
@@ -143,7 +162,8 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 		About:          due.About,
 	}
 
-	if i, troubled := p.current[due.Key]; troubled {
+	// StateExpiry means that nothing else is wrong, so a current incident's state takes its place.
+	if i, current := p.current[due.Key]; current {
 		m.State = i.State
 		m.Reason = i.Reason
 		m.Since = i.Since
@@ -151,113 +171,96 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 	return m
 }
 
-// remindExpiryGroup adds one reminder for many passwords of a pod that expire on the same day.
-func (p *planner) remindExpiryGroup(all []Expiring) {
-	m := p.groupReminderOf(all)
+// remindOfGroup adds one reminder for many passwords of a pod that expire on the same day.
+func (p *planner) remindOfGroup(passwords []Expiring) {
+	first := passwords[0]
+	m := p.groupReminderOf(passwords)
 	var keys []string
-	for _, e := range all {
-		keys = append(keys, e.Key)
+	for _, password := range passwords {
+		keys = append(keys, password.Key)
 	}
 
+	// Other passwords may expire at another hour of that day, and keep their own alert.
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
-	if e := p.ledger.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remaining(m.Key, e), isOther) {
-		m.Key += "/" + all[0].Name // other passwords expire at another hour of that day, and keep their own alert
+	if e := p.ledger.Entries[m.Key]; !e.Resolved && slices.ContainsFunc(p.remainingMembers(m.Key, e), isOther) {
+		m.Key += "/" + first.Name
 	}
 
-	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, all[0].Threshold, p.now.Unix())
+	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
 	m.Thread = p.ledger.Entries[m.Key].openThread()
-	p.openReminder(m, all[0].day(), keys)
+	p.announceReminder(m, first.day(), keys)
 }
 
 // groupReminderOf returns the reminder for a group of passwords, without an ID.
-func (p *planner) groupReminderOf(all []Expiring) receiver.Message {
-	first := all[0]
-	verb := "expire"
+func (p *planner) groupReminderOf(passwords []Expiring) receiver.Message {
+	first := passwords[0]
 	key := keyOf("expiry", first.Mount, hostOf(first.URL), first.day())
+	verb := "expire"
 	if first.OnlyMaxAge {
-		key = key + "/max-age"
+		key += "/max-age"
 		verb = "reach their maximum age"
 	}
-	m := receiver.Message{
+
+	var members []Member
+	for _, password := range passwords {
+		members = append(members, Member{
+			Key: password.Key,
+			Member: receiver.Member{
+				Name:   password.Name,
+				State:  p.findings.States[password.Key],
+				Action: password.Action,
+				About:  password.About,
+			},
+		})
+	}
+
+	return receiver.Message{
 		Key:            key,
 		Kind:           receiver.Expiry,
 		Severity:       first.Severity,
 		State:          StateExpiry,
-		Title:          fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(all), verb, inDays(first.Threshold)),
+		Title:          fmt.Sprintf("%s: %d passwords %s %s", hostOf(first.URL), len(passwords), verb, inDays(first.Threshold)),
 		Text:           first.Text,
+		Action:         sharedAction(members),
 		Time:           p.now,
 		Since:          p.now,
 		Mount:          first.Mount,
 		ServerURL:      first.URL,
+		About:          sharedAbout(members),
 		Expiry:         &first.At,
 		ExpiryMisleads: first.OnlyMaxAge,
-		MemberCount:    len(all),
+		Members:        listedMembers(members),
+		MemberCount:    len(members),
 	}
-
-	var members []Member
-	for _, e := range all {
-		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], Action: e.Action, About: e.About}
-		members = append(members, Member{Key: e.Key, Member: member})
-		m.Members = append(m.Members, member)
-	}
-	m.About = sharedAbout(members)
-	m.Action = sharedAction(members)
-	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
-	return m
 }
 
-// openReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
-func (p *planner) openReminder(m receiver.Message, day string, members []string) {
+// announceReminder adds the expiry reminder m, and records it as an open incident. For a group, members holds the keys of its passwords.
+func (p *planner) announceReminder(m receiver.Message, day string, members []string) {
 	before := p.ledger.Entries[m.Key]
-	e := before.markSent(StateExpiry+"/"+day, p.now).withNewID(m.ID)
+	fingerprint := StateExpiry + "/" + day
+	e := before.markSent(fingerprint, p.now).withNewID(m.ID).reopened()
 	e.Thread = m.Thread
-	e.Resolved = false
-	e.Group = ""
-	e.Own = false
-	e.Interrupted = nil
-	e.Members = members
-	e.Fingerprint = StateExpiry + "/" + day
-	e.Day = day
+	e.Title = e.titleAfter(before, m.Title, m.Severity)
+
+	e.Fingerprint = fingerprint
 	e.State = m.State
 	e.Reason = m.Reason
 	e.Severity = m.Severity
-	e.Title = e.titleAfter(before, m.Title, m.Severity)
 	e.Mount = m.Mount
 	e.Name = m.Name
 	e.URL = m.ServerURL
-	e.Since = p.now
 	e.About = m.About
+	e.Since = p.now
+	e.Members = members
+	e.Day = day
+
+	// This comes last, because it compares the new severity and kind with the earlier ones.
 	e.Ended = e.endedAfter(before, p.now)
+	p.ledger.Entries[m.Key] = e
+
 	m.ID = e.ID
 	m.Was = e.replacedAlert(before)
-	p.ledger.Entries[m.Key] = e
 	p.messages = append(p.messages, m)
-}
-
-// openReminderOf rebuilds the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
-func (p *planner) openReminderOf(key string, e Entry) (m receiver.Message, found bool) {
-	var left []Expiring
-	for _, subject := range e.subjects(key) {
-		if due, _ := p.seen.expiring(subject); due.day() == e.Day {
-			left = append(left, due)
-		}
-	}
-
-	switch {
-	case len(left) == 0:
-		return m, false
-	case len(e.Members) > 0:
-		m = p.groupReminderOf(left)
-	default:
-		m = p.reminderOf(left[0])
-	}
-
-	m.ID = e.ID
-	m.Key = key
-	m.Thread = e.Thread
-	m.Severity = e.Severity
-	m.Time = e.Since
-	return m, true
 }
 
 func inDays(days int) string {

@@ -43,5 +43,5 @@ func WriteSynced(file *os.File, data []byte) error { return writeSynced(file, da
 
 // AllIncidents returns the incidents that a receiver without a ledger is told of, sorted by key.
 func (f Findings) AllIncidents() []Incident {
-	return slices.SortedFunc(slices.Values((&planner{seen: f}).incidents()), byKey)
+	return slices.SortedFunc(slices.Values((&planner{findings: f}).incidents()), byKey)
 }

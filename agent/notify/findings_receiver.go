@@ -8,9 +8,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// receiverKey returns the key of the incident of a failing receiver.
-func receiverKey(name string) string { return "receiver/" + name }
-
 // addReceiver adds an incident if the receiver has been failing for some time. It is critical, so that every other receiver is told.
 func (f *Findings) addReceiver(r estate.Receiver, now time.Time) {
 	key := receiverKey(r.Name)

@@ -10,23 +10,16 @@ import (
 
 // addSigners adds an incident for each failing signer and returns the signers' names. Integrations that fail because of a signer do
 // not get separate incidents.
-func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, now time.Time) (troubled map[string]bool) {
+func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now time.Time) (troubled map[string]bool) {
 	troubled = map[string]bool{}
 	if len(mount.Signers) == 0 {
 		return troubled
 	}
 
-	users := map[string]int{}
-	for _, status := range mount.Statuses {
-		if status.Token != nil {
-			users[status.Token.Signer]++
-		}
-	}
-
 	severities := mount.SignerSeverities(now)
+	integrations := countBySigner(mount.Statuses)
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
-		name := "signers/" + signer.Name
 		standing := signer.Standing(now)
 		f.States[key] = string(standing)
 		f.noteVerified(key, signer.StateSince, signer.LastSuccess)
@@ -35,36 +28,54 @@ func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, n
 		if !estate.Trouble(severity) && !signer.CertificateUrgent(now) {
 			continue
 		}
-
 		troubled[signer.Name] = true
-		incident := Incident{
-			Key:      key,
-			State:    string(standing),
-			Severity: severity,
-			Title:    titleOf(name, string(standing)),
-			Text:     signer.Message + fmt.Sprintf(" Integrations that use it: %d.", users[signer.Name]),
-			Action:   signer.Action,
-			Mount:    signer.Mount,
-			Name:     name,
-			URL:      signer.URL,
-			Since:    signer.Since(now),
-		}
 
-		if signer.CertificateUrgent(now) { // like the reminders of a password
-			incident.Severity = account.SeverityCritical
-			if standing != estate.SignerCertificateExpiring {
-				incident.Reason = string(account.ReasonCertificateExpiring)
-				incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
-			}
+		// An unreachable signer joins its host's outage, unless that message would omit an expiring certificate.
+		incident := signerIncident(key, signer, severity, integrations[signer.Name], now)
+		if standing == account.SignerUnreachable && !signer.CertificateUrgent(now) {
+			failing.add(incident)
+		} else {
+			f.Incidents = append(f.Incidents, incident)
 		}
+	}
+	return troubled
+}
 
-		if standing == account.SignerUnreachable && incident.Reason == "" { // a host's message would omit the certificate
-			host := hostOf(signer.URL)
-			hosts[host] = append(hosts[host], incident)
-			continue
+// countBySigner returns the number of integrations that use each signer.
+func countBySigner(statuses []estate.Status) map[string]int {
+	counts := map[string]int{}
+	for _, status := range statuses {
+		if status.Token != nil {
+			counts[status.Token.Signer]++
 		}
-		f.Incidents = append(f.Incidents, incident)
+	}
+	return counts
+}
+
+// signerIncident returns the incident of a signer in trouble, which the given number of integrations use.
+func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
+	name := "signers/" + signer.Name
+	standing := signer.Standing(now)
+	incident := Incident{
+		Key:      key,
+		State:    string(standing),
+		Severity: severity,
+		Title:    titleOf(name, string(standing)),
+		Text:     signer.Message + fmt.Sprintf(" Integrations that use it: %d.", integrations),
+		Action:   signer.Action,
+		Mount:    signer.Mount,
+		Name:     name,
+		URL:      signer.URL,
+		Since:    signer.Since(now),
 	}
 
-	return troubled
+	// A certificate's last days are critical, like those of a password. If another state hides them, the text names the date.
+	if signer.CertificateUrgent(now) {
+		incident.Severity = account.SeverityCritical
+		if standing != estate.SignerCertificateExpiring {
+			incident.Reason = string(account.ReasonCertificateExpiring)
+			incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
+		}
+	}
+	return incident
 }

@@ -17,11 +17,14 @@ import (
 
 // announceNew announces the new incidents, in groups where they have one cause or are many.
 func (p *planner) announceNew() {
-	for _, similar := range partition(p.fresh, Incident.groupKey) {
-		if similar[0].gathers() {
-			similar = p.gather(p.joinOpenGroups(similar))
+	for _, similar := range partition(p.unannounced, Incident.groupKey) {
+		// Incidents with one cause join an open group, or form a new one.
+		if similar[0].canShareCause() {
+			similar = p.joinOpenGroups(similar)
+			similar = p.announceCommonCauses(similar)
 		}
 
+		// The others share a message only if they are many.
 		if len(similar) > estate.GroupAbove {
 			p.announceGroup(similar)
 			continue
@@ -40,16 +43,16 @@ func (i Incident) groupKey() string {
 	return keyOf("together", i.Mount, hostOf(i.URL), i.fingerprint())
 }
 
-// gathers reports whether i can join a group that began before it.
-func (i Incident) gathers() bool { return i.Groupable && estate.Gathers(account.State(i.State)) }
+// canShareCause reports whether a fault of the pod can be the cause of i, so that i can join a group that began before it.
+func (i Incident) canShareCause() bool { return i.Groupable && estate.Gathers(account.State(i.State)) }
 
 // startOf returns when i got its reason. The engine reports only when the state began.
 func (p *planner) startOf(i Incident) time.Time {
 	e := p.ledger.Entries[i.Key]
 	switch {
-	case !e.isOpen() || e.State != i.State:
+	case !e.isOpen() || e.State != i.State: // the reason came with the state
 		return earliest(i.Since, p.now)
-	case e.Reason != i.Reason:
+	case e.Reason != i.Reason: // the reason has just changed
 		return p.now
 	}
 	return cmp.Or(e.Onset, e.Since)
@@ -63,53 +66,64 @@ func (e Entry) admits(start time.Time) bool {
 // joinOpenGroups adds similar incidents to the open groups that have their cause, without a message. It returns the others.
 func (p *planner) joinOpenGroups(similar []Incident) []Incident {
 	for _, key := range p.openKeys(similar[0].groupKey()) {
-		e := p.ledger.Entries[key]
-		var joining, others []Incident
-		for _, i := range similar {
-			if start := p.startOf(i); e.admits(start) {
-				e.Onset = clock.Later(e.Onset, start)
-				joining = append(joining, i)
-			} else {
-				others = append(others, i)
-			}
-		}
-		similar = others
-		if len(joining) == 0 {
-			continue
-		}
-
-		// A member whose own end was announced has to be named again.
-		e.Told = slices.DeleteFunc(slices.Clone(e.namedMembers()), func(member string) bool {
-			return p.ledger.Entries[member].Own && slices.ContainsFunc(joining, func(i Incident) bool { return i.Key == member })
-		})
-		e.Members = union(e.Members, keysOf(membersOf(joining)))
-		e.Gone = time.Time{}
-		p.ledger.Entries[key] = e
-		p.join(key, joining)
+		similar = p.joinOpenGroup(key, similar)
 	}
 	return similar
 }
 
-// gather announces a group for each cause that similar new incidents share with each other, or with incidents that were announced alone.
-// It returns the new incidents that remain.
-func (p *planner) gather(fresh []Incident) []Incident {
-	if len(fresh) == 0 || len(fresh) > estate.GroupAbove {
-		return fresh
-	}
-
-	key := fresh[0].groupKey()
-	all := slices.Clone(fresh)
-	for _, i := range p.current {
-		if p.announcedAlone(i) && i.groupKey() == key {
-			all = append(all, i)
+// joinOpenGroup adds the incidents that have its cause to the open group with this key. It returns the others.
+func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incident) {
+	// Each new member extends the time in which the next one can join.
+	group := p.ledger.Entries[key]
+	var joining []Incident
+	for _, i := range similar {
+		if start := p.startOf(i); group.admits(start) {
+			group.Onset = clock.Later(group.Onset, start)
+			joining = append(joining, i)
+		} else {
+			others = append(others, i)
 		}
 	}
-	slices.SortFunc(all, byKey)
+	if len(joining) == 0 {
+		return others
+	}
 
-	series, rest := estate.Gather(all, p.startOf)
-	for _, one := range series {
-		if slices.ContainsFunc(one, func(i Incident) bool { return !p.announcedAlone(i) }) {
-			p.announceGroup(one)
+	// A member whose own end was announced has to be named again.
+	joiningKeys := keysOf(membersOf(joining))
+	group.Named = slices.DeleteFunc(slices.Clone(group.namedMembers()), func(member string) bool {
+		return p.ledger.Entries[member].Own && hasKey(joiningKeys, member)
+	})
+
+	group.Members = union(group.Members, joiningKeys)
+	group.Gone = time.Time{}
+	p.ledger.Entries[key] = group
+	p.recordMembers(key, joining)
+	return others
+}
+
+// announceCommonCauses announces a group for each cause that similar new incidents share with each other, or with incidents that were
+// announced alone. It returns the new incidents that remain.
+func (p *planner) announceCommonCauses(similar []Incident) []Incident {
+	// More than GroupAbove become one group, whatever their causes.
+	if len(similar) == 0 || len(similar) > estate.GroupAbove {
+		return similar
+	}
+
+	// The first incidents of a cause were too few for a group, so they were announced alone.
+	groupKey := similar[0].groupKey()
+	candidates := slices.Clone(similar)
+	for _, i := range p.current {
+		if p.announcedAlone(i) && i.groupKey() == groupKey {
+			candidates = append(candidates, i)
+		}
+	}
+	slices.SortFunc(candidates, byKey)
+
+	isNew := func(i Incident) bool { return !p.announcedAlone(i) }
+	causes, rest := estate.Gather(candidates, p.startOf)
+	for _, incidents := range causes {
+		if slices.ContainsFunc(incidents, isNew) {
+			p.announceGroup(incidents)
 		}
 	}
 	return slices.DeleteFunc(rest, p.announcedAlone)
@@ -118,76 +132,74 @@ func (p *planner) gather(fresh []Incident) []Incident {
 // announcedAlone reports whether i has an open alert, and belongs to no group.
 func (p *planner) announcedAlone(i Incident) bool {
 	e := p.ledger.Entries[i.Key]
-	return e.isOpen() && e.Group == "" && e.State == i.State && e.announces(i)
+	return e.isOpen() && e.Group == "" && e.State == i.State && e.hasAnnounced(i)
 }
 
 // announceGroup announces similar incidents in one message. The group is later resolved as a whole.
-func (p *planner) announceGroup(all []Incident) {
-	group := p.mergeIncidents(all)
-	before := p.ledger.Entries[group.Key]
+func (p *planner) announceGroup(incidents []Incident) {
+	group := p.mergeIncidents(incidents)
 	members := keysOf(group.Members)
 
-	ending := before.isOpen() && len(p.remaining(group.Key, before)) == 0
-	if ending && len(union(before.Members, members)) == len(before.Members) { // the problem is back before its end was sent
+	// If the problem is back before its end was sent, and has no new member, the open alert continues without a message.
+	before := p.ledger.Entries[group.Key]
+	aboutToEnd := before.isOpen() && len(p.remainingMembers(group.Key, before)) == 0
+	noNewMember := len(union(before.Members, members)) == len(before.Members)
+	if aboutToEnd && noNewMember {
 		before.Gone = time.Time{}
 		before.Onset = group.Onset
 		p.ledger.Entries[group.Key] = before
-		p.join(group.Key, all)
+		p.recordMembers(group.Key, incidents)
 		return
 	}
 
 	group.Key = p.freeKey(group.Key)
-	if p.ledger.Entries[group.Key].delays(group, p.now) {
+	if p.ledger.Entries[group.Key].inCooldownFor(group, p.now) {
 		return // the same group was announced a moment ago
 	}
 
-	if earlier := p.givesWay(all[0]); !slices.ContainsFunc(all, func(i Incident) bool { return p.givesWay(i) != earlier }) {
-		group.Text += earlier
+	// The text mentions an earlier problem only if that is true of every member.
+	note := p.earlierProblemNote(incidents[0])
+	if !slices.ContainsFunc(incidents, func(i Incident) bool { return p.earlierProblemNote(i) != note }) {
+		group.Text += note
 	}
-	e := p.openEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
+
+	e := p.announcedEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = members
 	p.ledger.Entries[group.Key] = e
-	p.join(group.Key, all)
+	p.recordMembers(group.Key, incidents)
 	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, e.Thread, p.now))
 }
 
-// freeKey returns base or, if that has an open entry, base with the lowest number that has none. So each incident has its own alert.
-func (p *planner) freeKey(base string) string {
-	key := base
-	for n := 2; p.ledger.Entries[key].isOpen(); n++ {
-		key = fmt.Sprintf("%s/%d", base, n)
-	}
-	return key
-}
-
-// join records in the ledger that the incidents belong to the group, so that they are not announced again individually.
-func (p *planner) join(group string, all []Incident) {
-	for _, i := range all {
+// recordMembers records in the ledger that the incidents belong to the group, so that they are not announced again individually.
+func (p *planner) recordMembers(groupKey string, incidents []Incident) {
+	for _, i := range incidents {
 		before := p.ledger.Entries[i.Key]
 		member := before
 		if !p.announcedAlone(i) {
-			member = p.openEntry(i, p.baseID(i))
+			member = p.announcedEntry(i, p.baseID(i))
 		}
+		member.Group = groupKey
 
-		member.Group = group
-		member.Interrupted = before.Interrupted
+		// An open expiry warning is set aside until the member leaves the group. Any other open alert needs an end of its own.
 		if before.Group == "" && before.warnsOfExpiry() {
 			member.Interrupted = &before
 		} else {
+			member.Interrupted = before.Interrupted
 			member.Own = before.hasOwnAlert()
 		}
+
 		if member.Own {
 			member.Title = before.Title // its end has the subject of its own message
 		} else {
-			member.Thread = p.ledger.Entries[group].thread()
+			member.Thread = p.ledger.Entries[groupKey].thread()
 		}
 		p.ledger.Entries[i.Key] = member
 	}
 }
 
 // mergeIncidents combines similar incidents into one group incident.
-func (p *planner) mergeIncidents(all []Incident) Incident {
-	first := all[0]
+func (p *planner) mergeIncidents(incidents []Incident) Incident {
+	first := incidents[0]
 	group := Incident{
 		Key:      first.groupKey(),
 		State:    first.State,
@@ -197,27 +209,31 @@ func (p *planner) mergeIncidents(all []Incident) Incident {
 		URL:      first.URL,
 	}
 
-	for _, i := range all {
+	for _, i := range incidents {
 		group.Since = earliest(group.Since, i.Since)
 		group.Onset = clock.Later(group.Onset, p.startOf(i))
 	}
-	return group.withMembers(all)
+	return group.withMembers(incidents)
 }
 
-// withMembers returns the group with its members, its title, and the first one's advice.
-func (i Incident) withMembers(all []Incident) Incident {
+// withMembers returns the group i with its members, its title and its advice.
+func (i Incident) withMembers(members []Incident) Incident {
 	// A group that can grow has no count in its title, so that its messages have one subject.
-	count := fmt.Sprint(len(all))
+	count := fmt.Sprint(len(members))
 	if estate.Gathers(account.State(i.State)) {
 		count = "several integrations"
 	}
 	i.Title = fmt.Sprintf("%s: %s %s", hostOf(i.URL), count, problemName(i.State, i.Reason))
 
-	i.Members = membersOf(all)
-	for _, member := range all {
+	// The text is that of the first member that has one.
+	i.Members = membersOf(members)
+	for _, member := range members {
 		i.Text = cmp.Or(i.Text, member.Text)
 	}
-	if advice, refused := estate.PodAdvice(i.Mount, i.URL, all[0].Name, account.Reason(i.Reason)); refused && len(all) > 1 {
+
+	// If the pod refuses several users, their own advice would have people change passwords that may be right.
+	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason))
+	if isRefusal && len(members) > 1 {
 		i.Text = advice.Message
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action
@@ -229,31 +245,32 @@ func (i Incident) withMembers(all []Incident) Incident {
 	return i
 }
 
-// groups resolves each group in which no member has the problem any more. For other groups it adds the messages that are due.
-func (p *planner) groups() {
+// followGroups resolves each group in which no member has the problem any more. For other groups it adds the messages that are due.
+func (p *planner) followGroups() {
 	for _, key := range sortedKeys(p.ledger.Entries) {
 		e := p.ledger.Entries[key]
-		if len(e.Members) == 0 || e.Resolved || p.seen.Unread[e.Mount] {
+		if !e.isGroup() || e.Resolved || p.findings.Unread[e.Mount] {
 			continue
 		}
 
-		left := p.remaining(key, e)
+		remaining := p.remainingMembers(key, e)
 		switch {
-		case len(left) == 0:
-			p.end(key, e)
-		case e.Day != "", e.State == string(account.StateExpiring):
-		case p.namingDue(e, e.namedMembers(), left):
-			p.announceMembers(p.groupIncident(key, e, left))
-		case p.reminderDue(e) && !p.shrinks(key, e):
-			p.repeat(p.groupIncident(key, e, left))
+		case len(remaining) == 0:
+			p.resolve(key, e)
+		case e.isReminder(), e.State == string(account.StateExpiring):
+			// An expiry has its reminders on fixed days.
+		case p.namingDue(e, e.namedMembers(), remaining):
+			p.announceMembers(p.groupIncident(key, e, remaining))
+		case p.reminderDue(e) && !p.isShrinking(key, e):
+			p.repeat(p.groupIncident(key, e, remaining))
 		}
 	}
 }
 
-// remaining returns the members that still have their group's problem.
-func (p *planner) remaining(key string, group Entry) []string {
+// remainingMembers returns the members that still have their group's problem.
+func (p *planner) remainingMembers(key string, group Entry) []string {
 	return slices.DeleteFunc(slices.Clone(group.Members), func(member string) bool {
-		if group.Day != "" {
+		if group.isReminder() {
 			return !p.stillDue(member, group.Day)
 		}
 		e, known := p.ledger.Entries[member]
@@ -261,24 +278,25 @@ func (p *planner) remaining(key string, group Entry) []string {
 	})
 }
 
-// shrinks reports whether a member has just left the group. The members recover one after another, so a reminder waits for the rest.
-func (p *planner) shrinks(key string, group Entry) bool {
+// isShrinking reports whether a member has just left the group. The members recover one after another, so a reminder waits for the rest.
+func (p *planner) isShrinking(key string, group Entry) bool {
 	return slices.ContainsFunc(group.Members, func(member string) bool {
 		e := p.ledger.Entries[member]
 		return e.Group == key && e.Resolved && elapsed(e.At, p.now) < estate.CauseWindow
 	})
 }
 
-// groupIncident rebuilds a group's incident from its ledger entry. The keys in left name the members that still have the problem.
-func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
-	var all []Incident
-	for _, member := range left {
-		i, known := p.current[member]
-		if !known { // no current data, for example because the pod is unreachable; use the member's last recorded state
+// groupIncident rebuilds a group's incident from its ledger entry, with the remaining members, which still have the problem.
+func (p *planner) groupIncident(key string, e Entry, remaining []string) Incident {
+	var members []Incident
+	for _, member := range remaining {
+		// Without current data, as while the pod is unreachable, the member has its last recorded state.
+		i, current := p.current[member]
+		if !current {
 			last := p.ledger.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
 		}
-		all = append(all, i)
+		members = append(members, i)
 	}
 
 	group := Incident{
@@ -290,43 +308,35 @@ func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 		URL:      e.URL,
 		Since:    e.Since,
 	}
-	return group.withMembers(all)
+	return group.withMembers(members)
 }
 
-// namedMembers returns the members of the group e that a message has named.
-func (e Entry) namedMembers() []string {
-	if e.Told == nil { // nothing has joined the group
-		return e.Members
+// partition returns the items that have the same key, for each key in the order of its first item.
+func partition[T any](items []T, key func(T) string) [][]T {
+	var all [][]T
+	index := map[string]int{}
+	for _, item := range items {
+		k := key(item)
+		if _, known := index[k]; !known {
+			index[k] = len(all)
+			all = append(all, nil)
+		}
+		all[index[k]] = append(all[index[k]], item)
 	}
-	return e.Told
+
+	return all
 }
 
-// namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
-func (p *planner) namingDue(e Entry, named, members []string) bool {
-	if (p.quiet && e.Severity != account.SeverityCritical) || elapsed(e.At, p.now) < estate.CauseWindow {
-		return false
+// batches splits items into batches, each of which becomes one message. If more than estate.GroupAbove items have the same key, they share a
+// batch. Every other item gets its own batch.
+func batches[T any](items []T, key func(T) string) [][]T {
+	var all [][]T
+	for _, similar := range partition(items, key) {
+		if len(similar) > estate.GroupAbove {
+			all = append(all, similar)
+		} else {
+			all = slices.AppendSeq(all, slices.Chunk(similar, 1))
+		}
 	}
-	return slices.ContainsFunc(members, func(key string) bool { return !hasKey(named, key) })
-}
-
-// announceMembers announces an open group or outage again, in its thread. Unlike announce, it does not count that as a return of the
-// problem.
-func (p *planner) announceMembers(i Incident) {
-	e := p.ledger.Entries[i.Key]
-	e.Thread = e.thread()
-	e = e.withNewID(e.Base).shownAs(i, p.now)
-	p.ledger.Entries[i.Key] = e
-	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
-}
-
-func membersOf(all []Incident) (members []Member) {
-	for _, i := range all {
-		members = append(members, memberOf(i))
-	}
-	return members
-}
-
-// union returns the keys that are in a or z, sorted.
-func union(a, z []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, z))))
+	return all
 }

@@ -50,17 +50,13 @@ type Incident struct {
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
 
+func isSuspected(i Incident) bool { return i.Suspected }
+
 // Host holds the integrations, directories and signers of a mount that are unreachable on one host, or whose last check there has failed.
 type Host struct {
 	Mount   string
 	Name    string
 	Failing []Incident
-}
-
-// Member is an integration, directory or signer in a group.
-type Member struct {
-	Key string
-	receiver.Member
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
@@ -89,8 +85,8 @@ func (i Incident) fingerprint() string {
 // hasExpiryReminders reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
 // before the expiry (see Thresholds), instead of at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
-	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil &&
-		i.Reason != string(account.ReasonPastMaxAge) // its date has passed
+	dateAhead := i.Expiry != nil && i.Reason != string(account.ReasonPastMaxAge)
+	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && dateAhead
 }
 
 // Expiring is a password that expires soon.
@@ -108,11 +104,14 @@ type Expiring struct {
 	URL        string
 	About      receiver.About
 
-	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.expiries
+	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
 }
 
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
-func (e Expiring) day() string { return e.At.UTC().Format(time.DateOnly) }
+func (e Expiring) day() string { return dayOf(e.At) }
+
+// dayOf returns the date in UTC, in a form that sorts by time.
+func dayOf(at time.Time) string { return at.UTC().Format(time.DateOnly) }
 
 // Password holds the dates of a password.
 type Password struct {

@@ -61,8 +61,8 @@ type Entry struct {
 	Members []string `json:"members,omitempty"`
 	// Affected is set if the entry is for an outage. It holds the keys of all that its messages have named.
 	Affected []string `json:"affected,omitempty"`
-	// Told holds the keys in Affected that have been failing ever since, or the keys in Members that a message has named.
-	Told []string `json:"told,omitempty"`
+	// Named holds the keys in Affected that have been failing ever since, or the keys in Members that a message has named.
+	Named []string `json:"told,omitempty"`
 	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
 	// Ended lists recently resolved alerts. The messages that resolved them are resent, in case the receiver missed them.
@@ -75,9 +75,45 @@ type Ending struct {
 	At time.Time `json:"at"`
 }
 
+// isOpen reports whether e is an entry of the ledger whose problem is not resolved.
+func (e Entry) isOpen() bool { return e.ID != "" && !e.Resolved }
+
+// isGroup reports whether e is the entry of a group of incidents or passwords. That of an outage is not.
+func (e Entry) isGroup() bool { return len(e.Members) > 0 }
+
+// isReminder reports whether e was created for the reminder of an expiry.
+func (e Entry) isReminder() bool { return e.Day != "" }
+
+// isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
+func (e Entry) isCritical() bool {
+	return !e.Resolved && !e.isReminder() && e.Severity == account.SeverityCritical
+}
+
+// isCriticalReminder reports whether e is an open critical reminder of an expiry.
+func (e Entry) isCriticalReminder() bool {
+	return !e.Resolved && e.isReminder() && e.Severity == account.SeverityCritical
+}
+
+// warnsOfExpiry reports whether e is an open warning or reminder of an expiry, and is not critical.
+func (e Entry) warnsOfExpiry() bool {
+	aboutExpiry := e.isReminder() || e.Reason == string(account.ReasonExpiring)
+	return e.isOpen() && aboutExpiry && e.Severity != account.SeverityCritical
+}
+
+// hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
+func (e Entry) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
+
+// subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
+func (e Entry) subjects(key string) []string {
+	if e.Name != "" {
+		return []string{key}
+	}
+	return slices.Concat(e.Members, e.Affected)
+}
+
 // alert returns the kind and severity with which the entry was last announced.
 func (e Entry) alert() receiver.AlertClass {
-	if e.Day != "" {
+	if e.isReminder() {
 		return receiver.AlertClass{Kind: receiver.Expiry, Severity: e.Severity}
 	}
 	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
@@ -105,26 +141,27 @@ func (e Entry) endedAfter(before Entry, now time.Time) []Ending {
 	return e.recentlyEnded(now, e.alert())
 }
 
-// isCritical reports whether e is an open critical incident, other than a reminder of an expiry.
-func (e Entry) isCritical() bool {
-	return !e.Resolved && e.Day == "" && e.Severity == account.SeverityCritical
-}
-
-// isCriticalReminder reports whether e is an open critical reminder of an expiry.
-func (e Entry) isCriticalReminder() bool {
-	return !e.Resolved && e.Day != "" && e.Severity == account.SeverityCritical
-}
-
 // reportedByOracle reports whether e is a problem that only another answer of Oracle can end, as opposed to a change in Vault.
 func (e Entry) reportedByOracle() bool {
-	states := []string{
-		string(account.StateLocked), string(account.StateMustChange), string(account.StateExpired), string(account.StateRejected),
-		string(account.StateUnreachable), string(account.StateLimited), string(account.StateUnresolved),
-		string(account.DirectoryHeld), string(account.DirectoryForbidden), string(account.SignerRefused),
-	}
 	reason := account.Reason(e.Reason)
-	inVault := reason == account.ReasonHostNotAllowed || reason == account.ReasonNotSigned
-	return e.Day == "" && !inVault && (reason == account.ReasonInactive || slices.Contains(states, e.State))
+	causedInVault := reason == account.ReasonHostNotAllowed || reason == account.ReasonNotSigned
+	if e.isReminder() || causedInVault {
+		return false
+	}
+
+	oracleStates := []string{
+		string(account.StateLocked),
+		string(account.StateMustChange),
+		string(account.StateExpired),
+		string(account.StateRejected),
+		string(account.StateUnreachable),
+		string(account.StateLimited),
+		string(account.StateUnresolved),
+		string(account.DirectoryHeld),
+		string(account.DirectoryForbidden),
+		string(account.SignerRefused),
+	}
+	return reason == account.ReasonInactive || slices.Contains(oracleStates, e.State)
 }
 
 // continuedBy reports whether e is a critical problem, and i a part of its repair: the wait after an unlock, or a planned change.
@@ -132,8 +169,8 @@ func (e Entry) continuedBy(i Incident) bool {
 	return (i.Reason == string(account.ReasonUnlockedWaiting) || i.Planned) && e.isCritical()
 }
 
-// following returns e with what the current incident i changes without a message.
-func (e Entry) following(i Incident) Entry {
+// updatedBy returns e with what the current incident i changes without a message.
+func (e Entry) updatedBy(i Incident) Entry {
 	e.Gone = time.Time{}
 	if i.isGroup() {
 		e = e.withMembersOf(i)
@@ -141,11 +178,21 @@ func (e Entry) following(i Incident) Entry {
 		e.About = i.About
 	}
 
-	// What follows a repair, such as the next lock or the end of the pause, is a change, and is announced at once.
-	if e.continuedBy(i) && !e.announces(i) {
+	// A step of the repair counts as announced. What follows it, such as the next lock or the end of the pause, is then a change, and is
+	// announced at once.
+	if e.continuedBy(i) && !e.hasAnnounced(i) {
 		e = e.withoutCooldown()
 		e.Fingerprint = i.fingerprint()
 	}
+	return e
+}
+
+// reopened returns e as an open entry that belongs to no group.
+func (e Entry) reopened() Entry {
+	e.Resolved = false
+	e.Group = ""
+	e.Own = false
+	e.Interrupted = nil
 	return e
 }
 
@@ -158,26 +205,18 @@ func (e Entry) titleAfter(before Entry, title string, severity account.Severity)
 	return title
 }
 
-// isOpen reports whether e is an entry of the ledger whose problem is not resolved.
-func (e Entry) isOpen() bool { return e.ID != "" && !e.Resolved }
+// announcedBefore reports whether the member e was announced alone before its group was.
+func (e Entry) announcedBefore(group Entry) bool { return e.Own && e.Changed.Before(group.Changed) }
 
-// warnsOfExpiry reports whether e is an open warning or reminder of an expiry, and is not critical.
-func (e Entry) warnsOfExpiry() bool {
-	return e.isOpen() && e.Severity != account.SeverityCritical && (e.Day != "" || e.Reason == string(account.ReasonExpiring))
-}
-
-// precedes reports whether the member e was announced alone before its group was.
-func (e Entry) precedes(group Entry) bool { return e.Own && e.Changed.Before(group.Changed) }
-
-// announces reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
+// hasAnnounced reports whether e is open, and its message has said what i would. Programs that send an expired or replaced password lock
 // the account again after each automatic unlock, so one message covers all those locks and the times between them.
-func (e Entry) announces(i Incident) bool {
+func (e Entry) hasAnnounced(i Incident) bool {
 	sameCause := e.Fingerprint == lockedByEndedPassword && (i.PasswordEnded || i.Reason == string(account.ReasonLocked))
 	return !e.Resolved && (sameCause || e.Fingerprint == i.fingerprint())
 }
 
-// remindedDuring reports whether e is an open critical reminder that has taken the place of the warning i.
-func (e Entry) remindedDuring(i Incident) bool {
+// replacesWarning reports whether e is an open critical reminder that has taken the place of the warning i.
+func (e Entry) replacesWarning(i Incident) bool {
 	sameProblem := e.State == i.State && e.Reason == i.Reason && i.Severity != account.SeverityCritical
 	return e.isCriticalReminder() && sameProblem
 }
@@ -200,54 +239,29 @@ type Reminded struct {
 	Mount     string `json:"mount"`
 }
 
-// Besides fingerprints, Entry.Recent has these keys.
-const (
-	resolvedFingerprint = "over"   // the incident was reported as resolved
-	easedFingerprint    = "easier" // the incident was reported as no longer critical
-)
-
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l Ledger) clone() Ledger {
-	next := Ledger{
-		Entries:  maps.Clone(l.Entries),
-		Expiries: maps.Clone(l.Expiries),
-		Roles:    maps.Clone(l.Roles),
-		Delayed:  l.Delayed,
-	}
+	// Filled and Delayed stay shared, because Next only replaces them as a whole.
+	l.Entries = maps.Clone(l.Entries)
+	l.Expiries = maps.Clone(l.Expiries)
+	l.Roles = maps.Clone(l.Roles)
 
-	next.Filled = l.Filled // Next replaces this map
-	if next.Entries == nil {
-		next.Entries = map[string]Entry{}
+	if l.Entries == nil {
+		l.Entries = map[string]Entry{}
 	}
-	if next.Expiries == nil {
-		next.Expiries = map[string]Reminded{}
+	if l.Expiries == nil {
+		l.Expiries = map[string]Reminded{}
 	}
-	return next
+	return l
 }
 
-// markSent returns a copy of e that records a message with this fingerprint as sent now.
-func (e Entry) markSent(fingerprint string, now time.Time) Entry {
-	recent := map[string]time.Time{fingerprint: now}
-	for fact, at := range e.Recent {
-		if fact != fingerprint && elapsed(at, now) < account.Day {
-			recent[fact] = at
-		}
-	}
-
-	e.Recent = recent
+// markRepeated returns a copy of e that records another message about i, sent now, and the members that it names.
+func (e Entry) markRepeated(i Incident, now time.Time) Entry {
 	e.At = now
-	e.Changed = now
-	e.Gone = time.Time{}
-	return e
-}
-
-// shownAs returns a copy of e that records another message about i, sent now, and the members that it names.
-func (e Entry) shownAs(i Incident, now time.Time) Entry {
-	e.At = now
-	if len(e.Members) > 0 {
-		e.Told = union(e.namedMembers(), keysOf(i.Members))
+	if e.isGroup() {
+		e.Named = union(e.namedMembers(), keysOf(i.Members))
 	} else {
-		e.Told = keysOf(i.Members)
+		e.Named = keysOf(i.Members)
 		e.Affected = affectedBy(i, e)
 	}
 	return e
@@ -264,54 +278,6 @@ func (e Entry) openThread() string {
 	return e.thread()
 }
 
-// hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
-func (e Entry) hasOwnAlert() bool { return e.isOpen() && (e.Group == "" || e.Own) }
-
-// countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
-func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
-	at, sent := e.Recent[fingerprint]
-	if sent && elapsed(at, now) < account.Day {
-		e.Flaps++
-	} else {
-		e.Flaps = 0
-	}
-	return e
-}
-
-// flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
-func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
-
-// delays reports whether the announcement of i must wait because of recent messages. The start of a critical problem never waits. Its end
-// does if the last end was recent, which limits the messages about a problem that comes and goes.
-func (e Entry) delays(i Incident, now time.Time) bool {
-	critical := i.Severity == account.SeverityCritical
-	repeated := e.inCooldown(i.fingerprint(), i.Severity, now)
-	switch {
-	case critical && !e.isCritical():
-		return false
-	case !critical && e.isCritical():
-		return e.inCooldown(easedFingerprint, account.SeverityCritical, now) || (e.flapping() && repeated)
-	}
-	return repeated
-}
-
-// inCooldown reports whether a message with the same fingerprint (state, reason and severity) was sent too recently to be repeated.
-func (e Entry) inCooldown(fingerprint string, severity account.Severity, now time.Time) bool {
-	at, sent := e.Recent[fingerprint]
-	wait := Cooldown
-	if e.flapping() && severity != account.SeverityCritical {
-		wait = FlapCooldown
-	}
-	return sent && elapsed(at, now) < wait
-}
-
-// withoutCooldown returns e without the record of its last announcement, so that the same problem can be announced again at once.
-func (e Entry) withoutCooldown() Entry {
-	e.Recent = maps.Clone(e.Recent)
-	delete(e.Recent, e.Fingerprint)
-	return e
-}
-
 // withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
 // because receivers may drop a message whose ID they have already seen.
 func (e Entry) withNewID(base string) Entry {
@@ -321,21 +287,8 @@ func (e Entry) withNewID(base string) Entry {
 		e.ID = base
 		return e
 	}
+
 	e.Turn++
 	e.ID = fmt.Sprintf("%s/t%d", base, e.Turn)
 	return e
 }
-
-// clockSlack is how far a recorded time may lie in the future and still count as recent.
-const clockSlack = time.Hour
-
-// elapsed returns the age of a timestamp. A timestamp far in the future came from a wrong clock, and counts as very old.
-func elapsed(at, now time.Time) time.Duration {
-	gone := now.Sub(at)
-	if gone < -clockSlack {
-		return 1<<63 - 1
-	}
-	return max(gone, 0)
-}
-
-func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

@@ -76,16 +76,21 @@ type Notifier struct {
 
 // generation is the list of receivers from one configuration.
 type generation struct {
-	to       []To
-	wake     map[string]chan struct{} // signals new messages, by receiver
-	replaced chan struct{}
+	receivers []To
+	wake      map[string]chan struct{} // signals new messages, by receiver
+	replaced  chan struct{}            // closed when a reload replaces the list
 }
 
 // newGeneration returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
-func newGeneration(to []To, before map[string]chan struct{}) *generation {
-	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, replaced: make(chan struct{})}
-	for _, one := range to {
-		name := one.Settings.Name
+func newGeneration(receivers []To, before map[string]chan struct{}) *generation {
+	g := &generation{
+		receivers: slices.Clone(receivers),
+		wake:      map[string]chan struct{}{},
+		replaced:  make(chan struct{}),
+	}
+
+	for _, to := range receivers {
+		name := to.Settings.Name
 		g.wake[name] = before[name]
 		if g.wake[name] == nil {
 			g.wake[name] = make(chan struct{}, 1)
@@ -95,7 +100,7 @@ func newGeneration(to []To, before map[string]chan struct{}) *generation {
 }
 
 // New returns a Notifier with the stored state. If the state is unreadable, New logs that and starts with an empty one.
-func New(options Options, to []To) (*Notifier, error) {
+func New(options Options, receivers []To) (*Notifier, error) {
 	if options.Source == nil || options.Disk == nil || options.Log == nil {
 		return nil, errors.New("a notifier needs a Source, a Disk and a Log")
 	}
@@ -103,41 +108,45 @@ func New(options Options, to []To) (*Notifier, error) {
 		options.Every = LookEvery
 	}
 
-	n := &Notifier{
-		options:         options,
-		generation:      newGeneration(to, nil),
-		counts:          map[string]map[Result]int64{},
-		open:            map[string][]receiver.Message{},
-		full:            map[string]bool{},
-		refreshFailures: map[string]refreshFailures{},
-		failures:        map[string]failure{},
-		passed:          map[string]bool{},
-		down:            Outages{},
-		store:           newStore(),
-	}
-
 	state, warning, mustRename := load(options.Disk)
-	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
 	if warning != "" {
 		options.Log.Error("receivers may get notifications twice", "fault", warning)
 	}
+	options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
 
-	n.state = state
-	if len(to) > 0 {
-		n.requestWrite(true) // write now, so that an unwritable folder is reported before the first incident
+	n := &Notifier{
+		options:         options,
+		down:            Outages{},
+		generation:      newGeneration(receivers, nil),
+		state:           state,
+		store:           newStore(),
+		counts:          map[string]map[Result]int64{},
+		open:            map[string][]receiver.Message{},
+		full:            map[string]bool{},
+		failures:        map[string]failure{},
+		passed:          map[string]bool{},
+		refreshFailures: map[string]refreshFailures{},
+	}
+
+	// Write at once, so that an unwritable folder is reported before the first incident.
+	if len(receivers) > 0 {
+		n.requestWrite(true)
 	}
 	return n, nil
 }
 
 // Use replaces the list of receivers. Pending messages are kept for each receiver whose name is still in the list. If the receiver's
 // settings are unchanged too, a delivery in progress continues.
-func (n *Notifier) Use(to []To) {
+func (n *Notifier) Use(receivers []To) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+
 	close(n.generation.replaced)
-	n.generation = newGeneration(to, n.generation.wake)
-	maps.DeleteFunc(n.failures, func(name string, _ failure) bool { return n.generation.wake[name] == nil })
-	maps.DeleteFunc(n.refreshFailures, func(name string, _ refreshFailures) bool { return n.generation.wake[name] == nil })
+	n.generation = newGeneration(receivers, n.generation.wake)
+
+	removed := func(name string) bool { return n.generation.wake[name] == nil }
+	maps.DeleteFunc(n.failures, func(name string, _ failure) bool { return removed(name) })
+	maps.DeleteFunc(n.refreshFailures, func(name string, _ refreshFailures) bool { return removed(name) })
 }
 
 // Counts returns the message counts for every receiver and result, including zeros.
@@ -147,7 +156,7 @@ func (n *Notifier) Counts() []Count {
 
 	var all []Count
 	names := slices.Collect(maps.Keys(n.counts))
-	for _, to := range n.generation.to {
+	for _, to := range n.generation.receivers {
 		names = append(names, to.Settings.Name)
 	}
 
@@ -169,11 +178,11 @@ func (n *Notifier) Fault() string {
 
 // update holds the new messages and the new ledger of one receiver.
 type update struct {
-	name    string
-	ledger  Ledger
-	fresh   []receiver.Message
-	open    []receiver.Message
-	changed bool // the ledger has changed
+	name     string
+	ledger   Ledger
+	messages []receiver.Message
+	open     []receiver.Message // what a receiver.Refresher is sent regularly
+	changed  bool               // the ledger has changed
 }
 
 // Look takes a snapshot and queues the new messages for every receiver.
@@ -185,76 +194,82 @@ func (n *Notifier) Look(now time.Time) {
 	g := n.generation
 	state := n.state
 	n.mu.Unlock()
+
+	// Plan without n.mu, so that deliveries continue.
 	snapshot := n.Snapshot()
 	n.down = n.down.After(snapshot, now)
-	seen := Look(snapshot, n.down, now)
-	var all []update
-	for _, to := range g.to {
-		all = append(all, n.updateFor(to, state, seen, now))
+	findings := Look(snapshot, n.down, now)
+	var updates []update
+	for _, to := range g.receivers {
+		updates = append(updates, n.updateFor(to, state, findings, now))
 	}
 
+	// If the receivers have changed meanwhile, the updates are dropped, and Run computes them again.
 	n.mu.Lock()
 	defer n.mu.Unlock()
-
-	if n.generation == g { // if the receivers changed meanwhile, the updates are dropped and Run computes them again
-		n.enqueue(all, now)
+	if n.generation == g {
+		n.enqueue(updates, now)
 	}
 }
 
 // updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes ledgers, and calls of Look
 // never overlap.
-func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) update {
+func (n *Notifier) updateFor(to To, state State, findings Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
-	s := update{name: to.Settings.Name}
-	s.fresh, s.ledger = Next(box.Ledger, seen, to.Settings, now)
-	s.changed = !known || !reflect.DeepEqual(box.Ledger, s.ledger)
-	n.locate(s.fresh, seen)
+	u := update{name: to.Settings.Name}
+	u.messages, u.ledger = Next(box.Ledger, findings, to.Settings, now)
+	u.changed = !known || !reflect.DeepEqual(box.Ledger, u.ledger)
+	n.addLocations(u.messages, findings)
+
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
-		s.open = Open(s.ledger, seen, now)
-		n.locate(s.open, seen)
+		u.open = Open(u.ledger, findings, now)
+		n.addLocations(u.open, findings)
 	}
-	return s
+	return u
 }
 
 // enqueue adds each receiver's new messages and ledger to the state. It then wakes the goroutines that store and send the messages. The
 // caller must hold n.mu.
-func (n *Notifier) enqueue(all []update, now time.Time) {
+func (n *Notifier) enqueue(updates []update, now time.Time) {
+	// The outboxes of receivers that are no longer configured are dropped.
 	var names []string
-	for _, s := range all {
-		names = append(names, s.name)
+	for _, u := range updates {
+		names = append(names, u.name)
 	}
-
 	next := n.state.only(names)
-	changed := n.store.fault != "" || len(next.Receivers) != len(n.state.Receivers)
-	urgent := false
-	for _, s := range all {
-		box := next.Receivers[s.name]
-		box.Ledger = s.ledger
-		box, replaced, lost := box.with(s.fresh)
-		n.count(s.name, Dropped, replaced+lost)
-		n.overflow(s.name, len(box.Pending), lost)
-		next.Receivers[s.name] = box
-		n.open[s.name] = s.open
-		changed = changed || s.changed
-		urgent = urgent || len(s.fresh) > 0
+
+	changed := len(next.Receivers) != len(n.state.Receivers)
+	hasMessages := false
+	for _, u := range updates {
+		box, replaced, lost := next.Receivers[u.name].with(u.messages)
+		box.Ledger = u.ledger
+		next.Receivers[u.name] = box
+		n.open[u.name] = u.open
+		n.count(u.name, Dropped, replaced+lost)
+		n.logOverflow(u.name, len(box.Pending), lost)
+
+		changed = changed || u.changed
+		hasMessages = hasMessages || len(u.messages) > 0
 	}
 
-	if !changed && !urgent {
+	lastWriteFailed := n.store.fault != ""
+	if !changed && !hasMessages && !lastWriteFailed {
 		return
 	}
 
+	// New messages are sent only once they are stored, so their write is urgent.
 	n.state = next
-	n.requestWrite(urgent)
-	for _, s := range all {
-		n.store.add(s.name, s.fresh, now)
-		if len(s.fresh) > 0 {
-			signal(n.generation.wake[s.name])
+	n.requestWrite(hasMessages)
+	for _, u := range updates {
+		n.store.markUnstored(u.name, u.messages, now)
+		if len(u.messages) > 0 {
+			signal(n.generation.wake[u.name])
 		}
 	}
 }
 
-// overflow logs that a receiver's full queue has lost messages. It logs again only after the queue has had free space.
-func (n *Notifier) overflow(name string, waiting, lost int) {
+// logOverflow logs that a receiver's full queue has lost messages. It logs again only after the queue has had free space.
+func (n *Notifier) logOverflow(name string, waiting, lost int) {
 	switch {
 	case lost > 0 && !n.full[name]:
 		n.full[name] = true
@@ -265,10 +280,10 @@ func (n *Notifier) overflow(name string, waiting, lost int) {
 	}
 }
 
-// locate adds the Vault namespace and the link to the status page to each message.
-func (n *Notifier) locate(messages []receiver.Message, seen Findings) {
+// addLocations adds the Vault namespace and the link to the status page to each message.
+func (n *Notifier) addLocations(messages []receiver.Message, findings Findings) {
 	for i, m := range messages {
-		messages[i].Namespace = seen.Namespaces[m.Mount]
+		messages[i].Namespace = findings.Namespaces[m.Mount]
 		if n.options.Link != nil {
 			messages[i].Link = n.options.Link(m.Mount, m.Name)
 		}

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -13,40 +12,56 @@ import (
 // This file divides what fails on a host into outages. One integration can be unreachable for weeks, and must neither hide the outage of
 // the others nor keep it from ending.
 
-// outages returns the incidents of a host. A subject stays in the outage that has named it until it recovers. The others join a recent
-// outage with their reason. If an unreachable one cannot, they all begin a new outage.
-func (p *planner) outages(host Host) (incidents []Incident) {
-	base := keyOf("host", host.Mount, host.Name)
-	open := p.openKeys(base)
+// outages returns the incidents of a host, one for each outage that has a failing member.
+func (p *planner) outages(host Host) []Incident {
+	baseKey := keyOf("host", host.Mount, host.Name)
+	openKeys := p.openKeys(baseKey)
 
+	// A subject stays in the outage that has named it until it recovers.
 	members := map[string][]Incident{}
-	var others []Incident
+	var newcomers []Incident
 	for _, i := range host.Failing {
-		if at := slices.IndexFunc(open, func(key string) bool { return p.ledger.Entries[key].hasTold(i.Key) }); at >= 0 {
-			members[open[at]] = append(members[open[at]], i)
+		if key, found := p.findEntry(openKeys, func(e Entry) bool { return e.hasNamed(i.Key) }); found {
+			members[key] = append(members[key], i)
 		} else {
-			others = append(others, i)
+			newcomers = append(newcomers, i)
 		}
 	}
+	for key, joining := range p.assignToOutages(newcomers, baseKey, openKeys) {
+		members[key] = append(members[key], joining...)
+	}
 
-	joined := map[string][]Incident{}
-	for _, i := range others {
-		at := slices.IndexFunc(open, func(key string) bool { return p.joinsOutage(i, p.ledger.Entries[key]) })
-		if at >= 0 {
-			joined[open[at]] = append(joined[open[at]], i)
-		} else if !i.Suspected {
-			joined = map[string][]Incident{p.freeKey(base): others}
-			break
+	var outages []Incident
+	for key, incidents := range members {
+		outages = append(outages, p.outage(key, host, incidents))
+	}
+	return outages
+}
+
+// assignToOutages returns the newcomers by the key of their outage. Each joins an open outage that has its cause. If one that is known to
+// be unreachable finds none, they all begin a new outage. One that is only suspected begins none, and is left out.
+func (p *planner) assignToOutages(newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
+	assigned := map[string][]Incident{}
+	for _, i := range newcomers {
+		key, found := p.findEntry(openKeys, func(e Entry) bool { return p.joinsOutage(i, e) })
+		switch {
+		case found:
+			assigned[key] = append(assigned[key], i)
+		case !i.Suspected:
+			return map[string][]Incident{p.freeKey(baseKey): newcomers}
 		}
 	}
-	for key, all := range joined {
-		members[key] = append(members[key], all...)
-	}
+	return assigned
+}
 
-	for key, all := range members {
-		incidents = append(incidents, p.outage(key, host, all))
+// findEntry returns the first of the keys whose entry matches, and reports whether there is one.
+func (p *planner) findEntry(keys []string, matches func(Entry) bool) (string, bool) {
+	for _, key := range keys {
+		if matches(p.ledger.Entries[key]) {
+			return key, true
+		}
 	}
-	return incidents
+	return "", false
 }
 
 // joinsOutage reports whether i has the cause of the open outage e. Directories, signers and mixed outages have no reason.
@@ -58,32 +73,31 @@ func (p *planner) joinsOutage(i Incident, e Entry) bool {
 // outage returns the incident for members of a host. It has the advice of the most severe member.
 func (p *planner) outage(key string, host Host, members []Incident) Incident {
 	slices.SortStableFunc(members, func(a, z Incident) int { return estate.CompareSeverities(z.Severity, a.Severity) })
-	first := members[0]
+	worst := members[0]
+	name := worst.Name
+	if len(members) > 1 {
+		name = host.Name
+	}
+
 	outage := Incident{
 		Key:      key,
 		State:    string(account.StateUnreachable),
-		Reason:   first.Reason,
-		Severity: first.Severity,
-		Title:    titleOf(first.Name, string(account.StateUnreachable)),
-		Text:     first.Text,
+		Reason:   worst.Reason,
+		Severity: worst.Severity,
+		Title:    titleOf(name, string(account.StateUnreachable)),
+		Text:     worst.Text,
 		Mount:    host.Mount,
-		URL:      first.URL,
+		URL:      worst.URL,
+		Members:  membersOf(members),
 	}
-	if len(members) > 1 {
-		outage.Title = titleOf(host.Name, string(account.StateUnreachable))
-	}
+	outage.About = sharedAbout(outage.Members)
+	outage.Action = sharedAction(outage.Members)
 
-	// An outage is not less severe while the checks of some members have yet to show that it is over.
-	e := p.ledger.Entries[key]
+	// The reason and the times come from the members that are known to be unreachable. If their reasons differ, the outage has none.
 	for _, i := range members {
-		outage.Members = append(outage.Members, memberOf(i))
 		if i.Suspected {
-			if e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0 {
-				outage.Severity = e.Severity
-			}
 			continue
 		}
-
 		if i.Reason != outage.Reason {
 			outage.Reason = ""
 		}
@@ -91,38 +105,44 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 		outage.Onset = clock.Later(outage.Onset, p.startOf(i))
 	}
 
-	outage.About = sharedAbout(outage.Members)
-	outage.Action = sharedAction(outage.Members)
+	// An outage is not less severe while the checks of some members have yet to show that it is over.
+	e := p.ledger.Entries[key]
+	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
+	if wasWorse && slices.ContainsFunc(members, isSuspected) {
+		outage.Severity = e.Severity
+	}
 	return outage
 }
 
-// hasTold reports whether the outage e has named a subject that has been failing ever since.
-func (e Entry) hasTold(key string) bool {
-	if e.Told == nil { // the entry was stored without Told
+// hasNamed reports whether the outage e has named a subject that has been failing ever since.
+func (e Entry) hasNamed(key string) bool {
+	if e.Named == nil { // the entry was stored without Named
 		return hasKey(e.Affected, key)
 	}
-	return hasKey(e.Told, key)
+	return hasKey(e.Named, key)
 }
 
-// withMembersOf returns e with the current members of the outage i. A member that has recovered no longer counts as told.
+// withMembersOf returns e with the current members of the outage i. A member that has recovered no longer counts as named.
 func (e Entry) withMembersOf(i Incident) Entry {
-	told := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.Affected, key) })
-	if len(told) > 0 { // an empty list would be stored like none
-		e.Told = told
+	named := slices.DeleteFunc(keysOf(i.Members), func(key string) bool { return !hasKey(e.Affected, key) })
+	if len(named) > 0 { // an empty list would be stored like none
+		e.Named = named
 	}
+
 	e.Onset = clock.Later(e.Onset, i.Onset)
 	return e
 }
 
-// openKeys returns the keys of the open entries that freeKey has made from base.
-func (p *planner) openKeys(base string) (keys []string) {
-	for key, e := range p.ledger.Entries {
-		if !e.Resolved && (key == base || strings.HasPrefix(key, base+"/")) {
-			keys = append(keys, key)
-		}
+// affectedBy returns the value of Entry.Affected after a message about i: its members, and those that the entry has recorded if it is
+// still open.
+func affectedBy(i Incident, e Entry) []string {
+	switch {
+	case !i.isGroup():
+		return nil
+	case e.Resolved:
+		return keysOf(i.Members)
 	}
-	slices.Sort(keys)
-	return keys
+	return union(e.Affected, keysOf(i.Members))
 }
 
 // earliest returns the earlier of two times, of which a zero one is unknown.
@@ -131,10 +151,4 @@ func earliest(a, z time.Time) time.Time {
 		return z
 	}
 	return a
-}
-
-// hasKey reports whether sorted keys contain key.
-func hasKey(keys []string, key string) bool {
-	_, found := slices.BinarySearch(keys, key)
-	return found
 }

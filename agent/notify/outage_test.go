@@ -136,7 +136,7 @@ func TestOutageThatAnEarlierAgentAnnouncedIsNotRepeated(t *testing.T) {
 	seen := notify.Look(snapshotOf(newSite(t).set(0, 3, unreachable).statuses...), nil, start)
 	_, ledger := notify.Next(notify.Ledger{}, seen, onlyCritical(), start)
 	for key, e := range ledger.Entries {
-		e.Told = nil
+		e.Named = nil
 		ledger.Entries[key] = e
 	}
 	if sent, _ := notify.Next(ledger, seen, onlyCritical(), start.Add(time.Hour)); len(sent) > 0 {

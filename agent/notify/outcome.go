@@ -5,34 +5,26 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// provesOver reports whether the state now is evidence that a problem with the state before is over. The states limited and expiring
+// provesOver reports whether the current state is evidence that a problem with the earlier state is over. The states limited and expiring
 // prove that the login works, but may hide a problem that does not concern the login.
-func provesOver(before, now string) bool {
-	return now == string(account.StateOK) || (account.State(now).LoginWorks() && !account.State(before).LoginWorks())
-}
-
-// subjects returns the keys of the integrations, directories and signers that had the problem of the entry with this key.
-func (e Entry) subjects(key string) []string {
-	if e.Name != "" {
-		return []string{key}
-	}
-	return slices.Concat(e.Members, e.Affected)
+func provesOver(earlier, current string) bool {
+	loginRecovered := account.State(current).LoginWorks() && !account.State(earlier).LoginWorks()
+	return current == string(account.StateOK) || loginRecovered
 }
 
 // outcomeFor returns why one subject of e no longer has its problem, or "" if the problem is known to be over.
 func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
-	state, exists := p.seen.States[subject]
+	state, exists := p.findings.States[subject]
 	switch {
 	case !exists:
 		return receiver.Deleted
-	case e.Day != "", provesOver(e.State, state):
+	case e.isReminder(), provesOver(e.State, state):
 		return ""
 	case state == string(account.StatePaused):
 		return receiver.Paused
@@ -43,28 +35,22 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	return receiver.Changed
 }
 
-// rearmed returns e without its cooldown if a pause or a deletion ended it. Such a problem did not come and go, so it is announced as
-// soon as it is seen again.
-func (p *planner) rearmed(key string, e Entry) Entry {
-	if slices.ContainsFunc(e.subjects(key), func(subject string) bool {
-		outcome := p.outcomeFor(subject, e)
-		return outcome == receiver.Paused || outcome == receiver.Deleted
-	}) {
-		return e.withoutCooldown()
-	}
-	return e
+// pausedOrDeleted reports whether a pause or a deletion is why one subject of e no longer has its problem.
+func (p *planner) pausedOrDeleted(subject string, e Entry) bool {
+	outcome := p.outcomeFor(subject, e)
+	return outcome == receiver.Paused || outcome == receiver.Deleted
 }
 
-// outcome returns the outcome and the text of the message that ends an incident.
+// outcome returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
 func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 	switch {
-	case e.State == StateReceiverFailing && p.seen.States[key] == "":
+	case e.State == StateReceiverFailing && p.findings.States[key] == "":
 		return receiver.Closed, "The receiver was removed from the agent's configuration."
 	case e.State == StateReceiverFailing:
 		return "", "Notifications reach the receiver again."
-	case !p.seen.Mounts[e.Mount]:
+	case !p.findings.Mounts[e.Mount]:
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
-	case e.Day != "" && e.Day <= p.now.UTC().Format(time.DateOnly) && !p.firstToExpire(e.subjects(key)).Expiry.After(p.now):
+	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
 	case e.State == StateSourceDown:
 		return "", "The mount can be read again."
@@ -75,41 +61,53 @@ func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 	case key == keyOf("storage", e.Mount):
 		return "", "The engine no longer reports that results cannot be stored."
 	}
-
-	subjects := e.subjects(key)
-	open := slices.DeleteFunc(slices.Clone(subjects), func(subject string) bool { return p.outcomeFor(subject, e) == "" })
-	problem := problemName(e.State, e.Reason)
-	unknown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
-	switch {
-	case len(subjects) == 0: // the entry was stored without Affected
-		return receiver.Closed, unknown
-	case len(open) == len(subjects):
-		outcome, text := p.explain(open, e)
-		return outcome, unknown + " " + text
-	case len(open) > 0:
-		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. That is not known for the rest: %s.",
-			problem, len(subjects)-len(open), len(subjects), p.countStates(open))
-	}
-	return "", p.recovery(subjects, e)
+	return p.subjectsOutcome(e.subjects(key), e)
 }
 
-// recovery returns what is true of subjects whose problem is over: whether applications can log in, and when the password expires.
-func (p *planner) recovery(subjects []string, e Entry) string {
+// expiryReached reports whether e is a reminder that ends because its date has come, and not because the password was replaced.
+func (p *planner) expiryReached(key string, e Entry) bool {
+	if !e.isReminder() || e.Day > dayOf(p.now) {
+		return false
+	}
+	return !p.firstToExpire(e.subjects(key)).Expiry.After(p.now)
+}
+
+// subjectsOutcome is like outcome, for a problem of integrations, directories or signers. Only their states can show that it is over.
+func (p *planner) subjectsOutcome(subjects []string, e Entry) (receiver.Outcome, string) {
+	isOver := func(subject string) bool { return p.outcomeFor(subject, e) == "" }
+	unproven := slices.DeleteFunc(slices.Clone(subjects), isOver)
+	problem := problemName(e.State, e.Reason)
+	notKnown := fmt.Sprintf("It is not known whether the problem (%s) is over.", problem)
+
+	switch {
+	case len(subjects) == 0: // the entry was stored without Affected
+		return receiver.Closed, notKnown
+	case len(unproven) == len(subjects):
+		outcome, text := p.explainUnproven(unproven, e)
+		return outcome, notKnown + " " + text
+	case len(unproven) > 0:
+		return receiver.PartlyResolved, fmt.Sprintf("The problem (%s) is over for %d of %d. That is not known for the rest: %s.",
+			problem, len(subjects)-len(unproven), len(subjects), p.countStates(unproven))
+	}
+	return "", p.recoveryText(subjects, e)
+}
+
+// recoveryText returns what is true of subjects whose problem is over: whether applications can log in, and when the password expires.
+func (p *planner) recoveryText(subjects []string, e Entry) string {
 	var sentences []string
 	if p.applicationsLogIn(subjects) {
 		sentences = append(sentences, "Applications can log in.")
 	}
 
-	expiry := e.Day != "" || e.State == string(account.StateExpiring)
+	aboutExpiry := e.isReminder() || e.State == string(account.StateExpiring)
 	over := "The problem (" + problemName(e.State, e.Reason) + ") is over"
 	switch {
-	case expiry:
+	case aboutExpiry:
 		over = "The expiry date has changed"
 	case e.Reason == string(account.ReasonForeignFailures):
 		over = "No other program's login has failed for a day"
 	}
-
-	switch state := p.seen.States[subjects[0]]; {
+	switch state := p.findings.States[subjects[0]]; {
 	case len(subjects) > 1:
 		over += fmt.Sprintf(" for all %d", len(subjects))
 	case state != string(account.StateOK):
@@ -117,67 +115,77 @@ func (p *planner) recovery(subjects []string, e Entry) string {
 	}
 	sentences = append(sentences, over+".")
 
-	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
+	// A group or an outage, which has no name, mentions the next expiry only if that was its problem.
 	password := p.firstToExpire(subjects)
-	switch {
-	case !password.Expiry.After(p.now), !expiry && e.Name == "":
-	case len(subjects) > 1:
-		sentences = append(sentences, "The first of their passwords expires on "+stamp(password.Expiry)+".")
-	case password.Set.After(e.Since) && e.State != string(account.StateOK):
-		sentences = append(sentences, "The new password expires on "+stamp(password.Expiry)+".")
-	default:
-		sentences = append(sentences, "The password expires on "+stamp(password.Expiry)+".")
+	if password.Expiry.After(p.now) && (aboutExpiry || e.Name != "") {
+		sentences = append(sentences, expirySentence(password, len(subjects), e))
 	}
 	return strings.Join(sentences, " ")
+}
+
+// expirySentence returns a sentence about the password that expires first among the subjects of e.
+func expirySentence(first Password, subjects int, e Entry) string {
+	// The start of a problem in the state ok is not known, so it cannot show whether the password is new.
+	isNew := first.Set.After(e.Since) && e.State != string(account.StateOK)
+
+	switch {
+	case subjects > 1:
+		return "The first of their passwords expires on " + stamp(first.Expiry) + "."
+	case isNew:
+		return "The new password expires on " + stamp(first.Expiry) + "."
+	}
+	return "The password expires on " + stamp(first.Expiry) + "."
 }
 
 // applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each.
 func (p *planner) applicationsLogIn(subjects []string) bool {
 	integrations := slices.DeleteFunc(slices.Clone(subjects), func(key string) bool { return !strings.HasPrefix(key, "integration/") })
-	fails := func(key string) bool { return !account.State(p.seen.States[key]).LoginWorks() }
+	fails := func(key string) bool { return !account.State(p.findings.States[key]).LoginWorks() }
 	return len(integrations) > 0 && !slices.ContainsFunc(integrations, fails)
 }
 
 // firstToExpire returns the password of the subjects that expires first, or zero if none expires.
 func (p *planner) firstToExpire(subjects []string) (first Password) {
 	for _, subject := range subjects {
-		if password, known := p.seen.Passwords[subject]; known && (first.Expiry.IsZero() || password.Expiry.Before(first.Expiry)) {
+		password, expires := p.findings.Passwords[subject]
+		if expires && (first.Expiry.IsZero() || password.Expiry.Before(first.Expiry)) {
 			first = password
 		}
 	}
 	return first
 }
 
-// explain says what happened to subjects whose problem is not known to be over.
-func (p *planner) explain(subjects []string, e Entry) (receiver.Outcome, string) {
+// explainUnproven returns the outcome and a sentence for subjects whose problem is not known to be over.
+func (p *planner) explainUnproven(subjects []string, e Entry) (receiver.Outcome, string) {
+	// An outcome, or the engine's message about a pause, is used only if all subjects have the same.
 	first := subjects[0]
 	outcome := p.outcomeFor(first, e)
-	pause := p.seen.Pauses[first]
+	pauseMessage := p.findings.Pauses[first]
 	for _, subject := range subjects {
 		if p.outcomeFor(subject, e) != outcome {
 			outcome = receiver.Closed
 		}
-		if p.seen.Pauses[subject] != pause {
-			pause = ""
+		if p.findings.Pauses[subject] != pauseMessage {
+			pauseMessage = ""
 		}
 	}
 
 	switch {
-	case pause != "":
-		return outcome, pause
+	case pauseMessage != "":
+		return outcome, pauseMessage
 	case len(subjects) > 1:
 		return outcome, "Their states have changed: " + p.countStates(subjects) + "."
 	case outcome == receiver.Deleted:
 		return outcome, "It was deleted from Vault."
 	}
-	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.seen.States[first]))
+	return outcome, fmt.Sprintf("The state is %s.", withSpaces(p.findings.States[first]))
 }
 
 // countStates returns a list such as "1 deleted, 2 paused".
 func (p *planner) countStates(subjects []string) string {
 	counts := map[string]int{}
 	for _, subject := range subjects {
-		state, exists := p.seen.States[subject]
+		state, exists := p.findings.States[subject]
 		if !exists {
 			state = string(receiver.Deleted)
 		}
@@ -191,18 +199,20 @@ func (p *planner) countStates(subjects []string) string {
 	return strings.Join(list, ", ")
 }
 
-// givesWay returns a space and a sentence about the more severe problem that i replaces. It returns "" if there is none.
-func (p *planner) givesWay(i Incident) string {
+// earlierProblemNote returns a space and a sentence about the more severe problem that i replaces. It returns "" if there is none.
+func (p *planner) earlierProblemNote(i Incident) string {
 	before, known := p.ledger.Entries[i.Key]
+	wasOpen := known && !before.Resolved && !before.isReminder()
+	if !wasOpen || estate.CompareSeverities(before.Severity, i.Severity) <= 0 {
+		return ""
+	}
+
 	problem := problemName(before.State, before.Reason)
 	switch {
-	case !known, before.Resolved, before.Day != "", estate.CompareSeverities(before.Severity, i.Severity) <= 0:
-		return ""
 	case problem == problemName(i.State, i.Reason):
 		return " The problem is less severe than before."
 	case provesOver(before.State, i.State):
 		return fmt.Sprintf(" The earlier problem (%s) is over.", problem)
 	}
-
 	return fmt.Sprintf(" It is not known whether the earlier problem (%s) is over.", problem)
 }

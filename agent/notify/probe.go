@@ -39,9 +39,9 @@ func (p probe) soonest(wait time.Duration, now time.Time) time.Duration {
 
 // runProbe probes the named receiver and records the result. It returns the updated queue.
 func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue) queue {
-	limited, cancel := context.WithTimeout(ctx, sendTimeout)
+	probeCtx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	err := p.to.Probe(limited)
+	err := p.to.Probe(probeCtx)
 	if ctx.Err() != nil {
 		return q
 	}
@@ -49,13 +49,14 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 	now := time.Now()
 	q, shouldLog := q.after(probeID, err, now, randomFraction())
 	log := n.options.Log.With("receiver", name)
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	before := n.failures[name]
 
 	if err != nil {
 		n.count(name, Failed, 1)
-		if refused, is := errors.AsType[*receiver.Refused](err); is && refused.Deferred {
+		if refused, ok := errors.AsType[*receiver.Refused](err); ok && refused.Deferred {
 			n.failures[name] = before.afterDeferral(err, now)
 		} else {
 			n.failures[name] = before.after(err, now)
@@ -68,7 +69,9 @@ func (n *Notifier) runProbe(ctx context.Context, name string, p *probe, q queue)
 
 	n.passed[name] = true
 	p.at = now.Add(account.Day)
-	if !before.since.IsZero() || !before.deferred.IsZero() { // the fault of a message that missed some recipients stays
+
+	// A probe ends a failure or a deferral. The fault of a message that missed some recipients has neither time, and stays.
+	if !before.since.IsZero() || !before.deferred.IsZero() {
 		delete(n.failures, name)
 		log.Info("the receiver has passed its test")
 	}

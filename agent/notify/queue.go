@@ -2,6 +2,7 @@ package notify
 
 import (
 	"errors"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -59,32 +60,25 @@ func (r retry) before(other retry) bool {
 // before retries. Messages about the same incident keep their order, because an alert would stay open if its end arrived before its
 // announcement.
 func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
-	var soonest time.Time
-	var best retry
-	seen := map[string]bool{}
-	for _, queued := range pending {
-		if seen[queued.Key] {
-			continue
+	var soonest time.Time // when the first message that has to wait is due
+	var best retry        // the state of m, the retry that goes first among those that are due
+	for queued := range firstOfEachKey(pending) {
+		r, failed := q.retries[queued.ID]
+		due := q.nextSend
+		if failed {
+			due = latest(q.nextSend, q.nextRetry, r.until)
 		}
 
-		seen[queued.Key] = true
-		r, tried := q.retries[queued.ID]
-		at := q.nextSend
-		if tried {
-			at = latest(q.nextSend, q.nextRetry, r.until)
-		}
-
+		delayCancelled := r.failures > 0 && r.until.IsZero()
 		switch {
-		case at.After(now):
-			if soonest.IsZero() || at.Before(soonest) {
-				soonest = at
-			}
-		case !tried, r.failures > 0 && r.until.IsZero(): // new messages, and retries whose delay was cancelled, go in queue order
+		case due.After(now):
+			soonest = earliest(soonest, due)
+		case !failed, delayCancelled: // these go in the order of the queue
 			return queued, true, 0
 		case !found || r.before(best):
 			m = queued
-			found = true
 			best = r
+			found = true
 		}
 	}
 
@@ -94,42 +88,55 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 	return receiver.Message{}, false, soonest.Sub(now)
 }
 
+// firstOfEachKey yields the oldest pending message about each incident, in the order of the queue.
+func firstOfEachKey(pending []receiver.Message) iter.Seq[receiver.Message] {
+	return func(yield func(receiver.Message) bool) {
+		yielded := map[string]bool{}
+		for _, m := range pending {
+			if !yielded[m.Key] && !yield(m) {
+				return
+			}
+			yielded[m.Key] = true
+		}
+	}
+}
+
 // after returns the queue updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1, adds jitter.
 func (q queue) after(id string, err error, now time.Time, random float64) (next queue, shouldLog bool) {
-	before, tried := q.retries[id]
+	r, failedBefore := q.retries[id]
 	if err == nil {
-		return q.afterSuccess(id), q.logged || before.logged
+		return q.afterSuccess(id), q.logged || r.logged
 	}
 
-	next = q
-	next.retries = maps.Clone(q.retries)
-	if next.retries == nil {
-		next.retries = map[string]retry{}
-	}
-
-	var refused *receiver.Refused
+	var permanent bool
 	var retryAfter time.Duration
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*receiver.Refused](err); ok {
+		permanent = refused.Permanent
 		retryAfter = min(refused.RetryAfter, maxRetryAfter)
 	}
 
-	r := before
-	r.keepDelay = before.keepDelay || retryAfter > 0
-	if refused != nil && refused.Permanent {
+	// A refusal is logged for each message, up to a limit. Transient failures are logged once, until a delivery succeeds.
+	next = q
+	if permanent {
 		r.failures = 0
 		r.until = now.Add(refusedWait)
-		shouldLog = !tried && q.loggedCount() < maxLoggedRefusals
+		shouldLog = !failedBefore && q.loggedCount() < maxLoggedRefusals
 	} else {
 		r.failures = min(r.failures+1, maxFailures)
 		r.until = now.Add(max(backoff(r.failures, random), retryAfter))
-		shouldLog = !tried && !q.logged
+		shouldLog = !failedBefore && !q.logged
 		next.logged = q.logged || shouldLog
 	}
-
+	r.keepDelay = r.keepDelay || retryAfter > 0
 	r.logged = r.logged || shouldLog
+
+	next.retries = map[string]retry{}
+	maps.Copy(next.retries, q.retries)
 	next.retries[id] = r
+
+	// Every failure pauses the receiver's other messages briefly. A transient one also delays their retries.
 	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxWait)))
-	if r.failures > 0 {
+	if !permanent {
 		next.nextRetry = now.Add(backoff(next.leastFailures(), random))
 	}
 	return next, shouldLog
@@ -162,16 +169,15 @@ func (q queue) loggedCount() (count int) {
 func (q queue) afterSuccess(id string) queue {
 	next := queue{retries: map[string]retry{}}
 	for other, r := range q.retries {
-		switch {
-		case other == id:
+		if other == id {
 			continue
-		case !r.keepDelay:
+		}
+		if !r.keepDelay {
 			r.keepDelay = true
 			r.until = time.Time{}
 		}
 		next.retries[other] = r
 	}
-
 	return next
 }
 
@@ -191,6 +197,7 @@ func (q queue) prune(pending []receiver.Message) queue {
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
 
+// backoff returns the delay after a number of consecutive failures, shortened by jitter. The random argument is from 0 to 1.
 func backoff(failures int, random float64) time.Duration {
 	delay := firstWait
 	for n := 1; n < failures && delay < maxWait; n++ { // double in a loop, because delay << failures could overflow

@@ -16,16 +16,20 @@ func Quiet(hours []config.QuietHours, now time.Time) bool {
 	})
 }
 
-func within(span config.QuietHours, wall time.Time) bool {
-	at := config.TimeOfDay(wall.Hour()*60 + wall.Minute())
-	today := config.Day(wall.Weekday())
-	yesterday := config.Day((wall.Weekday() + 6) % 7)
+// within reports whether a time in the span's zone is within the span.
+func within(span config.QuietHours, local time.Time) bool {
+	at := config.TimeOfDay(local.Hour()*60 + local.Minute())
+	today := config.Day(local.Weekday())
 	if span.From <= span.To {
-		return begins(span, today) && at >= span.From && at < span.To
+		return beginsOn(span, today) && at >= span.From && at < span.To
 	}
-	return (begins(span, today) && at >= span.From) || (begins(span, yesterday) && at < span.To)
+
+	// The span crosses midnight, and belongs to the day on which it begins.
+	yesterday := config.Day((local.Weekday() + 6) % 7)
+	return (beginsOn(span, today) && at >= span.From) || (beginsOn(span, yesterday) && at < span.To)
 }
 
-func begins(span config.QuietHours, day config.Day) bool {
+// beginsOn reports whether the span begins on the day. One without days begins on every day.
+func beginsOn(span config.QuietHours, day config.Day) bool {
 	return len(span.Days) == 0 || slices.Contains(span.Days, day)
 }

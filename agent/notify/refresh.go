@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -53,6 +54,19 @@ func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 	return wait
 }
 
+// startRound begins a round in which each of the open messages is resent.
+func (r *refresh) startRound(open []receiver.Message, now time.Time) {
+	r.at = now.Add(r.to.Every())
+	r.single = 0
+	r.failed = 0
+	r.misses = 0
+
+	for _, m := range open {
+		r.round = append(r.round, m.Key)
+	}
+	r.round = slices.Compact(r.round) // the messages are sorted by key, so duplicates are adjacent
+}
+
 // take removes and returns the keys of the next batch.
 func (r *refresh) take() []string {
 	size := min(len(r.round), refreshBatchSize)
@@ -70,19 +84,11 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	n.mu.Lock()
 	open := n.open[r.name] // safe to share, because the slice is never modified
 	n.mu.Unlock()
-	if len(r.round) == 0 {
-		r.at = time.Now().Add(r.to.Every())
-		r.single = 0
-		r.failed = 0
-		r.misses = 0
-		for _, m := range open {
-			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // the messages are sorted by key, so duplicates are adjacent
-				r.round = append(r.round, m.Key)
-			}
-		}
-	}
 
 	if len(r.round) == 0 {
+		r.startRound(open, time.Now())
+	}
+	if len(r.round) == 0 { // nothing is open
 		n.setRefreshFailures(r.name, 0, nil)
 		return
 	}
@@ -93,31 +99,27 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	if len(batch) > 0 {
 		err = n.sendRefresh(ctx, r.to, batch)
 	}
-
 	if ctx.Err() != nil {
 		return
 	}
-
 	if err == nil {
 		r.misses = 0
-	} else {
-		r.misses++
+		n.recordRefresh(r, 0, nil)
+		return
 	}
+	r.misses++
 
-	var refused *receiver.Refused
-	answered := errors.As(err, &refused)
-	if answered && len(keys) > 1 && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
-		r.round = append(append([]string(nil), keys...), r.round...)
+	// One bad message can fail a whole batch, so its keys return to the round, to be sent one by one.
+	refusal, refused := errors.AsType[*receiver.Refused](err)
+	if refused && len(keys) > 1 && len(batch) > 1 {
+		r.round = slices.Concat(keys, r.round)
 		r.single = len(keys)
 		return
 	}
 
-	failed := 0
-	if err != nil {
-		failed = len(batch)
-	}
-
-	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver seems to be down, so skip the rest of the batch
+	// If those keep failing too, the receiver seems to be down, so the rest of that batch waits for the next round.
+	failed := len(batch)
+	if refused && !refusal.Permanent && r.misses > maxMisses {
 		failed += r.single
 		r.round = r.round[r.single:]
 		r.single = 0
@@ -158,7 +160,8 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		n.mu.Lock()
 		n.count(r.name, Failed, 1)
 		n.mu.Unlock()
-		r.failed = r.failed + failed
+
+		r.failed += failed
 		r.err = err
 		if !r.logged {
 			r.logged = true
@@ -167,10 +170,12 @@ func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 		}
 	}
 
-	if len(r.round) == 0 {
-		n.setRefreshFailures(r.name, r.failed, r.err)
+	// Only a finished round shows whether the receiver works.
+	if len(r.round) > 0 {
+		return
 	}
-	if len(r.round) == 0 && r.logged && r.failed == 0 {
+	n.setRefreshFailures(r.name, r.failed, r.err)
+	if r.logged && r.failed == 0 {
 		r.logged = false
 		log.Info("open problems are sent again")
 	}

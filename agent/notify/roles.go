@@ -24,7 +24,8 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 		return
 	}
 
-	text := "Applications may have gained or lost access, because roles changed in Oracle. If that was not planned, undo it in Fusion's Security Console."
+	text := "Applications may have gained or lost access, because roles changed in Oracle. " +
+		"If that was not planned, undo it in Fusion's Security Console."
 	if len(change.Added) > 0 {
 		text += "\nAdded: " + strings.Join(change.Added, ", ")
 	}
@@ -33,10 +34,11 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	}
 
 	// The hash distinguishes two changes within one second.
-	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed)))
+	hash := sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed))
+	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), hash)
+
 	about := aboutOf(status)
 	about.Username = change.Account // it may be the standby
-
 	f.RoleChanges = append(f.RoleChanges, Incident{
 		Key:      keyOf("roles", status.Mount, status.Name, event),
 		State:    StateRolesChanged,
@@ -51,23 +53,11 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	})
 }
 
-// roleChanges announces each role change once. During quiet hours it builds the messages and saves them in the ledger for later. The engine
-// reports only a user's last change, so building them later would miss a role that was granted and revoked overnight.
-func (p *planner) roleChanges() {
-	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool { return p.now.Sub(at) > roleChangeMaxAge+account.Day })
-	var fresh []Incident
-	for _, i := range p.seen.RoleChanges {
-		if _, sent := p.ledger.Roles[i.Key]; !sent && p.wants(i.Severity) {
-			if p.ledger.Roles == nil {
-				p.ledger.Roles = map[string]time.Time{}
-			}
-			p.ledger.Roles[i.Key] = i.Since
-			fresh = append(fresh, i)
-		}
-	}
-
+// announceRoleChanges announces each role change once. The same change of many users on a pod becomes one message.
+func (p *planner) announceRoleChanges() {
 	messages := slices.Clone(p.ledger.Delayed)
-	for _, batch := range batches(fresh, func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }) {
+	sameChange := func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }
+	for _, batch := range batches(p.recordNewRoleChanges(), sameChange) {
 		i := batch[0]
 		if len(batch) > 1 {
 			i = p.mergeIncidents(batch)
@@ -77,10 +67,34 @@ func (p *planner) roleChanges() {
 		messages = append(messages, messageOf(i, receiver.Roles, i.Key, "", p.now))
 	}
 
+	// During quiet hours the finished messages wait in the ledger. The engine reports only a user's last change, so building them later
+	// would miss a role that was granted and revoked overnight.
 	if p.quiet {
 		p.ledger.Delayed = messages
-	} else {
-		p.messages = append(p.messages, messages...)
-		p.ledger.Delayed = nil
+		return
 	}
+
+	p.messages = append(p.messages, messages...)
+	p.ledger.Delayed = nil
+}
+
+// recordNewRoleChanges adds the role changes that are new to the receiver to the ledger, and returns them. It forgets those that are too
+// old to be found again.
+func (p *planner) recordNewRoleChanges() (changes []Incident) {
+	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool {
+		return p.now.Sub(at) > roleChangeMaxAge+account.Day
+	})
+
+	for _, i := range p.findings.RoleChanges {
+		if _, recorded := p.ledger.Roles[i.Key]; recorded || !p.wants(i.Severity) {
+			continue
+		}
+
+		if p.ledger.Roles == nil {
+			p.ledger.Roles = map[string]time.Time{}
+		}
+		p.ledger.Roles[i.Key] = i.Since
+		changes = append(changes, i)
+	}
+	return changes
 }

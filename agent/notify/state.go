@@ -36,64 +36,68 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 		return b, 0, 0
 	}
 
+	// Each new message can replace the messages with its key that come before it, including new ones.
 	pending := slices.Concat(b.Pending, messages)
-	gone := make([]bool, len(pending))
-	at := map[string][]int{} // indexes into pending, by key
+	dropped := make([]bool, len(pending))
+	indexesByKey := map[string][]int{}
 	for i, m := range pending {
-		if i >= len(b.Pending) {
-			for _, earlier := range at[m.Key] {
-				if !gone[earlier] && replaces(m, pending[earlier]) {
-					gone[earlier] = true
+		if isNew := i >= len(b.Pending); isNew {
+			for _, earlier := range indexesByKey[m.Key] {
+				if !dropped[earlier] && replaces(m, pending[earlier]) {
+					dropped[earlier] = true
 					replaced++
 				}
 			}
 		}
-		at[m.Key] = append(at[m.Key], i)
+		indexesByKey[m.Key] = append(indexesByKey[m.Key], i)
 	}
+	pending = withoutDropped(pending, dropped)
 
-	pending = kept(pending, gone)
 	b.Pending = trimPending(pending)
 	return b, replaced, len(pending) - len(b.Pending)
 }
 
+// trimPending returns the pending messages without those that exceed MaxPending.
 func trimPending(pending []receiver.Message) []receiver.Message {
 	excess := len(pending) - MaxPending
 	if excess <= 0 {
 		return pending
 	}
 
-	ended := map[string]bool{}
+	resolved := map[string]bool{}
 	for _, m := range pending {
 		if m.Kind == receiver.Resolved {
-			ended[m.Key] = true
+			resolved[m.Key] = true
 		}
 	}
 
-	gone := make([]bool, len(pending))
-	for _, droppable := range []func(receiver.Message) bool{
+	// Each pass drops the oldest messages that it matches, and the next pass matches more important ones.
+	passes := []func(receiver.Message) bool{
 		func(m receiver.Message) bool { return m.Severity != account.SeverityCritical },
-		func(m receiver.Message) bool { return ended[m.Key] }, // critical, but already resolved
+		func(m receiver.Message) bool { return resolved[m.Key] },
 		func(receiver.Message) bool { return true },
-	} {
+	}
+	dropped := make([]bool, len(pending))
+	for _, matches := range passes {
 		for i, m := range pending {
-			if excess > 0 && !gone[i] && m.Kind != receiver.Resolved && droppable(m) {
-				gone[i] = true
+			if excess > 0 && !dropped[i] && m.Kind != receiver.Resolved && matches(m) {
+				dropped[i] = true
 				excess--
 			}
 		}
 	}
-
-	return kept(pending, gone)
+	return withoutDropped(pending, dropped)
 }
 
-func kept(pending []receiver.Message, gone []bool) []receiver.Message {
-	stay := make([]receiver.Message, 0, len(pending))
+// withoutDropped returns a new slice with the messages whose index is false in dropped.
+func withoutDropped(pending []receiver.Message, dropped []bool) []receiver.Message {
+	remaining := make([]receiver.Message, 0, len(pending))
 	for i, m := range pending {
-		if !gone[i] {
-			stay = append(stay, m)
+		if !dropped[i] {
+			remaining = append(remaining, m)
 		}
 	}
-	return stay
+	return remaining
 }
 
 // replaces reports whether m makes an older pending message obsolete. The end of a problem does not replace the problem's unsent
@@ -106,8 +110,10 @@ func replaces(m, older receiver.Message) bool {
 	switch m.Kind {
 	case receiver.Trouble:
 		return true
-	case receiver.Reminder, receiver.Expiry, receiver.Resolved:
-		return older.Kind == receiver.Reminder || (older.Kind == receiver.Expiry && m.Kind != receiver.Resolved)
+	case receiver.Reminder, receiver.Expiry:
+		return older.Kind == receiver.Reminder || older.Kind == receiver.Expiry
+	case receiver.Resolved:
+		return older.Kind == receiver.Reminder
 	case receiver.Roles, receiver.Test:
 	}
 	return false

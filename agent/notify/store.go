@@ -58,8 +58,8 @@ func (n *Notifier) requestWrite(urgent bool) {
 	}
 }
 
-// add marks messages as not yet stored.
-func (s *store) add(receiver string, messages []receiver.Message, now time.Time) {
+// markUnstored marks messages as not yet stored.
+func (s *store) markUnstored(receiver string, messages []receiver.Message, now time.Time) {
 	if len(messages) > 0 && s.unstored[receiver] == nil {
 		s.unstored[receiver] = map[string]added{}
 	}
@@ -91,10 +91,9 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 func (n *Notifier) write() {
 	n.mu.Lock()
 	state := n.state
-	wanted := n.store.wanted
-	due := n.store.tried < wanted
+	version := n.store.wanted
+	due := n.store.tried < version
 	n.mu.Unlock()
-
 	if !due {
 		return
 	}
@@ -106,23 +105,23 @@ func (n *Notifier) write() {
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
-
-	n.store.tried = wanted
+	n.store.tried = version
+	n.store.last = time.Now()
 	if err == nil {
-		n.store.markStored(wanted)
+		n.store.markStored(version)
 	}
-
 	n.setStoreFault(err)
+
+	// Wake the deliveries that wait in awaitStored.
 	close(n.store.ended)
 	n.store.ended = make(chan struct{})
-	n.store.last = time.Now()
 }
 
 // markStored records that all messages queued up to the given state version are on disk.
-func (s *store) markStored(state int64) {
+func (s *store) markStored(version int64) {
 	for _, messages := range s.unstored {
 		for id, queued := range messages {
-			if queued.version <= state {
+			if queued.version <= version {
 				delete(messages, id)
 			}
 		}
@@ -152,24 +151,26 @@ func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 	defer n.mu.Unlock()
 
 	for ctx.Err() == nil {
-		queued, fresh := n.store.unstored[name][id]
-		left := time.Until(latest(queued.at, n.store.last).Add(storeTimeout))
-		hangs := n.store.tried < queued.version
-		switch {
-		case !fresh:
+		queued, unstored := n.store.unstored[name][id]
+		if !unstored {
 			return
-		case !hangs || left <= 0:
+		}
+
+		// After a failed or hanging write the message is sent anyway, because a duplicate is better than no message.
+		writeFailed := n.store.tried >= queued.version
+		timeLeft := time.Until(latest(queued.at, n.store.last).Add(storeTimeout))
+		if writeFailed || timeLeft <= 0 {
 			delete(n.store.unstored[name], id)
 			n.count(name, Unstored, 1)
-			if hangs {
+			if !writeFailed {
 				n.setStoreFault(errDiskHangs)
 			}
 			return
 		}
 
-		ended := n.store.ended
+		writeEnded := n.store.ended
 		n.mu.Unlock()
-		pause(ctx, ended, left)
+		pause(ctx, writeEnded, timeLeft)
 		n.mu.Lock()
 	}
 }

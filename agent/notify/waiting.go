@@ -63,7 +63,7 @@ func (n *Notifier) Waiting() []Waiting {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	var all []Waiting
-	for _, to := range n.generation.to {
+	for _, to := range n.generation.receivers {
 		all = append(all, n.backlog(to.Settings.Name))
 	}
 	return all
@@ -72,10 +72,10 @@ func (n *Notifier) Waiting() []Waiting {
 // backlog returns what waits for one receiver. The caller must hold n.mu.
 func (n *Notifier) backlog(name string) Waiting {
 	pending := n.state.Receivers[name].Pending
-	failures := n.refreshFailures[name]
-	backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
+	unrefreshed := n.refreshFailures[name]
+	backlog := Waiting{Receiver: name, Count: len(pending) + unrefreshed.count, Since: unrefreshed.since}
 	if backlog.Count == 0 {
-		backlog.Since = n.failures[name].since
+		backlog.Since = n.failures[name].since // that of a probe
 	}
 
 	for _, m := range pending {
@@ -89,29 +89,35 @@ func (n *Notifier) backlog(name string) Waiting {
 // Snapshot returns the snapshot of Options.Source, with the state of the notifications added.
 func (n *Notifier) Snapshot() estate.Snapshot {
 	snapshot := n.options.Source()
+
 	n.mu.Lock()
 	defer n.mu.Unlock()
-
 	state := estate.Notifications{StateFault: n.store.fault}
-	for _, to := range n.generation.to {
+	for _, to := range n.generation.receivers {
 		name := to.Settings.Name
-		f := n.failures[name]
-		if resent := n.refreshFailures[name]; resent.count > 0 && (f.since.IsZero() || resent.since.Before(f.since)) {
-			f = resent.failure
-		}
-
-		_, probes := to.Receiver.(receiver.Prober)
+		oldest := n.oldestFailure(name)
+		_, hasProbe := to.Receiver.(receiver.Prober)
 		state.Receivers = append(state.Receivers, estate.Receiver{
 			Name:         name,
 			Waiting:      n.backlog(name).Count,
-			FailingSince: f.since,
-			Fault:        f.fault,
-			Untested:     probes && !n.passed[name],
+			FailingSince: oldest.since,
+			Fault:        oldest.fault,
+			Untested:     hasProbe && !n.passed[name],
 		})
 	}
 
 	snapshot.Notifications = &state
 	return snapshot
+}
+
+// oldestFailure returns the failure of a receiver's deliveries or that of its refreshes, whichever began first. The caller must hold n.mu.
+func (n *Notifier) oldestFailure(name string) failure {
+	deliveries := n.failures[name]
+	refreshes := n.refreshFailures[name]
+	if refreshes.count > 0 && (deliveries.since.IsZero() || refreshes.since.Before(deliveries.since)) {
+		return refreshes.failure
+	}
+	return deliveries
 }
 
 // setRefreshFailures records how many incidents could not be resent in the last round, and the last error.

@@ -1,0 +1,102 @@
+package notify
+
+import (
+	"maps"
+	"math"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+const (
+	// Cooldown is the minimum time between identical messages about one incident, except for the start of a critical one. If a non-critical
+	// incident keeps coming back (flapping), the longer FlapCooldown applies instead.
+	Cooldown = 15 * time.Minute
+
+	// FlapThreshold is how often an incident must come back to count as flapping. Each return must be within a day of the last.
+	FlapThreshold = 2
+
+	// FlapCooldown is how long a problem that keeps coming back must stay away before its incident is resolved.
+	FlapCooldown = 4 * time.Hour
+)
+
+// Besides fingerprints, Entry.Recent has these keys.
+const (
+	resolvedFingerprint = "over"   // the incident was reported as resolved
+	easedFingerprint    = "easier" // the incident was reported as no longer critical
+)
+
+// markSent returns a copy of e that records a message with this fingerprint as sent now.
+func (e Entry) markSent(fingerprint string, now time.Time) Entry {
+	recent := map[string]time.Time{fingerprint: now}
+	for other, at := range e.Recent {
+		if other != fingerprint && elapsed(at, now) < account.Day {
+			recent[other] = at
+		}
+	}
+
+	e.Recent = recent
+	e.At = now
+	e.Changed = now
+	e.Gone = time.Time{}
+	return e
+}
+
+// sentWithin reports whether a message with this fingerprint was sent less than period ago.
+func (e Entry) sentWithin(period time.Duration, fingerprint string, now time.Time) bool {
+	at, sent := e.Recent[fingerprint]
+	return sent && elapsed(at, now) < period
+}
+
+// countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
+func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
+	if e.sentWithin(account.Day, fingerprint, now) {
+		e.Flaps++
+	} else {
+		e.Flaps = 0
+	}
+	return e
+}
+
+// flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
+func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
+
+// inCooldownFor reports whether the announcement of i must wait because of recent messages, which limits the messages about a problem
+// that comes and goes.
+func (e Entry) inCooldownFor(i Incident, now time.Time) bool {
+	critical := i.Severity == account.SeverityCritical
+	cooldown := Cooldown
+	if e.flapping() && !critical {
+		cooldown = FlapCooldown
+	}
+	repeated := e.sentWithin(cooldown, i.fingerprint(), now)
+
+	switch {
+	case critical && !e.isCritical():
+		// The start of a critical problem never waits.
+		return false
+	case !critical && e.isCritical():
+		// Its end waits if the last end was recent, or if the problem keeps coming back.
+		return e.sentWithin(Cooldown, easedFingerprint, now) || (e.flapping() && repeated)
+	}
+	return repeated
+}
+
+// withoutCooldown returns e without the record of its last announcement, so that the same problem can be announced again at once.
+func (e Entry) withoutCooldown() Entry {
+	e.Recent = maps.Clone(e.Recent)
+	delete(e.Recent, e.Fingerprint)
+	return e
+}
+
+// clockSlack is how far a recorded time may lie in the future and still count as recent.
+const clockSlack = time.Hour
+
+// elapsed returns the age of a timestamp. A timestamp far in the future came from a wrong clock, and counts as very old.
+func elapsed(at, now time.Time) time.Duration {
+	age := now.Sub(at)
+	if age < -clockSlack {
+		return math.MaxInt64
+	}
+	return max(age, 0)
+}

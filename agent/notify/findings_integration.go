@@ -1,0 +1,126 @@
+package notify
+
+import (
+	"cmp"
+	"strconv"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// unconfirmedAfter is how long a password change may be unconfirmed before that becomes an incident. A slow directory takes less time.
+const unconfirmedAfter = 2 * time.Minute
+
+// addIntegration records an integration's state and expiry, and adds an incident if it has a problem that nothing else reports.
+func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, troubledSigners map[string]bool, now time.Time) {
+	key := keyOf("integration", status.Mount, status.Name)
+	f.States[key] = string(status.State)
+	f.noteVerified(key, status.Since, status.LastCheck)
+	if status.State == account.StatePaused {
+		f.Pauses[key] = status.Message
+	}
+
+	if mayBeUnreachable(status, now) {
+		failing.add(suspectedIncidentOf(key, status, now))
+	}
+	expiryIsCritical := f.addExpiry(key, status, now)
+	if status.Severity == account.SeverityOK {
+		return
+	}
+
+	cover := coverOf(key, status, now)
+	signer := status.FaultySigner()
+	switch {
+	case cover != "":
+		f.Covered[key] = cover
+	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
+		// A critical reminder takes the warning's place, or nobody needs to act.
+	case mount.ExpiringDirectory(status) != "":
+		// The directory has the reminders.
+		f.Explained[key] = true
+	case troubledSigners[signer]:
+		// The signer is reported once, not for each of its integrations. In any but these two states, it hides the integration's own.
+		if status.State != account.StateOK && status.State != account.StateExpiring {
+			f.Covered[key] = keyOf("signer", status.Mount, signer)
+		}
+	case status.State == account.StateUnreachable:
+		failing.add(incidentOf(key, status, now))
+	default:
+		f.Incidents = append(f.Incidents, incidentOf(key, status, now))
+	}
+}
+
+// coverOf returns the value of Findings.Covered for a status that is no incident yet, and no evidence that an earlier one is over.
+// Otherwise it returns "".
+func coverOf(key string, status estate.Status, now time.Time) string {
+	beganWithin := func(period time.Duration) bool { return status.Since != nil && now.Sub(*status.Since) < period }
+
+	switch {
+	case status.Reason == account.ReasonStorageFailing:
+		return keyOf("storage", status.Mount)
+	case status.Reason == account.ReasonExpiring && !status.Critical() && status.PastExpiry(now): // the status is outdated
+		return key
+	case status.Reason == account.ReasonUnconfirmed && !status.Critical() && beganWithin(unconfirmedAfter):
+		return key
+	case status.InPlannedChange(now) && beganWithin(estate.PlannedFor):
+		return key
+	}
+	return ""
+}
+
+// incidentOf returns the incident for the problem that a status shows.
+func incidentOf(key string, status estate.Status, now time.Time) Incident {
+	// A date that Oracle does not enforce is shown only if passing it is the problem.
+	unenforcedExpiry := status.OutlivesMaxAge() && status.Reason != account.ReasonPastMaxAge
+
+	incident := Incident{
+		Key:            key,
+		Event:          strconv.FormatInt(status.Seq, 10),
+		State:          string(status.State),
+		Reason:         string(status.Reason),
+		Severity:       status.Severity,
+		Title:          titleOf(status.Name, problemName(string(status.State), string(status.Reason))),
+		Text:           status.Message,
+		Action:         status.Action,
+		Mount:          status.Mount,
+		Name:           status.Name,
+		URL:            status.ServerURL,
+		About:          aboutOf(status),
+		Expiry:         status.Expiry,
+		Groupable:      true,
+		ExpiryMisleads: status.ExpiryMisleads(now) || unenforcedExpiry,
+		PasswordEnded:  status.PasswordEnded(now),
+		Planned:        status.InPlannedChange(now),
+	}
+	if status.Since != nil {
+		incident.Since = *status.Since
+	}
+
+	// During a hold without an end, no check verifies a new password before a person acts.
+	heldUntilReleased := status.Held && status.HeldUntil == nil
+	if status.Reason == account.ReasonNeverChecked && !status.Critical() && heldUntilReleased {
+		incident.Severity = account.SeverityWarning
+	}
+	return incident
+}
+
+func aboutOf(status estate.Status) receiver.About {
+	return receiver.About{Username: status.Username, Owner: status.Owner, Description: status.Description}
+}
+
+// mayBeUnreachable reports whether the last check of an integration has failed, and further checks will show whether it is unreachable.
+func mayBeUnreachable(status estate.Status, now time.Time) bool {
+	checked := status.State.LoginWorks() || status.State == account.StateUnchecked
+	return status.Failures > 0 && checked && !status.HeldAt(now) && !status.PausedAt(now)
+}
+
+// suspectedIncidentOf returns a suspected integration as a member of its Host. It has the lowest severity, and begins with its last check.
+func suspectedIncidentOf(key string, status estate.Status, now time.Time) Incident {
+	incident := incidentOf(key, status, now)
+	incident.Suspected = true
+	incident.Severity = account.SeverityOK
+	incident.Since = *cmp.Or(status.LastCheck, &now)
+	return incident
+}

@@ -1,0 +1,96 @@
+package notify
+
+import (
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// Member is an integration, directory or signer in a group.
+type Member struct {
+	Key string
+	receiver.Member
+}
+
+func memberOf(i Incident) Member {
+	return Member{
+		Key: i.Key,
+		Member: receiver.Member{
+			Name:   i.Name,
+			State:  i.State,
+			Reason: i.Reason,
+			Action: i.Action,
+			About:  i.About,
+		},
+	}
+}
+
+func membersOf(incidents []Incident) (members []Member) {
+	for _, i := range incidents {
+		members = append(members, memberOf(i))
+	}
+	return members
+}
+
+// keysOf returns the members' keys, sorted.
+func keysOf(members []Member) (keys []string) {
+	for _, member := range members {
+		keys = append(keys, member.Key)
+	}
+	slices.Sort(keys)
+	return keys
+}
+
+// listedMembers returns the members that a message lists by name.
+func listedMembers(members []Member) (listed []receiver.Member) {
+	for _, member := range members[:min(len(members), receiver.MaxMembers)] {
+		listed = append(listed, member.Member)
+	}
+	return listed
+}
+
+// sharedAbout returns the About of a group. Owner is set if all members have the same owner, the others only for a single member.
+func sharedAbout(members []Member) receiver.About {
+	switch {
+	case len(members) == 1:
+		return members[0].About
+	case len(members) == 0, slices.ContainsFunc(members, func(m Member) bool { return m.Owner != members[0].Owner }):
+		return receiver.About{}
+	}
+	return receiver.About{Owner: members[0].Owner}
+}
+
+// sharedAction returns the command that all members of a group have in common, or "" if they differ.
+func sharedAction(members []Member) string {
+	if len(members) == 0 || slices.ContainsFunc(members, func(m Member) bool { return m.Action != members[0].Action }) {
+		return ""
+	}
+	return members[0].Action
+}
+
+// namedMembers returns the members of the group e that a message has named.
+func (e Entry) namedMembers() []string {
+	if e.Named == nil { // nothing has joined the group
+		return e.Members
+	}
+	return e.Named
+}
+
+// namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
+func (p *planner) namingDue(e Entry, named, members []string) bool {
+	if p.quietFor(e.Severity) || elapsed(e.At, p.now) < estate.CauseWindow {
+		return false
+	}
+	return slices.ContainsFunc(members, func(key string) bool { return !hasKey(named, key) })
+}
+
+// announceMembers announces an open group or outage again, in its thread. Unlike announce, it does not count that as a return of the
+// problem.
+func (p *planner) announceMembers(i Incident) {
+	e := p.ledger.Entries[i.Key]
+	e.Thread = e.thread()
+	e = e.withNewID(e.Base).markRepeated(i, p.now)
+	p.ledger.Entries[i.Key] = e
+	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now))
+}

@@ -1,0 +1,113 @@
+package notify
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// Open returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
+// receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
+func Open(ledger Ledger, findings Findings, now time.Time) []receiver.Message {
+	p := &planner{findings: findings, now: now, ledger: ledger, current: map[string]Incident{}}
+	for _, i := range p.incidents() {
+		p.current[i.Key] = i
+	}
+
+	var messages []receiver.Message
+	for _, key := range sortedKeys(ledger.Entries) {
+		e := ledger.Entries[key]
+		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
+			messages = append(messages, p.rebuildEnding(key, e, ending))
+		}
+		if m, open := p.rebuildAlert(key, e); open {
+			messages = append(messages, m)
+		}
+	}
+	return messages
+}
+
+// rebuildEnding returns the message that resolved an alert, with the original end time.
+func (p *planner) rebuildEnding(key string, e Entry, ending Ending) receiver.Message {
+	m := p.resolvedMessage(key, e)
+	m.Was = ending.AlertClass
+	m.Time = ending.At
+
+	// If the incident is still open, another alert has replaced this one.
+	if !e.Resolved {
+		m.Outcome = receiver.Changed
+		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
+	}
+	return m
+}
+
+// rebuildAlert returns the message that keeps the alert of e open, and reports whether e has an alert that must be resent.
+func (p *planner) rebuildAlert(key string, e Entry) (receiver.Message, bool) {
+	leftToGroup := e.Group != "" && !e.announcedBefore(p.ledger.Entries[e.Group])
+	if e.Resolved || leftToGroup {
+		return receiver.Message{}, false
+	}
+
+	// An expiry reminder is resent only if it is critical.
+	if e.isReminder() {
+		m, due := p.rebuildReminder(key, e)
+		return m, due && e.Severity == account.SeverityCritical
+	}
+
+	i := p.openIncident(key, e)
+	if e.continuedBy(i) {
+		i.Title = e.Title
+	}
+	return messageOf(i, receiver.Trouble, e.ID, e.Thread, p.now), true
+}
+
+// openIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
+func (p *planner) openIncident(key string, e Entry) Incident {
+	if e.isGroup() {
+		return p.groupIncident(key, e, p.remainingMembers(key, e))
+	}
+	if i, current := p.current[key]; current {
+		return i
+	}
+
+	return Incident{
+		Key:      key,
+		State:    e.State,
+		Severity: e.Severity,
+		Title:    e.Title,
+		Mount:    e.Mount,
+		Name:     e.Name,
+		About:    e.About,
+		URL:      e.URL,
+		Since:    e.Since,
+	}
+}
+
+// rebuildReminder returns the reminder that e records, for the passwords that still expire on its day. It reports false if there are none.
+func (p *planner) rebuildReminder(key string, e Entry) (receiver.Message, bool) {
+	var remaining []Expiring
+	for _, subject := range e.subjects(key) {
+		if due, _ := p.findings.expiring(subject); due.day() == e.Day {
+			remaining = append(remaining, due)
+		}
+	}
+	if len(remaining) == 0 {
+		return receiver.Message{}, false
+	}
+
+	var m receiver.Message
+	if e.isGroup() {
+		m = p.groupReminderOf(remaining)
+	} else {
+		m = p.reminderOf(remaining[0])
+	}
+
+	m.ID = e.ID
+	m.Key = key
+	m.Thread = e.Thread
+	m.Severity = e.Severity
+	m.Time = e.Since
+	return m, true
+}

@@ -1,0 +1,145 @@
+package notify
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// uncheckedAfter is how long the end of an incident waits for the result of a check. The engine stores a login before that result, and
+// an account that has recovered is unchecked between the two writes. At the default interval, the agent reads it again in this time.
+const uncheckedAfter = 2 * time.Minute
+
+// resolveEnded resolves the incidents that have disappeared. It leaves groups to followGroups.
+func (p *planner) resolveEnded() {
+	for _, key := range sortedKeys(p.ledger.Entries) {
+		e := p.ledger.Entries[key]
+		if e.Resolved || e.isGroup() || p.mayContinue(key, e) {
+			continue
+		}
+
+		switch {
+		case e.Interrupted != nil:
+			// The member leaves its group, and its earlier expiry warning continues.
+			p.ledger.Entries[key] = *e.Interrupted
+		case !e.hasOwnAlert():
+			// Only its group was announced, so the member ends without a message.
+			e.Resolved = true
+			e.At = p.now
+			p.ledger.Entries[key] = p.resetCooldownAfterPause(key, e)
+		default:
+			p.resolve(key, e)
+		}
+	}
+}
+
+// mayContinue reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
+func (p *planner) mayContinue(key string, e Entry) bool {
+	_, current := p.current[key]
+	if current || p.held[key] || p.stillExpires(key, e) {
+		return true
+	}
+
+	_, covered := p.findings.Covered[key]
+	leftToDirectory := p.findings.Explained[key] && e.Reason == string(account.ReasonConfiguration)
+	return covered || leftToDirectory || p.findings.Unread[e.Mount] || p.stateIsOutdated(key, e)
+}
+
+// stillExpires reports whether e is a reminder or a warning of an expiry that still lies ahead. Such an entry stays open when a rotation
+// is scheduled, until that has replaced the password.
+func (p *planner) stillExpires(key string, e Entry) bool {
+	if e.isReminder() {
+		return p.stillDue(key, e.Day)
+	}
+
+	isWarning := e.Reason == string(account.ReasonExpiring) && e.Severity != account.SeverityCritical
+	return isWarning && p.findings.States[key] == e.State
+}
+
+// stateIsOutdated reports whether Vault knows a subject of the open incident e only from before that began, as it does after a restore.
+// Such a state does not show that the problem is over.
+func (p *planner) stateIsOutdated(key string, e Entry) bool {
+	wrongClock := e.Since.After(p.now.Add(clockSlack))
+	if e.Resolved || !e.reportedByOracle() || wrongClock {
+		return false
+	}
+
+	began := e.Since.Truncate(time.Second)
+	return slices.ContainsFunc(e.subjects(key), func(subject string) bool {
+		verified, known := p.findings.Verified[subject]
+		return known && verified.Before(began)
+	})
+}
+
+// resolve ends the alert of an incident whose problem has disappeared, unless that has to wait.
+func (p *planner) resolve(key string, e Entry) {
+	if e.Gone.IsZero() {
+		e.Gone = p.now
+		p.ledger.Entries[key] = e
+	}
+	if p.resolutionWaits(key, e) {
+		return
+	}
+
+	e = p.resetCooldownAfterPause(key, e).markSent(resolvedFingerprint, p.now)
+	e.Resolved = true
+	if p.settings.SendResolved {
+		e.Ended = e.withEnding(e.alert(), p.now)
+		p.messages = append(p.messages, p.resolvedMessage(key, e))
+	}
+	p.ledger.Entries[key] = e
+}
+
+// resolutionWaits reports whether the alert of e stays open for now, although its problem has disappeared.
+func (p *planner) resolutionWaits(key string, e Entry) bool {
+	resolvedRecently := e.sentWithin(Cooldown, resolvedFingerprint, p.now)
+	mayComeBack := e.flapping() && elapsed(e.Gone, p.now) < FlapCooldown
+	return p.quietFor(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
+}
+
+// awaitsCheck reports whether the problem of e has only just disappeared, and left one of its subjects unchecked.
+func (p *planner) awaitsCheck(key string, e Entry) bool {
+	unchecked := func(subject string) bool { return p.outcomeFor(subject, e) == receiver.Unchecked }
+	return elapsed(e.Gone, p.now) < uncheckedAfter && slices.ContainsFunc(e.subjects(key), unchecked)
+}
+
+// resetCooldownAfterPause returns e without its cooldown if a pause or a deletion ended it. Such a problem did not come and go, so it is
+// announced as soon as it is found again.
+func (p *planner) resetCooldownAfterPause(key string, e Entry) Entry {
+	for _, subject := range e.subjects(key) {
+		if p.pausedOrDeleted(subject, e) {
+			return e.withoutCooldown()
+		}
+	}
+	return e
+}
+
+// resolvedMessage returns the message for the end of an incident.
+func (p *planner) resolvedMessage(key string, e Entry) receiver.Message {
+	m := receiver.Message{
+		ID:          e.ID + "/resolved",
+		Thread:      e.thread(),
+		Key:         key,
+		Kind:        receiver.Resolved,
+		Severity:    account.SeverityOK,
+		State:       p.findings.States[key],
+		Title:       e.Title,
+		Time:        p.now,
+		Since:       e.Since,
+		Mount:       e.Mount,
+		Name:        e.Name,
+		ServerURL:   e.URL,
+		MemberCount: len(e.Members),
+		Was:         e.alert(),
+		About:       e.About,
+	}
+	m.Outcome, m.Text = p.outcome(key, e)
+
+	knownToBeOver := m.Outcome == ""
+	if password, expires := p.findings.Passwords[key]; expires && knownToBeOver {
+		m.Expiry = &password.Expiry
+	}
+	return m
+}
