@@ -69,8 +69,8 @@
 //	                                  hold.go decides on a release
 //	whether the password is refused   Snapshot.Refusal in refusal.go
 //	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
-//	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
-//	                                  Snapshot.Due adds rotations
+//	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
+//	                                  holds and retries to checks; Snapshot.Due in due.go chooses the next action
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions

@@ -7,6 +7,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
+// Action is what a sweep does with an integration.
+type Action string
+
+// The actions.
+const (
+	ActionCheck  Action = "check"
+	ActionRotate Action = "rotate" // start or resume a rotation
+	ActionSkip   Action = "skip"
+)
+
 // Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
@@ -36,6 +46,34 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 		return ActionRotate, rotate
 	}
 	return ActionCheck, check
+}
+
+// DueAt returns the time of the next password or token check, or zero if an operator must act first.
+func (s Snapshot) DueAt(now time.Time) time.Time {
+	password := s.PasswordDueAt(now)
+	token := s.TokenDueAt(now)
+	if password.IsZero() || (!token.IsZero() && token.Before(password)) {
+		return token
+	}
+	return password
+}
+
+// NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
+// from a clock that was ahead, the check is due at once.
+func (s Snapshot) NextSlot(now time.Time) time.Time {
+	r := s.Current()
+	base := r.SlotBase
+	if base.IsZero() {
+		base = s.Integration.Modified
+	}
+
+	if base.After(now.Add(clock.MaxStep)) {
+		return now
+	}
+	if r.SlotKey == s.Policy.ScheduleKey() && !r.Slot.IsZero() {
+		return r.Slot
+	}
+	return s.Policy.NextSlot(s.Integration.Name, base)
 }
 
 // DirectoryDue returns when rotation of a directory's own password starts or resumes, or zero if none is scheduled.
@@ -199,16 +237,6 @@ func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	}
 	return at
 }
-
-// Action is what a sweep does with an integration.
-type Action string
-
-// The actions.
-const (
-	ActionCheck  Action = "check"
-	ActionRotate Action = "rotate" // start or resume a rotation
-	ActionSkip   Action = "skip"
-)
 
 // rotatesBeforeExpiry reports whether a scheduled rotation lies between now and the password's expiry, and the last one did not fail.
 func (s Snapshot) rotatesBeforeExpiry(now time.Time) bool {

@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/lockout"
 )
 
-// This file applies the lockout guard, which knows only an account's ledger, to an integration.
+// This file decides whether an integration's logins are held. It adds what the lockout guard cannot see in a ledger.
 
 // Hold returns the hold on password logins. Held is false if the integration has no password or Oracle has ended password logins.
 func (s Snapshot) Hold(now time.Time) lockout.Hold {
@@ -56,4 +56,11 @@ func AllowRelease(s Snapshot, countReset bool, now time.Time) lockout.Decision {
 func (s Snapshot) asOf(now time.Time) Snapshot {
 	s.Ledger = s.Ledger.AsOf(s.Policy.Limits, now)
 	return s
+}
+
+// Barred reports whether checks must not log in to this account, because an unfinished rotation may have replaced its password. Only that
+// rotation may log in.
+func (s Snapshot) Barred() bool {
+	r := s.Integration.Rotation
+	return r.Open() && r.Pair == r.Standby
 }

@@ -37,17 +37,6 @@ func States() []State {
 // LoginWorks reports whether an integration has this state only if Oracle accepted its last login.
 func (s State) LoginWorks() bool { return s == StateOK || s == StateLimited || s == StateExpiring }
 
-// Severity is how much a state matters.
-type Severity string
-
-// The severities.
-const (
-	SeverityCritical Severity = "critical" // applications cannot log in, or soon cannot: act now
-	SeverityWarning  Severity = "warning"  // look at it today
-	SeverityUnknown  Severity = "unknown"  // nothing was verified
-	SeverityOK       Severity = "ok"       // nothing to do
-)
-
 // Confidence is how certain the engine is of an integration's state.
 type Confidence string
 

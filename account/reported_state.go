@@ -6,6 +6,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
+// ReportedState is the verdict as it was last stored.
+type ReportedState struct {
+	State  State     `json:"state"`
+	Reason Reason    `json:"reason"`
+	Since  time.Time `json:"since"`
+	Seq    int64     `json:"seq"`
+	Raised bool      `json:"raised,omitempty"` // see Verdict.Raised
+	// ChangesAt is when the passage of time may next change the state, as when a password expires; zero if never.
+	ChangesAt time.Time `json:"changes_at,omitzero"`
+}
+
 // StateAt returns the stored state brought up to now, and the current verdict without its message. It first applies changes caused by time,
 // such as a password's expiry, each at the time it occurred. The result thus does not depend on when StateAt is called.
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {

@@ -1,5 +1,16 @@
 package account
 
+// Severity is how much a state matters.
+type Severity string
+
+// The severities.
+const (
+	SeverityCritical Severity = "critical" // applications cannot log in, or soon cannot: act now
+	SeverityWarning  Severity = "warning"  // look at it today
+	SeverityUnknown  Severity = "unknown"  // nothing was verified
+	SeverityOK       Severity = "ok"       // nothing to do
+)
+
 // Severities returns the severities that a verdict with this reason can have, the worst first. See Verdict.Raised.
 func (r Reason) Severities() []Severity {
 	if r == ReasonPasswordsEnded || r == ReasonUnverified || r == ReasonNeverChecked {

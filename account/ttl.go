@@ -7,6 +7,11 @@ import (
 )
 
 const (
+	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to cache a credential. A shorter time would only load
+	// Vault, and a longer one would hide a manual rotation for more than an hour.
+	MinCredentialTTL = time.Minute
+	MaxCredentialTTL = time.Hour
+
 	// rotatingTTL is the TTL of a password that is about to be replaced. The Vault Secrets Operator waits for a rotation if the TTL is
 	// at most two seconds, and Vault Agent treats zero as an error.
 	rotatingTTL = time.Second

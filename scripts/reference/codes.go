@@ -94,7 +94,8 @@ func severitiesOf(reasons ...account.Reason) string {
 
 func severities(root string) (string, error) {
 	all := []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
-	text, err := table(root, reasonFile, all, "## Severities and exit codes\n\nThe agent's `status`, `check`, `sweep` and `plan` exit with the code of "+
+	text, err := table(root, "account/severity.go", all, "## Severities and exit codes\n\n"+
+		"The agent's `status`, `check`, `sweep` and `plan` exit with the code of "+
 		"the worst severity,\nin the order of this table. If a mount cannot be read, the code is "+fmt.Sprint(output.ExitUnknown)+
 		", unless another integration is critical.\nWrong usage and a bad configuration also give "+fmt.Sprint(output.ExitUnknown)+
 		". `status` without a name also counts directories and signers.",

@@ -1,0 +1,150 @@
+package account
+
+import (
+	"errors"
+	"math/bits"
+	"slices"
+	"sort"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/robfig/cron/v3"
+)
+
+const (
+	// maxCron is the maximum length of a cron expression in bytes. It is enough to list every minute of an hour.
+	maxCron = 256
+	// cronHorizon is how far slotAfter skips ahead to search again. It is less than the five years that the cron parser searches.
+	cronHorizon = 4 // years
+	// longestCronGap exceeds the longest gap between two cron times, which is from 29 February 2096 to 29 February 2104.
+	longestCronGap = 9 * 366 * Day
+)
+
+var errCron = errors.New("must be a cron expression of five fields in UTC (minute hour day month weekday), such as 0 6 * * 1-5, without TZ=")
+
+// errCronNever reports an expression such as 0 0 30 2 *.
+var errCronNever = errors.New("matches no date, so correct the cron expression")
+
+// ParseCron reads a five-field cron expression in UTC.
+//
+// Time zone prefixes are refused before the parser sees them: robfig/cron v3.0.1 panics on "TZ=0"
+// (TestParseCronRejectsTimeZoneWithoutPanic).
+func ParseCron(text string) (cron.Schedule, error) {
+	if len(text) > maxCron || strings.ContainsAny(text, "=@") || len(strings.Fields(text)) != 5 {
+		return nil, errCron
+	}
+
+	parser := cron.NewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow)
+	schedule, err := parser.Parse(PlainCron(text))
+	if err != nil {
+		return nil, errCron
+	}
+	if schedule.Next(time.Unix(0, 0).UTC()).IsZero() {
+		return nil, errCronNever
+	}
+	return schedule, nil
+}
+
+// RotationCronWarnings returns a warning for each part of a rotation schedule that probably means more rotations than its author wants.
+func RotationCronWarnings(text string) (warnings []string) {
+	schedule, _ := ParseCron(text)
+	spec, ok := schedule.(*cron.SpecSchedule)
+	if !ok {
+		return nil
+	}
+
+	const star = 1 << 63 // the parser sets this bit for a field that is *
+	switch {
+	case bits.OnesCount64(spec.Minute&^star) > 1:
+		warnings = append(warnings, "rotation_schedule rotates more than once in an hour, because its first field is the minute: "+
+			"for once at 02:00, write 0 2 * * *")
+	case bits.OnesCount64(spec.Hour&^star) > 1:
+		warnings = append(warnings, "rotation_schedule rotates more than once in a day, because its second field is the hour: "+
+			"for once at 02:00 on Saturdays, write 0 2 * * SAT")
+	}
+
+	if spec.Dom&star == 0 && spec.Dow&star == 0 {
+		warnings = append(warnings, "rotation_schedule rotates on each of its days of the month, and also on each of its weekdays, "+
+			"because cron cannot mean the first Sunday of a month: write * for one of the two")
+	}
+	return warnings
+}
+
+// sunday is crontab's second number for Sunday, which the parser does not accept.
+const sunday = 7
+
+// PlainCron rewrites weekdays that use 7 for Sunday, such as 7, 5-7 or sat-sun, as lists that every cron parser accepts.
+func PlainCron(text string) string {
+	fields := strings.Fields(text)
+	if len(fields) != 5 {
+		return text
+	}
+	parts := strings.Split(fields[4], ",")
+	for i, part := range parts {
+		parts[i] = plainWeekdays(part)
+	}
+	fields[4] = strings.Join(parts, ",")
+	return strings.Join(fields, " ")
+}
+
+// plainWeekdays expands a weekday range that ends on Sunday, such as 5-7 or 1-7/2, into a list. Other input is returned unchanged.
+func plainWeekdays(part string) string {
+	days, every, stepped := strings.Cut(part, "/")
+	first, last, ranged := strings.Cut(days, "-")
+	from, known := weekday(first)
+	to := from
+	if ranged {
+		var named bool
+		to, named = weekday(last)
+		if named && to == 0 && from > 0 { // sat-sun, where sunday is the end of a week
+			to = sunday
+		}
+		known = known && named
+	}
+
+	step := 1
+	if stepped {
+		step, _ = strconv.Atoi(every)
+	}
+
+	if !known || to != sunday || from > to || step < 1 {
+		return part
+	}
+
+	var list []string
+	for day := from; day <= to; day += step {
+		if text := strconv.Itoa(day % sunday); !slices.Contains(list, text) {
+			list = append(list, text)
+		}
+	}
+	return strings.Join(list, ",")
+}
+
+// weekday reads a day by its number, 0 to 7, or by its name.
+func weekday(text string) (day int, known bool) {
+	day = slices.Index([]string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}, strings.ToLower(text))
+	if day >= 0 {
+		return day, true
+	}
+	day, err := strconv.Atoi(text)
+	return day, err == nil && day >= 0 && day <= sunday
+}
+
+// slotAfter returns the first cron time after at. It may search twice, because Next looks only five years ahead and leap days can be eight
+// years apart.
+func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
+	if slot := schedule.Next(at.UTC()); !slot.IsZero() {
+		return slot
+	}
+	return schedule.Next(at.UTC().AddDate(cronHorizon, 0, 0))
+}
+
+// slotUpTo returns the latest cron time up to the given time. It uses binary search, because cron.Schedule only looks forward.
+func slotUpTo(schedule cron.Schedule, at time.Time) time.Time {
+	from := at.Add(-longestCronGap).Truncate(time.Second)
+	past := sort.Search(int(longestCronGap/time.Second), func(n int) bool {
+		return slotAfter(schedule, from.Add(time.Duration(n)*time.Second)).After(at)
+	})
+	return from.Add(time.Duration(past) * time.Second)
+}

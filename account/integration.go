@@ -1,0 +1,83 @@
+package account
+
+import (
+	"cmp"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// An Integration holds the non-secret settings of one Oracle user on one pod.
+type Integration struct {
+	Name string
+	// ID is new each time an integration is created, so that results for a deleted integration never apply to one with the same name.
+	ID                string
+	CredentialVersion int
+	// BecameCurrent is when this user name and password were stored.
+	BecameCurrent time.Time
+	// LoginRevision changes with every setting that affects the login. A check's result applies to one revision only.
+	LoginRevision int64
+	ServerURL     string
+	Username      string
+	Modules       []oracle.Module
+	Probes        map[oracle.Module]string
+	NoPassword    bool      // the integration uses only tokens
+	PasswordSet   time.Time // when the password was set in Oracle, as stated by an operator or assumed
+	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
+	Directory, DirectoryID string
+	NotServed              error // why the directory's settings no longer allow this user, or nil
+	NotOwnPod              error // why the directory sets no password at this address, or nil
+	DirectoryKind          oracle.DirectoryKind
+	DirectoryState         DirectoryState // the directory's last known state
+	PausedUntil            time.Time
+	PauseReason            string
+	Disabled               bool // applications get neither passwords nor tokens
+	NoAutoRotate           bool // the policy's rotation schedule does not apply
+	Rotation               RotationStatus
+	Modified               time.Time // when the entry last changed
+}
+
+// Subject returns the key that links a login's result to the stored password.
+func (i Integration) Subject() lockout.Subject {
+	return lockout.Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
+}
+
+// Account returns the ID of the integration's Oracle user.
+func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
+
+// DirectoryForbids returns why the directory's settings do not let it set this user's password, or nil.
+func (i Integration) DirectoryForbids() error { return cmp.Or(i.NotServed, i.NotOwnPod) }
+
+// rotatable reports whether the engine has a way to set the password, and may use it for this user.
+func (i Integration) rotatable() bool {
+	r := i.Rotation
+	return r.Method != MethodNone && r.KnownUser && !r.Shared && !i.NoPassword && i.DirectoryForbids() == nil
+}
+
+// Plans returns the requests with which a check probes the selected modules.
+func (i Integration) Plans() []oracle.Plan { return i.plansOf(i.Modules) }
+
+// ExcessPlans is like Plans for the modules that are not selected. A check uses them to find privileges that the user does not need.
+func (i Integration) ExcessPlans() []oracle.Plan {
+	selected := map[oracle.Module]bool{}
+	for _, m := range i.Modules {
+		selected[m] = true
+	}
+
+	var others []oracle.Module
+	for _, m := range oracle.Modules() {
+		if !selected[m] {
+			others = append(others, m)
+		}
+	}
+	return i.plansOf(others)
+}
+
+func (i Integration) plansOf(modules []oracle.Module) []oracle.Plan {
+	var plans []oracle.Plan
+	for _, m := range modules {
+		plans = append(plans, oracle.PlanFor(m, i.Probes[m]))
+	}
+	return plans
+}

@@ -1,0 +1,203 @@
+package account
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+const (
+	// lastYear is the last year that RFC 3339 can represent. Later times count as never.
+	lastYear = 9999
+	// firstRotationLead is how long before its expiry a rotation_period replaces a password that the engine did not set, at the latest.
+	firstRotationLead = 3 * Day
+)
+
+// RotationBasis is what the next rotation depends on besides the policy.
+type RotationBasis struct {
+	Name string
+	// Last is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
+	Last time.Time
+	// Rotated is true if Last is the time of a rotation. The password's age then counts from Last, even if Set is earlier.
+	Rotated bool
+	// Set is when the stored password was set in Oracle. If it is zero, Last is used instead.
+	Set time.Time
+	// Expiry is when the stored password expires, or zero if it never does.
+	Expiry time.Time
+	// StandbyExpiry is when the standby password of a pair expires, or zero.
+	StandbyExpiry time.Time
+	// Own and StandbyOwn are true if the engine generated that password.
+	Own, StandbyOwn bool
+	// NotBefore is the end of a pause or backoff, or zero.
+	NotBefore time.Time
+}
+
+// NextRotation returns the time of the next scheduled rotation, or zero if there is none. A past time means that it is overdue.
+//
+// Of the policy's period, cron schedule and rotate_before_expiry, whichever is due first applies. Each counts from the last rotation, even
+// a manual one. A hash of the name staggers the rotations: they run early by up to a tenth of the period or of rotate_before_expiry, or
+// late by up to a tenth of the gap between cron times.
+func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
+	if p.DisableAutomatedRotation || b.Last.IsZero() {
+		return time.Time{}
+	}
+
+	notEarlier := clock.Later(b.Last, b.NotBefore)
+	if b.Last.After(now.Add(clock.MaxStep)) {
+		// A wrong clock wrote Last, so the password's age is unknown. Rotate at once.
+		notEarlier = clock.Later(now, b.NotBefore)
+		b.Last = now.Add(-MaxPeriod)
+		if !b.Expiry.IsZero() {
+			b.Expiry = now
+		}
+	}
+
+	var next time.Time
+	for _, at := range []time.Time{p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b)} {
+		if next.IsZero() || (!at.IsZero() && at.Before(next)) {
+			next = at
+		}
+	}
+
+	if next.IsZero() {
+		return next
+	}
+
+	next = clock.Later(next, notEarlier).UTC()
+	if next.Year() > lastYear {
+		return time.Time{}
+	}
+	return next
+}
+
+// RotationDue reports whether a rotation at the time next is due. It is if next has passed, or if the time in the cron expression has
+// passed and only the offset that staggers the integrations remains.
+func (p Policy) RotationDue(next, now time.Time) bool {
+	switch {
+	case next.IsZero(), next.Sub(now) > maxCronSpread:
+		return false
+	case !next.After(now):
+		return true
+	}
+	schedule, err := ParseCron(p.RotationSchedule)
+	return err == nil && !slotAfter(schedule, next.Add(-maxCronSpread)).After(now) && slotAfter(schedule, now).After(next)
+}
+
+// byPeriod returns the end of the period. That counts from storing, so a password that was older by then is rotated before it expires.
+func (p Policy) byPeriod(b RotationBasis) time.Time {
+	if p.RotationPeriod == 0 {
+		return time.Time{}
+	}
+	next := b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
+	if p.RotateBeforeExpiry != 0 {
+		return next
+	}
+
+	// A password that was stored in its last days is left to a person, because storing it must not end it at once.
+	storedInTime := func(expiry time.Time) bool { return expiry.Sub(b.Last) > firstRotationLead }
+	lead := firstRotationLead + spreadDays(b.Name, firstRotationLead/spreadDivisor)
+	if !b.Own && storedInTime(b.Expiry) {
+		next = clock.Earlier(next, b.Expiry.Add(-lead))
+	}
+	if !b.StandbyOwn && storedInTime(b.StandbyExpiry) {
+		next = clock.Earlier(next, b.beforeStandbyExpiry(lead))
+	}
+	return next
+}
+
+// byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has
+// a rotation window, it skips cron times whose window closed before the given time. The offset always fits in the window.
+func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
+	schedule, err := ParseCron(p.RotationSchedule)
+	if err != nil {
+		return time.Time{}
+	}
+
+	after := b.Last
+	if p.RotationWindow != 0 {
+		after = clock.Later(after, from.Add(-p.RotationWindow))
+	}
+
+	slot := slotAfter(schedule, after)
+	if slot.IsZero() {
+		return slot
+	}
+
+	gap := slotAfter(schedule, slot).Sub(slot)
+	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
+}
+
+// byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once. If a
+// password's lifetime is shorter than rotate_before_expiry, the password is rotated halfway through. The lifetime of a rotated password
+// counts from the rotation, even if the directory still reports an older date.
+func (p Policy) byExpiry(b RotationBasis) time.Time {
+	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
+		return time.Time{}
+	}
+
+	set := b.Set
+	expiry := b.Expiry
+	lead := p.RotateBeforeExpiry
+	if set.IsZero() {
+		set = b.Last
+	}
+
+	life := max(0, expiry.Sub(set))
+	if b.Rotated && set.Before(b.Last) {
+		expiry = b.Last.Add(life)
+	}
+	if life-lead < MinPeriod {
+		lead = life / 2
+	}
+	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the offset never moves the rotation to before the password was set
+}
+
+// byStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.
+func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
+	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
+		return time.Time{}
+	}
+	return b.beforeStandbyExpiry(p.RotateBeforeExpiry)
+}
+
+// beforeStandbyExpiry returns the standby's expiry minus lead. Applications may still be using that password after the accounts swap, so
+// it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
+func (b RotationBasis) beforeStandbyExpiry(lead time.Duration) time.Time {
+	grace := max(b.StandbyExpiry.Sub(b.Last)/2, 2*MaxCredentialTTL)
+	if !b.Rotated {
+		grace = 0
+	}
+	return clock.Later(b.StandbyExpiry.Add(-lead), b.Last.Add(grace))
+}
+
+// spreadDays hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ
+// only in their last letter would get offsets just hours apart.
+func spreadDays(name string, width time.Duration) time.Duration {
+	if width <= 0 {
+		return 0
+	}
+	sum := sha256.Sum256([]byte(name))
+	return time.Duration(binary.BigEndian.Uint64(sum[:]) % uint64(width)) //nolint:gosec // G115: the remainder is below width
+}
+
+// RotationGap returns the interval between the scheduled rotations around at, or zero if none are scheduled.
+func (p Policy) RotationGap(at time.Time) time.Duration {
+	switch {
+	case p.DisableAutomatedRotation:
+		return 0
+	case p.RotationPeriod != 0:
+		return p.RotationPeriod
+	case p.RotationSchedule != "":
+		schedule, err := ParseCron(p.RotationSchedule)
+		if err != nil {
+			return 0
+		}
+		return max(0, slotAfter(schedule, at).Sub(slotUpTo(schedule, at)))
+	case p.RotateBeforeExpiry != 0:
+		return max(0, p.PasswordMaxAge-p.RotateBeforeExpiry)
+	}
+
+	return 0
+}
