@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func TestFailedLoginShortensDeadline(t *testing.T) {
@@ -224,6 +225,31 @@ func TestLedgerEmpty(t *testing.T) {
 	} {
 		if got := tt.ledger.Empty(); got != tt.want {
 			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
+func TestWithOutcome(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		findings oracle.Findings
+		change   bool
+		charges  string
+		ping     bool
+	}{
+		"accepted":                  {oracle.Findings{Login: oracle.LoginAccepted}, false, "", false},
+		"accepted, then unanswered": {oracle.Findings{Login: oracle.LoginAccepted, LastUnanswered: true}, false, "x", true},
+		"refused":                   {oracle.Findings{Login: oracle.LoginRefused}, false, "ax", false},
+		"unanswered":                {oracle.Findings{Login: oracle.LoginUnanswered}, false, "ax", true},
+		"an unanswered change":      {oracle.Findings{Login: oracle.LoginUnanswered}, true, "a", true},
+		"not sent":                  {oracle.Findings{Login: oracle.LoginUnproved}, false, "a", false},
+	} {
+		c := accounttest.Login("x", accounttest.Start)
+		c.Change = tt.change
+		before := accounttest.Spent(accounttest.EngineUnanswered).Charged(c)
+		l := lockout.WithOutcome(before, c, tt.findings, true, accounttest.Start)
+		if ids := accounttest.ChargeIDs(l); ids != tt.charges || l.Ping != tt.ping {
+			t.Errorf("%s: got charges %q and ping %t, want %q and %t", name, ids, l.Ping, tt.charges, tt.ping)
 		}
 	}
 }

@@ -1,0 +1,69 @@
+package lockout_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+)
+
+func TestReported(t *testing.T) {
+	t.Parallel()
+	two := lockout.Ledger{ReaderFailures: 2}
+	test := lockout.Report{Logins: 3, TestRefused: true}
+
+	for name, tt := range map[string]struct {
+		before   lockout.Ledger
+		report   lockout.Report
+		failures int
+		charges  string
+		changed  bool
+	}{
+		"a lower count":          {two, lockout.Report{Logins: 1}, 2, "", false},
+		"a very high count":      {two, lockout.Report{Logins: 50}, 3, "", true},
+		"cleared":                {two, lockout.Report{Cleared: true}, 0, "", true},
+		"nothing to clear":       {lockout.Ledger{}, lockout.Report{Cleared: true}, 0, "", false},
+		"a refused test":         {two, test, 2, "x", true},
+		"a test after two fails": {accounttest.HeldTwice, test, 3, "ab", true},
+	} {
+		l, changed := tt.before.Reported(tt.report, lockout.Subject{}, "x", accounttest.Start)
+		if ids := accounttest.ChargeIDs(l); l.ReaderFailures != tt.failures || ids != tt.charges || changed != tt.changed {
+			t.Errorf("%s: got %d failures, charges %q and %t, want %d, %q and %t",
+				name, l.ReaderFailures, ids, changed, tt.failures, tt.charges, tt.changed)
+		}
+	}
+}
+
+func TestAllowAfterReadersFailed(t *testing.T) {
+	t.Parallel()
+	now := accounttest.Start.Add(48 * time.Hour) // after any ordinary hold
+	five := accounttest.Spent(accounttest.EngineRefused, accounttest.PersonRefused)
+	counted := accounttest.HeldOnce
+	counted.DirectoryCountedRefusal = true
+	unlocked := five
+	unlocked.Lifted = accounttest.Start.Add(time.Hour)
+
+	for name, tt := range map[string]struct {
+		ledger           lockout.Ledger // readers add three failures
+		engine, settling lockout.Denial
+	}{
+		"three in all":          {lockout.Ledger{}, lockout.Allowed, lockout.Allowed},
+		"four, one refused":     {accounttest.HeldOnce, lockout.DenyWaits, lockout.Allowed},
+		"four, one unanswered":  {accounttest.Spent(accounttest.EngineUnanswered), lockout.DenyUnanswered, lockout.DenyUnanswered},
+		"four, which it counts": {counted, lockout.Allowed, lockout.Allowed},
+		"five":                  {five, lockout.DenyWaits, lockout.DenyWaits},
+		"five, then an unlock":  {unlocked, lockout.Allowed, lockout.Allowed},
+	} {
+		tt.ledger.ReaderFailures = 3
+		for by, want := range map[lockout.Initiator]lockout.Denial{
+			lockout.ByEngine:   tt.engine,
+			lockout.BySettling: tt.settling,
+			lockout.ByPerson:   lockout.Allowed,
+		} {
+			if got := lockout.Allow(tt.ledger, defaultLimits, by, now).Denial; got != want {
+				t.Errorf("%s, by %s: got %q, want %q", name, by, got, want)
+			}
+		}
+	}
+}
