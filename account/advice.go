@@ -81,6 +81,7 @@ const guidedStep = "Run change-password before you change anything in Fusion."
 // advice returns d as an Advice. The message has the effect, the first cause and the step, and as many further causes and notes as fit
 // into maxWords. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
+	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
 	if d.guided != "" {
 		if d.action != "" {
@@ -89,6 +90,7 @@ func (d diagnosis) advice() Advice {
 		d = d.do(guidedStep, d.guided)
 	}
 
+	// Fill the message with causes and then notes. What does not fit becomes a warning.
 	var causes, notes []string
 	message := func(more ...string) string {
 		return strings.Join(sentences(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more)), " ")
@@ -103,7 +105,8 @@ func (d diagnosis) advice() Advice {
 		}
 	}
 	for _, note := range sentences(d.notes) {
-		if fits(note) && !strings.Contains(note, runs) {
+		hasCommand := strings.Contains(note, runs)
+		if fits(note) && !hasCommand {
 			notes = append(notes, note)
 		} else {
 			warnings = append(warnings, note)

@@ -155,28 +155,38 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 		r.ByUser = nil // forget the old roles, because the new directory may serve another pod
 	}
 
-	for user := &s; user != nil; user = user.Standby {
+	for _, user := range s.accounts() {
 		id := IDOf(user.Integration.Username, "")
-		roles, known := r.ByUser[id]
-		if status, _, _ := user.UserStatus(); status.RolesKnown {
-			change := RolesChange{now, user.Integration.Username, difference(status.Roles, roles), difference(roles, status.Roles)}
-			if known && len(change.Added)+len(change.Removed) > 0 {
-				changes = append(changes, change)
-				next.LastChange = &change
+		old, known := r.ByUser[id]
+		status, _, _ := user.UserStatus()
+		if !status.RolesKnown {
+			if known {
+				next.set(id, old)
 			}
-			roles = status.Roles
-			known = true
+			continue
 		}
 
-		if known {
-			if next.ByUser == nil {
-				next.ByUser = map[ID][]string{}
-			}
-			next.ByUser[id] = roles
+		next.set(id, status.Roles)
+		change := RolesChange{
+			Time:    now,
+			Account: user.Integration.Username,
+			Added:   difference(status.Roles, old),
+			Removed: difference(old, status.Roles),
+		}
+		if known && len(change.Added)+len(change.Removed) > 0 {
+			changes = append(changes, change)
+			next.LastChange = &change
 		}
 	}
-
 	return next, changes
+}
+
+// set records a user's roles. ByUser stays nil until the roles of some user are known.
+func (r *Roles) set(user ID, roles []string) {
+	if r.ByUser == nil {
+		r.ByUser = map[ID][]string{}
+	}
+	r.ByUser[user] = roles
 }
 
 func difference(a, b []string) []string {

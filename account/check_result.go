@@ -1,6 +1,7 @@
 package account
 
 import (
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -26,11 +27,11 @@ type Change struct {
 // RecordAfterLookup returns the record after a check that only queried the directory. It does not update the verdict.
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.Current()
-	r.ForeignFailures = foreignAfter(verification)
-	r.DirectorySilent = silent(s, verification)
+	r.ForeignFailures = foreignFailuresIn(verification)
+	r.DirectorySilent = directorySilent(s, verification)
 	r = r.withoutContradicted(verification.Ledger)
 	if !s.NextSlot(now).After(now) {
-		r = r.scheduled(s, now)
+		r = r.withNextSlot(s, now)
 	}
 	return r
 }
@@ -48,7 +49,7 @@ func (r Record) withoutContradicted(l lockout.Ledger) Record {
 
 // CheckDue returns the record with a check due at once.
 func CheckDue(s Snapshot, now time.Time) Record {
-	r := s.own()
+	r := s.storedRecord()
 	r.Slot = now
 	r.SlotKey = s.Policy.ScheduleKey()
 	return r
@@ -57,26 +58,23 @@ func CheckDue(s Snapshot, now time.Time) Record {
 // AcceptedElsewhere returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
 // verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
-	r := s.Current()
-	r.Login = LoginAccepted
+	r := s.Current().withAnswer(LoginAccepted)
 	r.LastSuccess = now
-	r.Failures = 0
-	r.Cause = ""
-	r.CauseDetail = ""
+	r.Interrupted = false
+
 	r.Slot = now
 	r.SlotBase = now
 	r.SlotKey = s.Policy.ScheduleKey()
-	r.Interrupted = false
 	return r
 }
 
-// silent reports whether the integration has a directory that was skipped or did not answer during this check.
-func silent(s Snapshot, verification Verification) bool {
+// directorySilent reports whether the integration has a directory that was skipped or did not answer during this check.
+func directorySilent(s Snapshot, verification Verification) bool {
 	return s.Integration.Directory != "" && !verification.DirectoryAnswered
 }
 
-// scheduled returns the record of a check at the given time, with the time of the next one.
-func (r Record) scheduled(s Snapshot, now time.Time) Record {
+// withNextSlot returns the record of a check at the given time, with the time of the next one.
+func (r Record) withNextSlot(s Snapshot, now time.Time) Record {
 	r.Interrupted = r.interruptedAt(now)
 	r.SlotBase = now
 	r.SlotKey = s.Policy.ScheduleKey()
@@ -84,9 +82,9 @@ func (r Record) scheduled(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// foreignAfter returns the number of failed logins by other clients, or nil if no directory counts them. An accepted login resets
+// foreignFailuresIn returns the number of failed logins by other clients, or nil if no directory counts them. An accepted login resets
 // Oracle's count, so in that case it uses the count from before the login.
-func foreignAfter(verification Verification) *int {
+func foreignFailuresIn(verification Verification) *int {
 	observation := verification.Ledger.Observation
 	if !verification.DirectoryAnswered || observation == nil || observation.Status.LoginAttempts == nil {
 		return nil
@@ -97,65 +95,45 @@ func foreignAfter(verification Verification) *int {
 
 // Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
-	r := s.Current().scheduled(s, now)
-	f := verification.Findings
+	r := s.Current().withNextSlot(s, now)
 	r.LastCheck = now
-	r.ForeignFailures = foreignAfter(verification)
-	r.DirectorySilent = silent(s, verification)
-	selected, excess := split(s.Integration, f.Modules)
-	switch f.Login {
+	r.ForeignFailures = foreignFailuresIn(verification)
+	r.DirectorySilent = directorySilent(s, verification)
+
+	switch f := verification.Findings; f.Login {
 	case oracle.LoginAccepted:
-		r.Login = LoginAccepted
-		r.LastSuccess = now
-		r.Modules = selected
+		r = r.withAccepted(s.Integration, f, leastPrivilege, now)
 		r.Interrupted = false
-		r.Failures = 0
-		r.Cause = ""
-		r.CauseDetail = ""
-		r.Excess = accessibleModules(excess)
-		r.ExcessProbed = leastPrivilege
+
 	case oracle.LoginRefused:
-		r.Login = LoginRefused
-		r.Modules = nil
+		r = r.withAnswer(LoginRefused)
 		r.UserRefused = s.userRefused()
+		r.Modules = nil
 		r.Excess = nil
 		r.ExcessProbed = false
-		r.Failures = 0
-		r.Cause = ""
-		r.CauseDetail = ""
-	case oracle.LoginUnanswered, oracle.LoginUnproved:
-		r = r.withoutContradicted(verification.Ledger)
-		r.Failures++
-		r.Cause = causeOf(f, selected)
-		r.CauseDetail = CauseText(f)
-	}
 
+	case oracle.LoginUnanswered, oracle.LoginUnproved:
+		r = r.withoutContradicted(verification.Ledger).withFailure(s.Integration, f)
+	}
 	return r
 }
 
 // causeOf returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is
 // ReasonNoOracleAPI, which a retry cannot fix.
 func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
-	if len(selected) > 0 {
-		for _, finding := range selected {
-			if finding.Result != oracle.Missing {
-				return ReasonUnexpected
-			}
-		}
-		return ReasonNoOracleAPI
+	switch {
+	case len(selected) == 0:
+		return reasonOf(f.Cause.Outcome)
+	case slices.ContainsFunc(selected, func(m oracle.Finding) bool { return m.Result != oracle.Missing }):
+		return ReasonUnexpected
 	}
-	return reasonOf(f.Cause.Outcome)
+	return ReasonNoOracleAPI
 }
 
-// split separates the findings for selected modules from the rest.
-func split(i Integration, all []oracle.Finding) (selected, excess []oracle.Finding) {
-	chosen := map[oracle.Module]bool{}
-	for _, m := range i.Modules {
-		chosen[m] = true
-	}
-
+// splitFindings separates the findings for selected modules from the rest.
+func splitFindings(i Integration, all []oracle.Finding) (selected, excess []oracle.Finding) {
 	for _, f := range all {
-		if chosen[f.Module] {
+		if slices.Contains(i.Modules, f.Module) {
 			selected = append(selected, f)
 		} else {
 			excess = append(excess, f)
@@ -188,29 +166,34 @@ func neverVerified(s Snapshot, now time.Time) Record {
 }
 
 // StoredUnverified returns the snapshot of an account after a write that needed a login but sent none. newPassword is empty if the
-// password is the same as before. A refusal then still holds, and so do the facts that explain it. A new password ends no outage.
+// password is the same as before.
 func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, now time.Time) Snapshot {
+	old := before.Current()
+	sameAccount := before.Integration.ID == after.Integration.ID &&
+		before.Integration.Account() == after.Integration.Account()
 	after.Record = neverVerified(after, now)
-	sameAccount := before.Integration.ID == after.Integration.ID && before.Integration.Account() == after.Integration.Account()
+
 	switch {
-	case newPassword != "": // the stored ledger learns of it only after the write's event
+	case newPassword != "":
+		// The stored ledger learns of the password only after the write's event, and it may show that Oracle has refused it.
 		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy.Limits, now)
 		after.Record = after.Current()
-		if old := before.Current(); sameAccount && old.Failures > 0 {
+
+		// A new password ends no outage.
+		if sameAccount && old.Failures > 0 {
 			after.Record.LastCheck = old.LastCheck
 			after.Record.Failures = old.Failures
 			after.Record.Cause = old.Cause
 			after.Record.CauseDetail = old.CauseDetail
 		}
-	case sameAccount && before.Refusal().Refused:
-		r := &after.Record
-		old := before.Current()
-		r.Login = old.Login
-		r.LastCheck = old.LastCheck
-		r.LastSuccess = old.LastSuccess
-		r.UserRefused = old.UserRefused
-		r.Interrupted = old.interruptedAt(now)
-	}
 
+	case sameAccount && before.Refusal().Refused:
+		// The password is the same, so its refusal still holds, and so do the facts that explain it.
+		after.Record.Login = old.Login
+		after.Record.LastCheck = old.LastCheck
+		after.Record.LastSuccess = old.LastSuccess
+		after.Record.UserRefused = old.UserRefused
+		after.Record.Interrupted = old.interruptedAt(now)
+	}
 	return after
 }

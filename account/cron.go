@@ -90,35 +90,39 @@ func PlainCron(text string) string {
 
 // plainWeekdays expands a weekday range that ends on Sunday, such as 5-7 or 1-7/2, into a list. Other input is returned unchanged.
 func plainWeekdays(part string) string {
-	days, every, stepped := strings.Cut(part, "/")
-	first, last, ranged := strings.Cut(days, "-")
-	from, known := weekday(first)
-	to := from
-	if ranged {
-		var named bool
-		to, named = weekday(last)
-		if named && to == 0 && from > 0 { // sat-sun, where sunday is the end of a week
-			to = sunday
-		}
-		known = known && named
-	}
-
+	days, stepText, hasStep := strings.Cut(part, "/")
 	step := 1
-	if stepped {
-		step, _ = strconv.Atoi(every)
+	if hasStep {
+		step, _ = strconv.Atoi(stepText)
 	}
 
-	if !known || to != sunday || from > to || step < 1 {
+	from, to, ok := weekdayRange(days)
+	if !ok || to != sunday || from > to || step < 1 {
 		return part
 	}
 
 	var list []string
 	for day := from; day <= to; day += step {
-		if text := strconv.Itoa(day % sunday); !slices.Contains(list, text) {
+		if text := strconv.Itoa(day % sunday); !slices.Contains(list, text) { // 0-7 has Sunday twice
 			list = append(list, text)
 		}
 	}
 	return strings.Join(list, ",")
+}
+
+// weekdayRange reads a range of days, such as 5-7 or sat-sun, or a single day.
+func weekdayRange(text string) (from, to int, ok bool) {
+	first, last, isRange := strings.Cut(text, "-")
+	from, ok = weekday(first)
+	if !ok || !isRange {
+		return from, from, ok
+	}
+
+	to, ok = weekday(last)
+	if to == 0 && from > 0 { // in sat-sun, Sunday is the end of the week
+		to = sunday
+	}
+	return from, to, ok
 }
 
 // weekday reads a day by its number, 0 to 7, or by its name.

@@ -194,6 +194,7 @@ func DirectoryStatusOf(d Directory, h Health, l lockout.Ledger, p Policy, now ti
 		status.LastSuccess = h.LastSuccess
 	}
 
+	// The directory does not log in during a hold, or while its own password is being rotated.
 	hold := lockout.HoldOf(l.HeldFor(d.ID), p.Limits, now)
 	if hold.Held {
 		status.State = DirectoryHeld
@@ -204,16 +205,11 @@ func DirectoryStatusOf(d Directory, h Health, l lockout.Ledger, p Policy, now ti
 		status.HeldSince = d.RotatingSince
 	}
 
-	found := diagnoseDirectory(d, h, status.State, hold, now)
+	diagnosed := diagnoseDirectory(d, h, status.State, hold, now)
 	if lockout.Allow(l, p.Limits, lockout.ByPerson, now).Denial == lockout.DenyInARow {
-		found = found.do(inARowStep, d.target().releaseFromZero())
-		if d.Kind == oracle.FusionDirectory && h.StateOf(d) == DirectoryRejected && !d.Rotating { // the stored password may be wrong
-			found = found.note(orRun("If the stored password is right after all", found.action)).
-				do(sentence(resetCount+", then enter that password"), d.target().adopt(countReset))
-		}
+		diagnosed = directoryInARow(diagnosed, d, h)
 	}
-
-	found.effect = cmp.Or(found.effect, directoryEffect(status.State))
-	status.Advice = found.withRole(d.Mount).advice()
+	diagnosed.effect = cmp.Or(diagnosed.effect, directoryEffect(status.State))
+	status.Advice = diagnosed.withRole(d.Mount).advice()
 	return status
 }

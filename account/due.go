@@ -19,43 +19,46 @@ const (
 
 // Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
-	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
-		resume := s.ResumeAt(now)
-		check := s.TokenDueAt(now)
-		if s.Standby != nil { // only the standby is being rotated, so checks of the current account continue
-			check = s.DueAt(now)
-		}
-		if !check.IsZero() && (resume.IsZero() || check.Before(resume)) {
-			return ActionCheck, check
-		}
-		return ActionRotate, resume
+	if phase := s.Integration.Rotation.Phase; phase != PhaseIdle && phase != "" {
+		return s.dueDuringRotation(now)
 	}
 
-	if candidate := s.candidateDueAt(now); !candidate.IsZero() && !candidate.After(now) {
+	// A check tries a candidate, which may be the valid password. If that is due, it precedes everything else.
+	candidate := s.candidateDueAt(now)
+	if reached(candidate, now) {
 		return ActionCheck, candidate
 	}
 
-	check := s.DueAt(now)
-	rotate := s.beginsAt(now)
-	if candidate := s.candidateDueAt(now); !candidate.IsZero() && (check.IsZero() || candidate.Before(check)) {
-		check = candidate
+	check := firstOf(s.DueAt(now), candidate)
+	rotate := s.rotationBeginsAt(now)
+	switch {
+	case rotate.IsZero():
+		return ActionCheck, check
+	case reached(rotate, now): // a rotation that is due precedes an overdue check
+		return ActionRotate, rotate
+	case !check.IsZero() && check.Before(rotate):
+		return ActionCheck, check
+	}
+	return ActionRotate, rotate
+}
+
+// dueDuringRotation is like Due while a rotation is unfinished. Checks of tokens continue meanwhile.
+func (s Snapshot) dueDuringRotation(now time.Time) (Action, time.Time) {
+	check := s.TokenDueAt(now)
+	if s.Standby != nil { // only the standby is being rotated, so checks of the current account's password continue too
+		check = s.DueAt(now)
 	}
 
-	checkFirst := !check.IsZero() && rotate.After(check) && rotate.After(now) // a rotation that is due precedes an overdue check
-	if !rotate.IsZero() && !checkFirst {
-		return ActionRotate, rotate
+	resume := s.ResumeAt(now)
+	if !check.IsZero() && (resume.IsZero() || check.Before(resume)) {
+		return ActionCheck, check
 	}
-	return ActionCheck, check
+	return ActionRotate, resume
 }
 
 // DueAt returns the time of the next password or token check, or zero if an operator must act first.
 func (s Snapshot) DueAt(now time.Time) time.Time {
-	password := s.PasswordDueAt(now)
-	token := s.TokenDueAt(now)
-	if password.IsZero() || (!token.IsZero() && token.Before(password)) {
-		return token
-	}
-	return password
+	return firstOf(s.PasswordDueAt(now), s.TokenDueAt(now))
 }
 
 // NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
@@ -84,29 +87,42 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	case s.candidateDue(now):
 		return s.candidateDueAt(now)
 	}
-	return s.beginsAt(now)
+	return s.rotationBeginsAt(now)
 }
 
 // candidateDueAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the
 // current nor the standby account needs such a login.
 func (s Snapshot) candidateDueAt(now time.Time) time.Time {
-	if !s.candidateDue(now) && (s.Standby == nil || !s.Standby.candidateDue(now)) {
+	due := s.candidateDue(now) || (s.Standby != nil && s.Standby.candidateDue(now))
+	if !due {
 		return time.Time{}
 	}
-	if wait := s.Integration.Rotation.CandidateWait.NotBefore; wait.After(now) && !wait.After(now.Add(2*maxRetryDelay)) {
+
+	if wait := s.Integration.Rotation.CandidateWait.NotBefore; wait.After(now) && !fromWrongClock(wait, now) {
 		return wait
 	}
 	return now
 }
 
-// beginsAt returns when the sweep starts a scheduled rotation. It returns zero while the account has failed logins on record or
-// the directory shows that logging in is unsafe. A pair also waits while its standby lacks a module or its rows. The rotation then
-// waits until a check finds the account healthy.
-func (s Snapshot) beginsAt(now time.Time) time.Time {
+// fromWrongClock reports whether a backoff ends so far in the future that a clock that was ahead must have written it.
+func fromWrongClock(backoffEnd, now time.Time) bool {
+	return backoffEnd.After(now.Add(2 * maxRetryDelay))
+}
+
+// rotationBeginsAt returns when the sweep starts a scheduled rotation. It returns zero if none is scheduled, or if the rotation has to
+// wait until a check finds the account healthy.
+func (s Snapshot) rotationBeginsAt(now time.Time) time.Time {
 	next := s.NextRotation(now)
 	ledger := s.rotating().Ledger
-	loginUnsafe := (len(ledger.Charges) > 0 && !s.ReplacesExpired(now)) || ledger.ObservedDenial() != lockout.Allowed
-	if next.IsZero() || loginUnsafe || len(s.StandbyLacks()) > 0 {
+
+	switch {
+	case next.IsZero():
+		return time.Time{}
+	case len(ledger.Charges) > 0 && !s.ReplacesExpired(now): // The account has failed logins on record.
+		return time.Time{}
+	case ledger.ObservedDenial() != lockout.Allowed: // The directory shows that logging in is unsafe.
+		return time.Time{}
+	case len(s.StandbyLacks()) > 0: // The standby of a pair lacks a module or its rows.
 		return time.Time{}
 	}
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
@@ -130,9 +146,13 @@ func (s Snapshot) candidateDue(now time.Time) bool {
 	if r.Candidates == 0 || len(charges) == 0 || refusedTwice {
 		return false
 	}
-	return s.refusesStored(charges[len(charges)-1]) && lockout.Allow(s.Ledger, s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+	if last := charges[len(charges)-1]; !s.refusesStored(last) {
+		return false
+	}
+	return lockout.Allow(s.Ledger, s.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
 }
 
+// rotates reports whether the policy has a rotation schedule, and the integration has a method to set its password.
 func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
 }
@@ -183,59 +203,65 @@ func (s Snapshot) RotationBasis() RotationBasis {
 	return basis
 }
 
-// ResumeAt returns when a rotation in progress resumes. It ignores pauses, because the engine must learn which password is valid.
+// ResumeAt returns when a rotation in progress resumes, or zero if there is none or an operator must act first. It ignores pauses,
+// because the engine must learn which password is valid.
 func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if r.progress().hasFutureTimestamps(now) {
-		return now // resume at once, to correct the times written by a clock that was ahead
-	}
+	ledger := s.rotating().Ledger
 
-	at := r.Begun
-	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // ignore an impossibly long wait, which comes from a wrong clock
-		at = clock.Later(at, wait) // ignore Wait.Stopped: the engine never gives up on an unfinished rotation
-	}
-
-	switch r.Phase {
-	case PhaseIdle:
+	switch {
+	case r.progress().hasFutureTimestamps(now): // Resume at once, to correct the times written by a clock that was ahead.
+		return now
+	case r.Phase == PhaseIdle:
 		return time.Time{}
-	case PhasePrepared:
+	case r.Phase == PhasePrepared: // Nothing was sent, so there is nothing to wait for.
 		return r.Begun
-	case PhaseSent:
-		at = clock.Later(at, r.progress().SettlesAt())
-	case PhaseUnverified:
-		if r.progress().RetryMayLock(s.rotating().Ledger) {
-			return time.Time{}
-		}
-		if r.Refusals > 0 {
-			at = clock.Later(at, r.RefusedAt.Add(s.Policy.UnlockDelay))
-		}
-	case PhaseUnresolved:
+	case r.Phase == PhaseUnverified && r.progress().RetryMayLock(ledger):
+		return time.Time{}
 	}
 
-	switch decision := lockout.Allow(s.rotating().Ledger, s.Policy.Limits, lockout.BySettling, now); {
+	// The rotation needs a login, so the guard has a say.
+	at := s.rotationWaitEnds(now)
+	switch decision := lockout.Allow(ledger, s.Policy.Limits, lockout.BySettling, now); {
+	case decision.Denial == lockout.Allowed && r.Phase == PhaseUnresolved && s.retryFutile():
+		return time.Time{}
 	case decision.Denial == lockout.Allowed:
-		if r.Phase == PhaseUnresolved {
-			return s.unresolvedTry(at)
-		}
 		return at
-	case decision.Denial == lockout.DenyInFlight || decision.Denial == lockout.DenyUnlocked:
+	case decision.Denial == lockout.DenyInFlight, decision.Denial == lockout.DenyUnlocked:
 		return clock.Later(at, decision.Until)
-	case r.Phase == PhaseSent, r.propagating():
-		return at // resume anyway, to run the steps that need no login and record that none is allowed
-	case s.Integration.Directory != "":
-		return clock.Later(at, s.NextSlot(now)) // the directory may show that logins are safe again
+	case r.Phase == PhaseSent, r.propagating(): // Resume anyway, to run the steps that need no login and record that none is allowed.
+		return at
+	case s.Integration.Directory != "": // At the time of the next check, the directory may show that logins are safe again.
+		return clock.Later(at, s.NextSlot(now))
 	}
-
 	return time.Time{}
 }
 
-// unresolvedTry returns when to try again to find the valid password after a rotation, which is normally the given time. It returns zero if
-// a retry cannot help: Oracle has refused both the old and the new password, and there is no directory to ask.
-func (s Snapshot) unresolvedTry(at time.Time) time.Time {
-	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.Refusals() > 0 {
-		return time.Time{}
+// rotationWaitEnds returns when a rotation that has sent its password change may next log in, if the guard allows that.
+func (s Snapshot) rotationWaitEnds(now time.Time) time.Time {
+	r := s.Integration.Rotation
+
+	// Wait.Stopped is ignored, because the engine never gives up on an unfinished rotation.
+	at := r.Begun
+	if !fromWrongClock(r.Wait.NotBefore, now) {
+		at = clock.Later(at, r.Wait.NotBefore)
+	}
+
+	switch {
+	case r.Phase == PhaseSent: // Oracle may still apply the change.
+		return clock.Later(at, r.progress().SettlesAt())
+	case r.Phase == PhaseUnverified && r.Refusals > 0: // Oracle may refuse the right password for a while.
+		return clock.Later(at, r.RefusedAt.Add(s.Policy.UnlockDelay))
 	}
 	return at
+}
+
+// retryFutile reports whether another try cannot find the valid password after a rotation: Oracle has refused both the old and the new
+// password, and there is no directory to ask.
+func (s Snapshot) retryFutile() bool {
+	ledger := s.rotating().Ledger
+	refusedBoth := len(ledger.Rejections) >= 2 && ledger.Refusals() > 0
+	return refusedBoth && s.Integration.Directory == ""
 }
 
 // rotatesBeforeExpiry reports whether a scheduled rotation lies between now and the password's expiry, and the last one did not fail.
@@ -246,3 +272,17 @@ func (s Snapshot) rotatesBeforeExpiry(now time.Time) bool {
 
 // rotationStopped reports whether the engine has given up scheduled rotations after many failures.
 func (s Snapshot) rotationStopped() bool { return s.rotates() && s.Integration.Rotation.Retry.Stopped }
+
+// firstOf returns the earliest of the times that are not zero, or zero if there is none.
+func firstOf(times ...time.Time) time.Time {
+	var first time.Time
+	for _, at := range times {
+		if first.IsZero() || (!at.IsZero() && at.Before(first)) {
+			first = at
+		}
+	}
+	return first
+}
+
+// reached reports whether at is not zero and not after now.
+func reached(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }

@@ -54,38 +54,50 @@ func (s Snapshot) ReservingLogin() Snapshot {
 // ScheduleWarning returns why the policy's schedule cannot keep the password valid, or "".
 func (s Snapshot) ScheduleWarning(now time.Time) string {
 	p := s.Policy
+	hasMethod := s.Integration.Rotation.Method != MethodNone
+
 	switch {
-	case s.Integration.NoAutoRotate && s.Integration.Rotation.Method != MethodNone && !s.Integration.NoPassword:
+	case s.Integration.NoPassword:
+		return ""
+	case s.Integration.NoAutoRotate && hasMethod:
 		return "no schedule rotates this password: when all applications read it from Vault, run `" +
 			s.Mount.Patch(s.target().entry, "auto_rotate=true") + "`"
-	case p.RotationKey() == "" || p.DisableAutomatedRotation || s.Integration.NoPassword:
+	case p.RotationKey() == "": // The policy has no schedule, or it is disabled.
 		return ""
-	case s.Integration.Rotation.Method == MethodNone:
+	case !hasMethod:
 		return "the policy has a rotation schedule, but " + RefusedToRotate(s.Integration, NoWay)
 	case s.pauseOutlastsPassword(now):
-		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: shorten the pause, or rotate before it with `%s`",
+		return fmt.Sprintf("the pause postpones the next rotation to %s, but the password expires on %s: "+
+			"shorten the pause, or rotate before it with `%s`",
 			clock.Stamp(s.NextRotation(now)), clock.Stamp(s.Expiry()), s.rotateCommand())
-	case p.RotateBeforeExpiry > 0 || s.Expiry().IsZero():
+	case p.RotateBeforeExpiry > 0, s.Expiry().IsZero(): // The schedule follows the expiry, or there is none.
 		return ""
 	}
+	return s.rareRotationsWarning(now)
+}
 
+// rareRotationsWarning returns a warning if a password expires between two scheduled rotations, or "".
+func (s Snapshot) rareRotationsWarning(now time.Time) string {
 	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
-	if next := s.NextRotation(now); next.After(s.Expiry()) {
-		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s", clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
-	}
-
+	next := s.NextRotation(now)
 	life := s.Rules().MaxAge
-	gap := p.longestGap(now)
-	if gap >= life {
-		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", formatDuration(life), formatDuration(gap), advice)
-	}
-	if s.Standby == nil {
+	gap := s.Policy.longestGap(now)
+
+	switch {
+	case next.After(s.Expiry()):
+		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s",
+			clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
+	case gap >= life:
+		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s",
+			formatDuration(life), formatDuration(gap), advice)
+	case s.Standby == nil:
 		return ""
 	}
 
-	expiresFirst := !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())
-	if 2*gap >= life || expiresFirst {
-		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice
+	standbyExpiresFirst := !s.Standby.Expiry().IsZero() && next.After(s.Standby.Expiry())
+	if 2*gap >= life || standbyExpiresFirst {
+		return "the standby password expires before a rotation replaces it, " +
+			"because each account of a pair gets every second rotation" + advice
 	}
 	return ""
 }

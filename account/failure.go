@@ -56,13 +56,9 @@ func (f Failure) ChangedNothing() bool {
 	return false
 }
 
-// MayBegin returns the reason why a rotation cannot start, or NoFailure. Failed logins normally block a rotation, but an operator
-// may still start one in two cases. A rotation through a directory is allowed, so that the account can be repaired. A self-managed
-// rotation is allowed if no failed login used the stored password: it begins by logging in with that password, which resets
-// Oracle's failure count.
+// MayBegin returns the reason why a rotation cannot start, or NoFailure.
 func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Time) Failure {
 	passwords := *c.Rotating()
-	resetsCount := by == lockout.ByPerson && !l.TriedStored()
 	switch {
 	case c.Method == MethodNone:
 		return NoWay
@@ -76,13 +72,21 @@ func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Ti
 		return TooManyCandidates
 	case now.Before(l.InFlightUntil(now)):
 		return LoginHeldBack
-	case by == lockout.ByPerson && c.Method == MethodDirectory:
-		return NoFailure
-	case len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount:
-		return LoginsCharged
-	case l.ObservedDenial() != lockout.Allowed:
-		return LoginHeldBack
 	}
 
+	// Despite failed logins, an operator may rotate through a directory, so that the account can be repaired.
+	if by == lockout.ByPerson && c.Method == MethodDirectory {
+		return NoFailure
+	}
+
+	// An operator may also start a self-managed rotation if no failed login used the stored password. The rotation begins by
+	// logging in with that password, which resets Oracle's failure count.
+	resetsCount := by == lockout.ByPerson && !l.TriedStored()
+	if len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount {
+		return LoginsCharged
+	}
+	if l.ObservedDenial() != lockout.Allowed {
+		return LoginHeldBack
+	}
 	return NoFailure
 }

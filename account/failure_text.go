@@ -48,6 +48,7 @@ func (o Owner) FailureAdvice(why Failure, directory string) string {
 
 var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
 
+// errorText returns a clause that says why a rotation failed or cannot start, and what to do about it.
 func errorText(why Failure, i Integration) string {
 	directory := i.Directory
 	switch why {
@@ -77,16 +78,7 @@ func errorText(why Failure, i Integration) string {
 	case PodSilent:
 		return "the pod did not answer, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
 	case DirectoryRefused:
-		if i.DirectoryState == DirectoryRejected {
-			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", directory)
-		}
-		if i.DirectoryKind == oracle.IdentityDomain {
-			return fmt.Sprintf("the identity domain refused the client of the directory %s: "+
-				"check that it exists, is active and has the app role User Administrator", directory)
-		}
-		return "the login that sets the password is not allowed to: " +
-			"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
-			"or of the user if it sets its own"
+		return directoryRefusedText(i)
 	case DirectoryForbids:
 		if i.NotOwnPod != nil {
 			return i.NotOwnPod.Error()
@@ -121,4 +113,18 @@ func errorText(why Failure, i Integration) string {
 	}
 
 	return ""
+}
+
+// directoryRefusedText returns the errorText for a request to set the password that Oracle did not allow.
+func directoryRefusedText(i Integration) string {
+	switch {
+	case i.DirectoryState == DirectoryRejected:
+		return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", i.Directory)
+	case i.DirectoryKind == oracle.IdentityDomain:
+		return fmt.Sprintf("the identity domain refused the client of the directory %s: "+
+			"check that it exists, is active and has the app role User Administrator", i.Directory)
+	}
+	return "the login that sets the password is not allowed to: " +
+		"check the login and the role (Use REST Service - Identity Integration) of the directory, " +
+		"or of the user if it sets its own"
 }

@@ -118,52 +118,71 @@ func (h History) order(n int) {
 // EventsOf returns the events that lead from the stored status to the new status. They are in this order: changes caused by the
 // passage of time, any other change that is not recorded yet (after a policy edit or a reader's report), and the given change.
 func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
-	var events []Event
-	var last time.Time
-	at := before.Current().Reported
-	version := before.Integration.CredentialVersion
-
-	add := func(next ReportedState, kind EventKind, when time.Time, actor string, entity Entity) {
-		if next.Seq > at.Seq {
-			last = clock.Later(last, when)
-			events = append(events, Event{
-				Seq:               next.Seq,
-				Time:              last,
-				Kind:              kind,
-				From:              at.State,
-				To:                next.State,
-				Reason:            next.Reason,
-				CredentialVersion: version,
-				Actor:             actor,
-				Entity:            entity,
-			})
-		}
-
-		at = next
-	}
-
+	var list eventList
 	if before.Integration.ID == after.Integration.ID {
-		walk(before, change.At, func(next ReportedState, when time.Time) {
-			add(next, timeKind(at, next), when, ActorEngine, Entity{})
-		})
-		current, _ := StateAt(before, change.At)
-		if reader := before.Refusal().reporter; reader != nil && !before.refusalRecorded() {
-			add(current, EventHold, before.factsModified(change.At), reader.Actor, Entity(reader.Entity))
-		} else {
-			add(current, timeKind(at, current), before.factsModified(change.At), ActorEngine, Entity{})
-		}
-	} else {
-		at = ReportedState{}
+		list = unrecordedEvents(before, change.At)
 	}
 
-	version = after.Integration.CredentialVersion
-	n := len(events)
-	add(reported, kindOf(before, after, change), change.At, change.Actor, change.Entity)
-	if len(events) > n {
-		events[n].Result = change.Result
-		events[n].Account = change.Account
+	list.add(reported, Event{
+		Time:              change.At,
+		Kind:              kindOf(before, after, change),
+		CredentialVersion: after.Integration.CredentialVersion,
+		Actor:             change.Actor,
+		Entity:            change.Entity,
+		Result:            change.Result,
+		Account:           change.Account,
+	})
+	return list.events
+}
+
+// unrecordedEvents returns the events that have happened between the stored status and now.
+func unrecordedEvents(s Snapshot, now time.Time) eventList {
+	list := eventList{state: s.Current().Reported}
+	byEngine := func(next ReportedState, at time.Time) Event {
+		return Event{
+			Time:              at,
+			Kind:              timeKind(list.state, next),
+			CredentialVersion: s.Integration.CredentialVersion,
+			Actor:             ActorEngine,
+		}
 	}
-	return events
+
+	walk(s, now, func(next ReportedState, at time.Time) { list.add(next, byEngine(next, at)) })
+
+	// Any remaining change follows from settings or the ledger. If a reader reported a refusal, the event names that reader.
+	current, _ := StateAt(s, now)
+	event := byEngine(current, s.factsModified(now))
+	if reader := s.Refusal().reporter; reader != nil && !s.refusalRecorded() {
+		event.Kind = EventHold
+		event.Actor = reader.Actor
+		event.Entity = Entity(reader.Entity)
+	}
+	list.add(current, event)
+	return list
+}
+
+// An eventList collects the events that lead from one reported state to the next.
+type eventList struct {
+	events []Event
+	state  ReportedState // the state after the last call of add
+}
+
+// add advances the list to the next state. If that state has a higher Seq, add completes e with the transition and appends it.
+func (l *eventList) add(next ReportedState, e Event) {
+	previous := l.state
+	l.state = next
+	if next.Seq <= previous.Seq {
+		return
+	}
+
+	e.Seq = next.Seq
+	e.From = previous.State
+	e.To = next.State
+	e.Reason = next.Reason
+	if n := len(l.events); n > 0 { // keep the times in order
+		e.Time = clock.Later(l.events[n-1].Time, e.Time)
+	}
+	l.events = append(l.events, e)
 }
 
 // timeKind returns the event kind for a change caused only by the passage of time.

@@ -97,45 +97,63 @@ type ResetTarget struct {
 	LoginsEnded bool // the pod seems to accept no passwords, so no login can prove the reset
 }
 
-// Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or was invalidated since before.
-func (t ResetTarget) Plan(before time.Time) Reset {
-	skip := func(complete bool, format string, args ...any) Reset {
-		return t.result(ResetSkipped, complete, t.Username+" "+fmt.Sprintf(format, args...))
+// Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or has been invalidated since the
+// given time.
+func (t ResetTarget) Plan(since time.Time) Reset {
+	const complete, incomplete = true, false
+	skip := func(isComplete bool, format string, args ...any) Reset {
+		return t.result(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
+
+	// The user is not, or no longer, this integration's to reset.
 	replacedSinceLeaving := !t.Current && t.Ledger.ReplacedAfter(t.Since)
 	switch {
 	case t.Released:
-		return skip(true, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
+		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
 	case replacedSinceLeaving && (t.InUse || t.ReplacedOn != ""):
-		return skip(true, "was not reset, because it has got another password since it left this integration")
+		return skip(complete, "was not reset, because it has got another password since it left this integration")
 	case t.InUse:
 		return skip(t.NeverHeld, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
 			"replace the password there and repeat the command, or %s", t.releaseAdvice())
 	case t.ReplacedOn != "":
-		return skip(false, "on %s was replaced by another user or pod and was not reset, so its old password may still log in: "+
+		return skip(incomplete, "on %s was replaced by another user or pod and was not reset, so its old password may still log in: "+
 			"reset it in Fusion, then %s", oracle.Host(t.ReplacedOn), t.releaseAdvice())
 	case t.NeverLoggedIn:
-		return skip(false, "was not reset, because its stored password never logged in: if the user is yours, reset it in Fusion; then %s",
-			t.releaseAdvice())
-	case t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(before) && !t.Ledger.SetSinceLogin():
-		return t.result(ResetAlready, true, fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
-	case t.Integration.Directory == "" && t.NeverHeld:
-		return skip(true, "was not reset, because there is no directory: Oracle may accept a password that Vault never held")
-	case t.Integration.Directory == "":
-		return skip(false, "was not reset, because there is no directory, so its old password may still log in: reset it in Fusion, then %s",
-			t.releaseAdvice())
-	case t.Integration.DirectoryForbids() != nil:
-		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.DirectoryForbids())
-	case t.Integration.DirectoryState == DirectoryHeld || t.Integration.DirectoryState == DirectoryRejected:
-		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
-			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, t.Integration.Directory))
-	case t.LoginsEnded:
-		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
-	case len(t.Ledger.Charges) > 0:
-		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
+		return skip(incomplete, "was not reset, because its stored password never logged in: "+
+			"if the user is yours, reset it in Fusion; then %s", t.releaseAdvice())
 	}
 
-	return t.result(ResetPlanned, true, "would invalidate the password of "+t.Username)
+	// An earlier invalidation still holds, unless somebody has set another password since.
+	invalidated := t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(since)
+	if invalidated && !t.Ledger.SetSinceLogin() {
+		return t.result(ResetAlready, complete,
+			fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
+	}
+
+	// Only a directory can reset the password.
+	switch i := t.Integration; {
+	case i.Directory == "" && t.NeverHeld:
+		return skip(complete, "was not reset, because there is no directory: Oracle may accept a password that Vault never held")
+	case i.Directory == "":
+		return skip(incomplete, "was not reset, because there is no directory, so its old password may still log in: "+
+			"reset it in Fusion, then %s", t.releaseAdvice())
+	case i.DirectoryForbids() != nil:
+		return skip(incomplete, "was not reset, so its old password may still log in (directory: %v)", i.DirectoryForbids())
+	case i.DirectoryState == DirectoryHeld, i.DirectoryState == DirectoryRejected:
+		return t.result(ResetPlanned, incomplete, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: "+
+			"for the next step, run `vault read MOUNT/directories/%s`", t.Username, i.Directory))
+	}
+
+	// The reset is possible, but the login that proves it may not be.
+	switch {
+	case t.LoginsEnded:
+		return t.result(ResetPlanned, complete,
+			"would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
+	case len(t.Ledger.Charges) > 0:
+		return t.result(ResetPlanned, complete,
+			"would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
+	}
+	return t.result(ResetPlanned, complete, "would invalidate the password of "+t.Username)
 }
 
 func (t ResetTarget) result(result ResetResult, complete bool, message string) Reset {

@@ -16,16 +16,11 @@ func (s Snapshot) AccountsToLookUp(since, now time.Time) []Snapshot {
 	if i.DirectoryKind != oracle.IdentityDomain || i.NotServed != nil || !s.HostAllowed || now.Before(i.PausedUntil) {
 		return nil
 	}
-	if _, due := s.Due(now); !due.IsZero() && !due.After(now) {
+	if _, due := s.Due(now); reached(due, now) {
 		return nil
 	}
 
-	accounts := []Snapshot{s}
-	if s.Standby != nil {
-		accounts = append(accounts, *s.Standby)
-	}
-
-	return slices.DeleteFunc(accounts, func(one Snapshot) bool {
+	return slices.DeleteFunc(s.accounts(), func(one Snapshot) bool {
 		_, observed, _ := one.UserStatus()
 		return one.Barred() || (!observed.Before(since) && !observed.After(now)) // a later time comes from a clock that was ahead
 	})

@@ -45,7 +45,7 @@ func (t messageInput) overtakenNote() string {
 	if !slices.Contains([]Reason{ReasonPastExpiry, ReasonForeignFailures, ReasonLoginsHeld}, t.verdict.Reason) {
 		return ""
 	}
-	other := t.worstOf(t.record, t.now, couldNotAsk, moduleWithheld)
+	other := t.worstOf(t.record, t.now, podUnreachable, moduleProblem)
 	if !other.warning() {
 		return ""
 	}
@@ -156,19 +156,20 @@ func (t messageInput) neverChecked() diagnosis {
 			clock.Stamp(status.PasswordSet)))
 	}
 
-	switch decision := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now); {
-	case decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight:
+	// The step depends on who may log in next.
+	engine := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now)
+	person := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now)
+	switch {
+	case engine.Denial == lockout.Allowed, engine.Denial == lockout.DenyInFlight:
 		return d.do(scheduled, t.checkCommand())
-	case decision.Denial == lockout.DenyUnable:
+	case engine.Denial == lockout.DenyUnable: // the directory's other problems have reasons of their own
 		return t.noSuchUser().after(d.causes[0])
-	case decision.Until.IsZero():
-	case lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByPerson, t.now).Denial == lockout.Allowed:
-		return d.do("The engine logs in after "+clock.Stamp(decision.Until)+", or at once if you release the hold.", t.target().release())
-	default:
-		return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(decision.Until)+"; the engine verifies it then.", "")
+	case engine.Until.IsZero():
+		return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
+	case person.Denial == lockout.Allowed:
+		return d.do("The engine logs in after "+clock.Stamp(engine.Until)+", or at once if you release the hold.", t.target().release())
 	}
-
-	return d.do("After the last failed logins the engine does not log in by itself, so release the hold.", t.target().release())
+	return d.do("After the last failed logins, no login is allowed before "+clock.Stamp(engine.Until)+"; the engine verifies it then.", "")
 }
 
 // rejects returns the clause that says that Oracle refuses the password. If the engine has not seen that itself, the clause says so.

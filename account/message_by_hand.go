@@ -1,6 +1,7 @@
 package account
 
 import (
+	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -151,24 +152,22 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 		return d
 	}
 
+	// A release cannot help a password that has ended.
 	target := t.target()
 	if ended := t.howPasswordEnded(); ended != "" && d.action == target.release() {
 		d = t.replaced(d).after(sentence(ended))
 	}
 
-	switch d.action {
-	case target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset):
-	case t.rotateCommand():
-		if t.Standby != nil { // that login uses the other account
-			return d
-		}
-		if t.Ledger.ShowsLockedOrInactive() {
-			return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
-		}
-	default:
+	// Only these actions log in with this account. The rotation of a pair uses the other one.
+	logins := []string{target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset)}
+	rotates := d.action == t.rotateCommand() && t.Standby == nil
+	if !rotates && !slices.Contains(logins, d.action) {
 		return d
 	}
 
+	if rotates && t.Ledger.ShowsLockedOrInactive() {
+		return t.whileStopped(d, t.unlockStep()+"run a check, and rotate the password when the status says so", t.checkCommand())
+	}
 	if until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now); lags {
 		return t.whileStopped(d, "wait until "+clock.Stamp(until)+", and run a check, which shows the next step", t.checkCommand())
 	}

@@ -32,7 +32,7 @@ func (d Directory) target() target {
 // diagnoseDirectory returns the diagnosis for a directory in the given state.
 func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout.Hold, now time.Time) diagnosis {
 	detail := ""
-	if h.Detail != "" && h.LoginRevision == d.LoginRevision {
+	if h.Detail != "" && h.LoginRevision == d.LoginRevision { // an older detail is about other settings
 		detail = " (" + h.Detail + ")"
 	}
 
@@ -52,7 +52,7 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 	case DirectoryForbidden:
 		return because(fmt.Sprintf("%s is not allowed to look users up or set their passwords%s.", d.User, detail)).
 			do(sentence(RightsAdvice(d.Kind)), "")
-	case DirectoryUnreachable:
+	case DirectoryUnreachable: // see below
 	}
 
 	if h.Firewall {
@@ -98,29 +98,41 @@ func directoryRotating(d Directory) diagnosis {
 
 // directoryRefused returns the diagnosis for a directory whose own logins failed.
 func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) diagnosis {
-	cause := fmt.Sprintf("Logins of %s failed or got no answer", d.User)
-	if h.StateOf(d) == DirectoryRejected {
-		cause = fmt.Sprintf("Oracle refused the login of %s%s", d.User, detail)
-	}
-
+	consequence := ""
 	switch {
 	case hold.Held && hold.Until.IsZero():
-		cause += ", so the engine does not log in again by itself"
+		consequence = ", so the engine does not log in again by itself"
 	case hold.Held:
-		cause += ", so the engine does not log in again before " + clock.Stamp(hold.Until)
+		consequence = ", so the engine does not log in again before " + clock.Stamp(hold.Until)
 	}
 
-	refused := because(cause + ".")
+	// The first repair is a new secret only if Oracle has refused the stored one.
+	var failed diagnosis
 	if h.StateOf(d) == DirectoryRejected {
-		refused = refused.do("Store the right secret.", d.target().store()).note(orRun("If the stored one is right", d.target().release()))
+		failed = because(fmt.Sprintf("Oracle refused the login of %s%s%s.", d.User, detail, consequence)).
+			do("Store the right secret.", d.target().store()).
+			note(orRun("If the stored one is right", d.target().release()))
 	} else {
-		refused = refused.do("If the stored secret is right, release the hold.", d.target().release()).
+		failed = because(fmt.Sprintf("Logins of %s failed or got no answer%s.", d.User, consequence)).
+			do("If the stored secret is right, release the hold.", d.target().release()).
 			note(orRun("To store another one", d.target().storeFile()))
 	}
 
 	if d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		return refused.note("If Oracle has ended password logins, no password helps: " +
+		return failed.note("If Oracle has ended password logins, no password helps: " +
 			"remove this directory from its integrations, or replace it by one of type identity_domain.")
 	}
-	return refused
+	return failed
+}
+
+// directoryInARow returns diagnosed with the repair for a directory whose last lockout.MaxInARow logins have failed.
+func directoryInARow(diagnosed diagnosis, d Directory, h Health) diagnosis {
+	release := d.target().releaseFromZero()
+	passwordMayBeWrong := d.Kind == oracle.FusionDirectory && h.StateOf(d) == DirectoryRejected && !d.Rotating
+	if !passwordMayBeWrong {
+		return diagnosed.do(inARowStep, release)
+	}
+
+	return diagnosed.do(sentence(resetCount+", then enter that password"), d.target().adopt(countReset)).
+		note(orRun("If the stored password is right after all", release))
 }

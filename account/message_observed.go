@@ -137,6 +137,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 		return d
 	}
 
+	// The directory itself has a problem, and its own status has the repair.
 	read := t.Mount.Read("directories/" + directory)
 	switch {
 	case d.action == "" && d.step == "":

@@ -266,7 +266,7 @@ func (t messageInput) pastMaxAge() diagnosis {
 func (t messageInput) renewedInTime(d diagnosis) diagnosis {
 	r := t.Integration.Rotation
 	lastFailed := r.Error != NoFailure && r.Retry.Failures > 0
-	switch next := t.beginsAt(t.now); {
+	switch next := t.rotationBeginsAt(t.now); {
 	case lastFailed && t.canRotate() && !t.Integration.NoAutoRotate:
 		return t.retried(d)
 	case !next.IsZero() && next.Before(t.Expiry()):

@@ -43,6 +43,7 @@ func (t messageInput) effect() string {
 		return tokensEnd
 	}
 
+	// For the other reasons, the state and the credential decide.
 	switch {
 	case v.State.LoginWorks():
 		return stillWork

@@ -34,6 +34,8 @@ func (r Renewal) Cause() string {
 // Advice returns the advice that the status will give for the expiry.
 func (r Renewal) Advice() Advice {
 	pair := r.StandbyUsername != ""
+
+	// The steps and commands below need only these fields of a snapshot.
 	t := messageInput{Snapshot: Snapshot{Mount: r.Mount}}
 	t.Integration = Integration{
 		Name:     r.Name,

@@ -188,7 +188,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 	}
 
 	d := because(opening+": "+cause+".").do(step, s.checkCommand())
-	if s.Health.Refusal == oracle.ScopeRefused {
+	if s.Health.Refusal == oracle.ScopeRefused { // the only refusal whose step does not name the certificate
 		return d
 	}
 	return d.note(orRun("To see the certificate", s.certificateCommand()))

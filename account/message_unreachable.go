@@ -38,7 +38,7 @@ func (t messageInput) loginUnanswered() diagnosis {
 
 // unanswered returns two clauses: why a pod gave no usable answer, and what to do about it.
 func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
-	cause, next = whyNotAsked(reason, detail)
+	cause, next = unreachableText(reason, detail)
 	if detail != "" {
 		cause += " (" + detail + ")"
 	}
@@ -65,7 +65,7 @@ func failedCheckText(s Snapshot, r Record, v Verdict) string {
 		return ""
 	}
 
-	cause, _ := whyNotAsked(r.Cause, r.CauseDetail)
+	cause, _ := unreachableText(r.Cause, r.CauseDetail)
 	cause = oracle.Host(s.Integration.ServerURL) + " " + cause
 	if r.AtDomain {
 		cause = "the identity domain could not be queried for a token"
@@ -91,6 +91,8 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 		name   string
 		record Record
 	}
+
+	// Collect the credentials that the check should have verified.
 	var parts []part
 	if side != SideStandby && !s.Integration.NoPassword && !s.PasswordLoginsEnded() {
 		parts = append(parts, part{"the password", s.Current()})
@@ -117,7 +119,9 @@ func NoResult(s Snapshot, side Side, since time.Time) string {
 
 const firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
 
-func whyNotAsked(reason Reason, detail string) (cause, next string) {
+// unreachableText returns a clause that says what is wrong with a pod that gave no usable answer, and a clause with the next step.
+// Both are empty for any other reason.
+func unreachableText(reason Reason, detail string) (cause, next string) {
 	switch reason {
 	case ReasonNoOracleAPI:
 		cause = "answers 404 to every request"
@@ -167,7 +171,7 @@ func CouldNotAsk(f oracle.Findings, serverURL string) string {
 
 // DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
 func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
-	cause, _ := whyNotAsked(reasonOf(answer.Outcome), AnswerText(answer))
+	cause, _ := unreachableText(reasonOf(answer.Outcome), AnswerText(answer))
 	if text := AnswerText(answer); text != "" {
 		cause += " (" + text + ")"
 	}

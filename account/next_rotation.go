@@ -44,28 +44,22 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 		return time.Time{}
 	}
 
-	notEarlier := clock.Later(b.Last, b.NotBefore)
+	// If a wrong clock wrote Last, the password's age is unknown. Treat the password as very old, so that it is rotated at once.
+	earliest := clock.Later(b.Last, b.NotBefore)
 	if b.Last.After(now.Add(clock.MaxStep)) {
-		// A wrong clock wrote Last, so the password's age is unknown. Rotate at once.
-		notEarlier = clock.Later(now, b.NotBefore)
+		earliest = clock.Later(now, b.NotBefore)
 		b.Last = now.Add(-MaxPeriod)
 		if !b.Expiry.IsZero() {
 			b.Expiry = now
 		}
 	}
 
-	var next time.Time
-	for _, at := range []time.Time{p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b)} {
-		if next.IsZero() || (!at.IsZero() && at.Before(next)) {
-			next = at
-		}
-	}
-
+	next := firstOf(p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b))
 	if next.IsZero() {
 		return next
 	}
 
-	next = clock.Later(next, notEarlier).UTC()
+	next = clock.Later(next, earliest).UTC()
 	if next.Year() > lastYear {
 		return time.Time{}
 	}
@@ -82,7 +76,12 @@ func (p Policy) RotationDue(next, now time.Time) bool {
 		return true
 	}
 	schedule, err := ParseCron(p.RotationSchedule)
-	return err == nil && !slotAfter(schedule, next.Add(-maxCronSpread)).After(now) && slotAfter(schedule, now).After(next)
+	if err != nil {
+		return false
+	}
+	cronTimePassed := !slotAfter(schedule, next.Add(-maxCronSpread)).After(now)
+	onlyOffsetLeft := slotAfter(schedule, now).After(next)
+	return cronTimePassed && onlyOffsetLeft
 }
 
 // byPeriod returns the end of the period. That counts from storing, so a password that was older by then is rotated before it expires.
@@ -129,29 +128,32 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once. If a
-// password's lifetime is shorter than rotate_before_expiry, the password is rotated halfway through. The lifetime of a rotated password
-// counts from the rotation, even if the directory still reports an older date.
+// byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once.
 func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
 
 	set := b.Set
-	expiry := b.Expiry
-	lead := p.RotateBeforeExpiry
 	if set.IsZero() {
 		set = b.Last
 	}
+	life := max(0, b.Expiry.Sub(set))
 
-	life := max(0, expiry.Sub(set))
+	// The lifetime of a rotated password counts from the rotation, even if the directory still reports an older date.
+	expiry := b.Expiry
 	if b.Rotated && set.Before(b.Last) {
 		expiry = b.Last.Add(life)
 	}
+
+	// A password that lives shorter than rotate_before_expiry is rotated halfway through.
+	lead := p.RotateBeforeExpiry
 	if life-lead < MinPeriod {
 		lead = life / 2
 	}
-	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the offset never moves the rotation to before the password was set
+
+	offset := spreadDays(b.Name, min(lead, life-lead)/spreadDivisor) // never reaches back to before the password was set
+	return expiry.Add(-lead - offset)
 }
 
 // byStandbyExpiry returns when rotate_before_expiry replaces the standby password of a pair.

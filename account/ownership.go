@@ -51,7 +51,7 @@ func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
 func (s Snapshot) RotationBlocked(now time.Time) string {
 	r := s.Integration.Rotation
 	next := s.NextRotation(now)
-	due := r.Phase == PhaseIdle && !next.IsZero() && !next.After(now)
+	due := r.Phase == PhaseIdle && reached(next, now)
 	blocked := r.Method == MethodDirectory && s.rotating().Refusal().Charged && !s.ReplacesExpired(now)
 	if !due || !blocked {
 		return ""

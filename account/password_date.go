@@ -56,30 +56,33 @@ const (
 
 // Date returns the date that the password has after the request.
 func (r DateRequest) Date(now time.Time) (PasswordDate, DateRemark) {
+	stated := PasswordDate{Set: r.Stated, Source: SetByOperator}
 	repeated := sameSecond(r.Stated, r.Stored.Set)
 	// A date that is sent again still holds if the request only corrects a mistyped password, user or address.
 	stillHolds := r.Change != NextPassword && (!r.OtherAccount || r.Stored.Source == SetByOperator)
+	predatesStored := r.Stated.Before(r.Stored.Set)
+	replacesStored := r.Change == NextPassword && !r.OtherAccount
+
 	switch {
 	case r.Reset:
-		return PasswordDate{now, SetAssumed}, AgeAssumed
+		return PasswordDate{Set: now, Source: SetAssumed}, AgeAssumed
 	case r.Stated.IsZero():
 		return r.unstated(now)
 	case repeated && stillHolds:
 		return r.Stored, NoRemark
-	case r.unchanged() && r.Stored.Source == SetByEngine && r.Stated.Before(r.Stored.Set):
+	case r.unchanged() && r.Stored.Source == SetByEngine && predatesStored: // The engine has set the password since.
 		return r.Stored, OwnDateKept
-	case r.unchanged() && !r.OnlyDate && r.Stated.After(r.Stored.Set):
-		return PasswordDate{r.Stated, SetByOperator}, MadeYounger
-	case !r.OtherAccount && now.Sub(r.Stated) < Day: // several passwords can be set on one day
-		return PasswordDate{r.Stated, SetByOperator}, NoRemark
-	case repeated, r.predatesPrevious() && !r.OnlyDate:
+	case r.unchanged() && !r.OnlyDate && r.Stated.After(r.Stored.Set): // The same password gets a later date.
+		return stated, MadeYounger
+	case !r.OtherAccount && now.Sub(r.Stated) < Day: // Several passwords can be set on one day.
+		return stated, NoRemark
+	case repeated, r.predatesPrevious() && !r.OnlyDate: // The date belongs to an earlier password.
 		date, _ := r.unstated(now)
 		return date, StaleIgnored
-	case r.predatesPrevious(), r.Change == NextPassword && !r.OtherAccount && r.Stated.Before(r.Stored.Set):
-		return PasswordDate{r.Stated, SetByOperator}, BeforePrevious
+	case r.predatesPrevious(), replacesStored && predatesStored: // The password may really be older, as after a pod's refresh.
+		return stated, BeforePrevious
 	}
-
-	return PasswordDate{r.Stated, SetByOperator}, NoRemark
+	return stated, NoRemark
 }
 
 func (r DateRequest) unchanged() bool { return r.Change == SamePassword && !r.OtherAccount }

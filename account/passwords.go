@@ -47,14 +47,11 @@ const (
 // replaced stores a new password. The old password becomes Previous if it ever worked, and joins Candidates otherwise. The verified
 // argument is the time just before a successful login with the new password, or zero if there was no such login.
 func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
+	old := p
 	loggedIn := !verified.IsZero()
-	before := p.Stored
-	set := p.Set
-	wasProved := p.LoggedIn
-	own := p.Own
+
 	p.Stored = password
-	p.LoggedIn = loggedIn
-	p.KnownUser = p.KnownUser || loggedIn
+	p.LoggedIn = false
 	p.Set = now
 	p.SetByUs = true
 	p.Own = true
@@ -63,18 +60,19 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	if loggedIn {
 		p = p.Verified(verified)
 	}
-	if p.Previous.Equal(password) {
+
+	if p.Previous.Equal(password) { // the previous password is the stored one again
 		p.Previous = secret.Value{}
 		p.PreviousSet = time.Time{}
 	}
 
 	switch {
-	case before.Equal(password):
-	case wasProved:
-		p.Previous = before
-		p.PreviousSet = set
+	case old.Stored.Equal(password): // There is no old password to keep.
+	case old.LoggedIn:
+		p.Previous = old.Stored
+		p.PreviousSet = old.Set
 	default:
-		p = p.withCandidate(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
+		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, Own: old.Own, Acknowledged: old.Own && !loggedIn})
 	}
 	return p
 }

@@ -28,7 +28,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 		return true
 	case s.Ledger.AwaitsRetry(s.Policy.Limits):
 		return false
-	case s.own().UserRefused: // tokens failed along with the password, which points to the account
+	case s.storedRecord().UserRefused: // tokens failed along with the password, which points to the account
 		return false
 	}
 

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -64,46 +65,50 @@ func DefaultPolicy() Policy {
 	}
 }
 
-// Validate returns an error for the policy's author if a field is invalid.
+// Validate returns an error for the policy's author if a field is invalid. Of several errors, it returns the first.
 func (p Policy) Validate() error {
-	if p.CheckSchedule != "" {
-		if p.CheckPeriod != 0 {
-			return errors.New("check_period and check_schedule exclude each other: send one of them")
-		}
-		if _, err := ParseCron(p.CheckSchedule); err != nil {
-			return fmt.Errorf("check_schedule: %w", err)
-		}
-	} else if err := within("check_period", p.CheckPeriod, MinPeriod); err != nil {
-		return err
+	return cmp.Or(p.validateCheckSchedule(), p.validateWaits(), p.validateExpiry(), p.validateCounts(), p.validateRotation())
+}
+
+func (p Policy) validateCheckSchedule() error {
+	if p.CheckSchedule == "" {
+		return within("check_period", p.CheckPeriod, MinPeriod)
 	}
 
-	if p.HoldPeriod != 0 {
-		if err := within("hold_period", p.HoldPeriod, MinPeriod); err != nil {
-			return fmt.Errorf("%w, or 0 for never", err)
-		}
+	if p.CheckPeriod != 0 {
+		return errors.New("check_period and check_schedule exclude each other: send one of them")
 	}
+	if _, err := ParseCron(p.CheckSchedule); err != nil {
+		return fmt.Errorf("check_schedule: %w", err)
+	}
+	return nil
+}
 
+func (p Policy) validateWaits() error {
+	if err := within("hold_period", p.HoldPeriod, MinPeriod); err != nil && p.HoldPeriod != 0 {
+		return orZero(err, "for never")
+	}
 	if err := within("unlock_delay", p.UnlockDelay, 0); err != nil {
 		return err
 	}
-	if err := within("operator_login_window", p.OperatorLoginWindow, MinPeriod); err != nil {
-		return err
-	}
+	return within("operator_login_window", p.OperatorLoginWindow, MinPeriod)
+}
+
+func (p Policy) validateExpiry() error {
 	if err := within("password_max_age", p.PasswordMaxAge, 0); err != nil {
 		return err
 	}
 	if err := within("expiry_warning", p.ExpiryWarning, 0); err != nil {
 		return err
 	}
-	if p.PasswordMaxAge > 0 && p.ExpiryWarning >= p.PasswordMaxAge {
-		return fmt.Errorf("expiry_warning must be shorter than password_max_age, because otherwise every password is expiring from its first day: "+
-			"they are %s and %s, and a number without a unit means seconds", clock.Span(p.ExpiryWarning), clock.Span(p.PasswordMaxAge))
-	}
-	if err := p.validateCounts(); err != nil {
-		return err
-	}
 
-	return p.validateRotation()
+	if p.PasswordMaxAge > 0 && p.ExpiryWarning >= p.PasswordMaxAge {
+		return fmt.Errorf("expiry_warning must be shorter than password_max_age, "+
+			"because otherwise every password is expiring from its first day: "+
+			"they are %s and %s, and a number without a unit means seconds",
+			clock.Span(p.ExpiryWarning), clock.Span(p.PasswordMaxAge))
+	}
+	return nil
 }
 
 func (p Policy) validateCounts() error {

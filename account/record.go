@@ -52,3 +52,38 @@ type Record struct {
 
 	Reported ReportedState `json:"shown"`
 }
+
+// verified reports whether Oracle accepted the last login, and a check has probed the modules.
+func (r Record) verified() bool { return r.Login == LoginAccepted && len(r.Modules) > 0 }
+
+// withAnswer returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.
+func (r Record) withAnswer(login LoginKnown) Record {
+	r.Login = login
+	r.Failures = 0
+	r.Cause = ""
+	r.CauseDetail = ""
+	return r
+}
+
+// withAccepted returns the record after a check whose login Oracle accepted. Set leastPrivilege if the check also probed the modules
+// that are not selected.
+func (r Record) withAccepted(i Integration, f oracle.Findings, leastPrivilege bool, now time.Time) Record {
+	selected, excess := splitFindings(i, f.Modules)
+
+	r = r.withAnswer(LoginAccepted)
+	r.LastSuccess = now
+	r.Modules = selected
+	r.Excess = accessibleModules(excess)
+	r.ExcessProbed = leastPrivilege
+	return r
+}
+
+// withFailure returns the record after a check without a usable answer. The result of the last login stays.
+func (r Record) withFailure(i Integration, f oracle.Findings) Record {
+	selected, _ := splitFindings(i, f.Modules)
+
+	r.Failures++
+	r.Cause = causeOf(f, selected)
+	r.CauseDetail = CauseText(f)
+	return r
+}

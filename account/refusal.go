@@ -26,30 +26,38 @@ func (s Snapshot) Refusal() Refusal {
 		return Refusal{}
 	}
 
+	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
+	r := s.chargedRefusal()
+	switch {
+	case r.Charged, s.refusalRecorded(), s.refusedBeforeStored():
+		r.Refused = true
+	case s.refusedInRotation():
+		r.Refused = true
+		r.inRotation = true
+	}
+	return r
+}
+
+// chargedRefusal returns what the ledger's charges show about refusals of the stored password. It does not set Refused.
+func (s Snapshot) chargedRefusal() Refusal {
 	var r Refusal
-	seenByEngine := false
+	byEngine := false
 	for _, c := range s.Ledger.Charges {
 		if !s.refusesStored(c) {
 			continue
 		}
+
 		if !r.Charged || c.Time.Before(r.first) {
 			r.first = c.Time
 		}
 		r.Charged = true
 		r.last = c.Time
 		r.reporter = cmp.Or(r.reporter, c.Reporter)
-		seenByEngine = seenByEngine || c.Reporter == nil
+		byEngine = byEngine || c.Reporter == nil
 	}
 
-	if seenByEngine {
+	if byEngine { // the refusal does not rest on the word of an application
 		r.reporter = nil
-	}
-
-	// An accepted login clears the ledger, so a refusal in the ledger is newer than the record's last success.
-	r.Refused = r.Charged || s.refusalRecorded() || s.refusedBeforeStored()
-	if !r.Refused && s.refusedInRotation() {
-		r.Refused = true
-		r.inRotation = true
 	}
 	return r
 }

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -22,7 +23,7 @@ type ReportedState struct {
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	reported := walk(s, now, func(ReportedState, time.Time) {})
 	verdict := judgeForHistory(s, now)
-	reported = reported.moved(verdict, s.factsModified(now))
+	reported = reported.withVerdict(verdict, s.factsModified(now))
 	if s.StorageFailing {
 		verdict = judge(s, now)
 	}
@@ -53,7 +54,7 @@ func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)
 	reported := s.Current().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
 		at := reported.ChangesAt
-		reported = reported.moved(judgeForHistory(s, at), at)
+		reported = reported.withVerdict(judgeForHistory(s, at), at)
 		note(reported, at)
 	}
 	return reported
@@ -62,12 +63,12 @@ func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)
 // StateAfter returns the reported state when the first snapshot is replaced by the second at the given time.
 func StateAfter(before, after Snapshot, now time.Time) ReportedState {
 	reported, _ := StateAt(before, now)
-	return reported.moved(judgeForHistory(after, now), now)
+	return reported.withVerdict(judgeForHistory(after, now), now)
 }
 
 // FirstState returns the reported state of a new integration.
 func FirstState(s Snapshot, now time.Time) ReportedState {
-	return ReportedState{}.moved(judgeForHistory(s, now), now)
+	return ReportedState{}.withVerdict(judgeForHistory(s, now), now)
 }
 
 // Counted returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
@@ -79,8 +80,8 @@ func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 	return r
 }
 
-// moved applies a verdict to the reported state. It increments Seq if the verdict differs, and updates Since if State differs.
-func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
+// withVerdict applies a verdict to the reported state. It increments Seq if the verdict differs, and updates Since if State differs.
+func (r ReportedState) withVerdict(v Verdict, at time.Time) ReportedState {
 	if v.State != r.State || v.Reason != r.Reason || v.Raised != r.Raised {
 		if v.State != r.State {
 			r.Since = clock.Later(r.Since, at)
@@ -97,31 +98,33 @@ func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 
 // changesAt returns the next time at which the verdict may change without a check or write, or zero.
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
-	// InFlightUntil is included because a login left pending by a crash starts to count as unanswered at that time.
 	instants := []time.Time{
-		s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.LockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom,
+		s.Integration.PausedUntil,
+		s.Ledger.InFlightUntil(now), // a login that a crash left pending starts to count as unanswered
+		s.Ledger.LockEnds(),
+		s.WarnFrom(),
+		s.Expiry(),
+		s.DirectoryPassword.WarnFrom,
+		s.Ledger.UnlockDelayEnds(s.Policy.Limits), // the advice changes then
+		s.Integration.Rotation.unconfirmedFrom(),
 	}
+	instants = append(instants, s.tokenChangesAt()...)
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
 
-	instants = append(instants, s.Ledger.Lifted.Add(s.Policy.UnlockDelay)) // the advice changes then
-	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
-	instants = append(instants, s.tokenChangesAt()...)
+	// Another warning may precede an expiry that a rotation prevents. The expiry counts as prevented only until that rotation.
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
-		instants = append(instants, s.NextRotation(now)) // an expiry counts as prevented only until then
+		instants = append(instants, s.NextRotation(now))
 	}
+
+	// The severity of a credential's problem depends on whether that credential is still in use.
 	if s.Access() == AccessBoth && v.Severity != SeverityOK {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
 	}
 
-	var first time.Time
-	for _, at := range instants {
-		if at.After(now) && (first.IsZero() || at.Before(first)) {
-			first = at
-		}
-	}
-	return first
+	future := slices.DeleteFunc(instants, func(at time.Time) bool { return !at.After(now) })
+	return firstOf(future...)
 }
 
 // tokenChangesAt returns the times at which the token verdict changes without a check.

@@ -75,32 +75,41 @@ func (s Snapshot) PolicyWarning() string {
 
 // LifetimeWarning returns a warning if the identity domain's lifetime of the password cancels a limit of a written policy, or "".
 func (s Snapshot) LifetimeWarning(now time.Time) string {
-	p := s.Policy
-	rules := s.Rules()
-	if s.Integration.NoPassword || p.Modified.IsZero() {
+	if s.Integration.NoPassword || s.Policy.Modified.IsZero() {
 		return ""
 	}
 
-	life := p.longestGap(now) // zero without a period or a cron schedule
+	warning := s.ownLifetimeWarning(now)
+	if warning == "" && s.Standby != nil {
+		return s.Standby.LifetimeWarning(now)
+	}
+	return warning
+}
+
+// ownLifetimeWarning is like LifetimeWarning, without the standby of a pair.
+func (s Snapshot) ownLifetimeWarning(now time.Time) string {
+	p := s.Policy
+	rules := s.Rules()
+
+	// The domain's lifetime does not matter if rotations replace the password within the policy's.
+	rotatedAfter := p.longestGap(now) // zero without a period or a cron schedule
 	if s.Integration.Rotation.Pair {
-		life *= 2 // each account gets every second rotation
+		rotatedAfter *= 2 // each account gets every second rotation
+	}
+	rotatedInTime := rotatedAfter > 0 && (p.PasswordMaxAge == 0 || rotatedAfter <= p.PasswordMaxAge)
+	if !rules.FromDirectory || rotatedInTime {
+		return ""
 	}
 
-	rotatedInTime := life > 0 && (p.PasswordMaxAge == 0 || life <= p.PasswordMaxAge)
-	longer := p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge
 	const advice = ": to have it replaced sooner, give the policy a rotation_period that is short enough"
 	switch user := s.Integration.Username; {
-	case !rules.FromDirectory || rotatedInTime:
-	case longer:
-		return fmt.Sprintf("the identity domain lets the password of %s live for %s, so the policy's password_max_age of %s has no effect%s",
+	case p.PasswordMaxAge > 0 && rules.MaxAge > p.PasswordMaxAge:
+		return fmt.Sprintf("the identity domain lets the password of %s live for %s, "+
+			"so the policy's password_max_age of %s has no effect%s",
 			user, formatDuration(rules.MaxAge), formatDuration(p.PasswordMaxAge), advice)
 	case rules.MaxAge == 0 && (p.PasswordMaxAge > 0 || p.RotateBeforeExpiry > 0):
 		return fmt.Sprintf("the identity domain never expires the password of %s, "+
 			"so the policy's password_max_age and rotate_before_expiry have no effect%s", user, advice)
-	}
-
-	if s.Standby != nil {
-		return s.Standby.LifetimeWarning(now)
 	}
 	return ""
 }

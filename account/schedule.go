@@ -39,7 +39,8 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 		if following.IsZero() {
 			following = slot
 		}
-		if at := slot.Add(spread(name, min(following.Sub(slot)/spreadDivisor, maxCronSpread))); at.After(base) {
+		offset := spread(name, min(following.Sub(slot)/spreadDivisor, maxCronSpread))
+		if at := slot.Add(offset); at.After(base) {
 			return at
 		}
 		slot = schedule.Next(slot)

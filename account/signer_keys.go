@@ -107,57 +107,90 @@ const (
 // SignerSteps lists every step.
 func SignerSteps() []SignerStep { return []SignerStep{MakeKey, ImportKey, TryKey, DestroyKey} }
 
+// A plannedStep is a step with the time at which it is due. A zero time means at once.
+type plannedStep struct {
+	step SignerStep
+	at   time.Time
+}
+
 // Next returns the signer's next step and its time. Both are zero if an operator must act first.
 func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
-	step := SignerIdle
-	at := time.Time{}
-	first := func(what SignerStep, when time.Time) {
-		if what == TryKey && s.Health.NextTrial.Before(now.Add(keyRetry+clock.MaxStep)) {
-			when = clock.Later(when, s.Health.NextTrial)
-		}
-		when = clock.Later(when, time.Unix(0, 0))
-		if step == SignerIdle || when.Before(at) {
-			step = what
-			at = when
-		}
+	steps := slices.Concat(s.renewalSteps(now), s.trialSteps(now), s.cleanupSteps())
+	if len(steps) == 0 {
+		return SignerIdle, time.Time{}
 	}
 
-	next, waits := s.Key(KeyNext)
-	current, trusted := s.Key(KeyCurrent)
-	switch {
-	case !waits && !trusted:
-		first(MakeKey, time.Time{})
-	case !waits:
-		first(MakeKey, current.NotAfter.Add(-s.RenewBefore))
-		if s.Directory != "" && s.LostTrust() { // for example, after Vault was restored from an old snapshot
-			first(s.regainTrust(current))
+	// A test that could not finish delays all tests, unless a wrong clock wrote the time of its retry.
+	delaysTrials := s.Health.NextTrial.Before(now.Add(keyRetry + clock.MaxStep))
+	for i, p := range steps {
+		if p.step == TryKey && delaysTrials {
+			p.at = clock.Later(p.at, s.Health.NextTrial)
 		}
-	case s.Stale(next, now): // the next key's certificate was not imported in time
-		first(MakeKey, time.Time{})
+		steps[i].at = clock.Later(p.at, time.Unix(0, 0)) // to the caller, zero would mean never
+	}
+
+	first := slices.MinFunc(steps, func(a, b plannedStep) int { return a.at.Compare(b.at) })
+	return first.step, first.at
+}
+
+// renewalSteps returns the steps that replace the current key, or create the first.
+func (s Signer) renewalSteps(now time.Time) []plannedStep {
+	next, hasNext := s.Key(KeyNext)
+	current, hasCurrent := s.Key(KeyCurrent)
+
+	switch {
+	case !hasNext && !hasCurrent:
+		return []plannedStep{{step: MakeKey}}
+
+	case !hasNext:
+		steps := []plannedStep{{MakeKey, current.NotAfter.Add(-s.RenewBefore)}}
+		if s.Directory != "" && s.LostTrust() { // for example, after Vault was restored from an old snapshot
+			steps = append(steps, s.regainTrust(current))
+		}
+		return steps
+
+	case s.Stale(next, now): // The next key's certificate was not imported in time.
+		return []plannedStep{{step: MakeKey}}
+
 	case s.canImport() && (!next.Imported || !next.Tried.IsZero()):
 		// Import again after a failed key test, in case the certificate was removed from the domain.
-		first(ImportKey, afterTry(next.ImportTried, now))
+		return []plannedStep{{ImportKey, afterTry(next.ImportTried, now)}}
+	}
+	return nil
+}
+
+// trialSteps returns the tests of whether the identity domain trusts a key.
+func (s Signer) trialSteps(now time.Time) []plannedStep {
+	if !s.Configured() {
+		return nil
 	}
 
-	if trusted && s.Health.State == "" && s.Configured() { // a change of settings has cleared Health, so test the key again
-		first(TryKey, time.Time{})
+	var steps []plannedStep
+	current, hasCurrent := s.Key(KeyCurrent)
+	if hasCurrent && s.Health.State == "" { // a change of settings has cleared Health, so test the key again
+		steps = append(steps, plannedStep{step: TryKey})
 	}
 
+	next, hasNext := s.Key(KeyNext)
+	failing := s.Health.State == SignerRefused || s.Health.State == SignerUnreachable
 	switch {
-	case !s.Configured():
-	case waits:
-		first(TryKey, afterTry(next.Tried, now))
-	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable):
-		// Keep testing the key, since there may be no integration whose checks would notice a recovery.
-		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
+	case hasNext:
+		steps = append(steps, plannedStep{TryKey, afterTry(next.Tried, now)})
+	case hasCurrent && failing: // Keep testing, since there may be no integration whose checks would notice a recovery.
+		steps = append(steps, plannedStep{TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now)})
 	}
+	return steps
+}
 
+// cleanupSteps returns a step for each retired key.
+func (s Signer) cleanupSteps() []plannedStep {
+	var steps []plannedStep
 	for _, k := range s.Keys {
 		if k.Phase == KeyRetired {
-			first(DestroyKey, s.retiredDue(k))
+			steps = append(steps, plannedStep{DestroyKey, s.retiredDue(k)})
 		}
 	}
-	return step, at
+	return steps
 }
 
 // LostTrust reports whether the identity domain seems to have stopped trusting the signer's key. The domain has no specific error for that
@@ -167,11 +200,11 @@ func (s Signer) LostTrust() bool {
 }
 
 // regainTrust returns the next step after the domain refuses the current key: retest the key, then replace it (at most once a day).
-func (s Signer) regainTrust(current SigningKey) (SignerStep, time.Time) {
+func (s Signer) regainTrust(current SigningKey) plannedStep {
 	if !current.Tried.After(s.Health.Since) {
-		return TryKey, s.Health.Since.Add(confirmDelay)
+		return plannedStep{TryKey, s.Health.Since.Add(confirmDelay)}
 	}
-	return MakeKey, current.Unplanned.Add(Day)
+	return plannedStep{MakeKey, current.Unplanned.Add(Day)}
 }
 
 // domainFull reports whether the import of the next certificate must wait for the removal of an old one.
@@ -265,12 +298,13 @@ const signerHealthInterval = time.Hour
 
 // After returns the health after the domain's answer, and reports whether the change is worth storing. The answer must concern
 // the signer as a whole, not just one user.
-func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worth bool) {
+func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worthStoring bool) {
 	next = h
 	next.Throttled = answer.Outcome == oracle.Throttled
 	next.NeedsUser = false
 	next.NextTrial = time.Time{}
 	next.Refusal = refusal
+
 	switch {
 	case answer.Outcome == oracle.OK:
 		next.State = SignerOK
@@ -284,13 +318,14 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 		next.Detail = AnswerText(answer)
 	}
 
-	if next.State != h.State || h.Since.After(now) {
+	if next.State != h.State || h.Since.After(now) { // a future time comes from a clock that was ahead
 		next.Since = now
 	}
 
+	// A later LastSuccess alone is stored only once in each signerHealthInterval.
+	changed := next.State != h.State || next.Refusal != h.Refusal || next.Throttled != h.Throttled || h.NeedsUser
 	outdated := next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
-	worth = next.State != h.State || next.Refusal != h.Refusal || outdated
-	return next, worth || h.NeedsUser || next.Throttled != h.Throttled
+	return next, changed || outdated
 }
 
 // State returns the signer's state.

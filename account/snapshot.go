@@ -47,53 +47,58 @@ func (s Snapshot) TokensInUse(now time.Time) bool { return inUse(s.Usage.Token, 
 // Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
 // results that belong to the previous password. It adds a Refusal that the record lacks, unless a rotation still has to decide about it.
 func (s Snapshot) Current() Record {
-	r := s.own()
+	r := s.storedRecord()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
 
-	if refusal := s.Refusal(); refusal.Refused && !refusal.inRotation && r.Login != LoginRefused {
-		r.Login = LoginRefused
-		if !refusal.onlyReported() {
-			r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)
-		}
-		r.Modules = nil
-		r.Failures = 0
-		r.Cause = ""
+	refusal := s.Refusal()
+	if !refusal.Refused || refusal.inRotation || r.Login == LoginRefused {
+		return r
 	}
 
+	// Show the refusal as if a check had found it. An application's report is no check, and leaves the time as it is.
+	r.Login = LoginRefused
+	r.Modules = nil
+	r.Failures = 0
+	r.Cause = ""
+	if !refusal.onlyReported() {
+		r.LastCheck = cmp.Or(refusal.last, s.Integration.BecameCurrent)
+	}
 	return r
 }
 
 // Scheduled returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
 func (s Snapshot) Scheduled(now time.Time) Record {
-	r := s.own()
+	r := s.storedRecord()
 	if !s.NextSlot(now).After(now) {
-		r = r.scheduled(s, now)
+		r = r.withNextSlot(s, now)
 	}
 	return r
 }
 
-// own returns the stored record, without its results if they belong to another credential.
-func (s Snapshot) own() Record {
-	r := s.Record
-	if r.Of != s.Integration.Subject() {
-		r = Record{Of: s.Integration.Subject()}
-		if s.Record.Of.IntegrationID == s.Integration.ID {
-			r.Slot = s.Record.Slot
-			r.SlotBase = s.Record.SlotBase
-			r.SlotKey = s.Record.SlotKey
-			r.Reported = s.Record.Reported
-		}
-
-		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
-			// The login is verified, but the modules still need a check.
-			r.Slot = at
-			r.SlotBase = at
-			r.SlotKey = s.Policy.ScheduleKey()
-		}
+// storedRecord returns the stored record, without its results if they belong to another credential.
+func (s Snapshot) storedRecord() Record {
+	subject := s.Integration.Subject()
+	if s.Record.Of == subject {
+		return s.Record
 	}
 
+	// The schedule and the reported state belong to the integration, and outlast its credential.
+	r := Record{Of: subject}
+	if s.Record.Of.IntegrationID == s.Integration.ID {
+		r.Slot = s.Record.Slot
+		r.SlotBase = s.Record.SlotBase
+		r.SlotKey = s.Record.SlotKey
+		r.Reported = s.Record.Reported
+	}
+
+	// If the new credential has logged in, a check of its modules is due at once.
+	if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
+		r.Slot = at
+		r.SlotBase = at
+		r.SlotKey = s.Policy.ScheduleKey()
+	}
 	return r
 }
 
@@ -103,4 +108,12 @@ func (s Snapshot) UserStatus() (status oracle.UserStatus, observed time.Time, fo
 		return oracle.UserStatus{}, time.Time{}, false
 	}
 	return s.Ledger.Observation.Status, s.Ledger.Observation.Observed, true
+}
+
+// accounts returns the integration's account and, for a pair, its standby.
+func (s Snapshot) accounts() []Snapshot {
+	if s.Standby != nil {
+		return []Snapshot{s, *s.Standby}
+	}
+	return []Snapshot{s}
 }

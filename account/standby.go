@@ -12,7 +12,7 @@ func (s Snapshot) standbyInTrouble(now time.Time) bool {
 	if s.Standby == nil {
 		return false
 	}
-	if s.Standby.expired(now) && !s.Standby.Ledger.ShowsLockedOrInactive() && !s.beginsAt(now).IsZero() {
+	if s.Standby.expired(now) && !s.Standby.Ledger.ShowsLockedOrInactive() && !s.rotationBeginsAt(now).IsZero() {
 		return false // a scheduled rotation will replace the standby's expired password
 	}
 	standby := judge(*s.Standby, now)

@@ -91,35 +91,25 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 	r.LastCheck = now
 	r.AtDomain = false
 	r.RetryAt = time.Time{}
-	selected, excess := split(s.Integration, f.Modules)
+
 	switch {
-	case refusal != oracle.NotRefused:
+	case refusal != oracle.NotRefused: // There was no token to send to the pod.
 		r.Login = LoginNever
 		r.Modules = nil
 		r.Failures = 0
 		r.Cause = ReasonTokenDenied
 		r.CauseDetail = AnswerText(f.Cause)
-	case f.Login == oracle.LoginAccepted:
-		r.Login = LoginAccepted
-		r.LastSuccess = now
-		r.Modules = selected
-		r.Failures = 0
-		r.Cause = ""
-		r.CauseDetail = ""
-		r.Excess = accessibleModules(excess)
-		r.ExcessProbed = leastPrivilege
-	case f.Login == oracle.LoginRefused:
-		r.Login = LoginRefused
-		r.Modules = nil
-		r.Failures = 0
-		r.Cause = ""
-		r.CauseDetail = ""
-	default:
-		r.Failures++
-		r.Cause = causeOf(f, selected)
-		r.CauseDetail = CauseText(f)
-	}
 
+	case f.Login == oracle.LoginAccepted:
+		r = r.withAccepted(s.Integration, f, leastPrivilege, now)
+
+	case f.Login == oracle.LoginRefused:
+		r = r.withAnswer(LoginRefused)
+		r.Modules = nil
+
+	default:
+		r = r.withFailure(s.Integration, f)
+	}
 	return r
 }
 

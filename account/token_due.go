@@ -24,27 +24,35 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
-	case s.Token.Record.Of != s.TokenSubject():
-		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the accounts of the pair have swapped, so check the new user's token
+	case s.Token.Record.Of != s.TokenSubject(): // The last check was of another user or signer.
+		swapped := s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID
+		if swapped { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}
-	case !r.RetryAt.IsZero():
+	case !r.RetryAt.IsZero(): // The last check hit the rate limit on token requests.
 		due = clock.Earlier(due, r.RetryAt)
 	case s.signerRecovered():
 		due = clock.Earlier(due, s.Token.Signer.Health.Since)
-	case s.TokenYields():
+	case s.TokenYields(): // The remaining attempts are kept for the password, so no check comes early.
 	case r.Login == LoginRefused:
-		decision := lockout.AllowToken(s.Ledger, now)
-		if decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight {
-			due = clock.Later(s.freshTokenAt(r), decision.Until)
-		} else if s.Integration.Directory != "" { // a directory lookup may show that it is safe to send another token
-			due = clock.Later(due, s.freshTokenAt(r))
-		} // without a directory, checks stay on schedule but do not send a token to the pod
+		due = s.afterRefusedToken(r, due, now)
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
 	}
 
 	return clock.Later(due, s.Integration.PausedUntil)
+}
+
+// afterRefusedToken returns the time of the next check after the pod refused a token. The scheduled time is slot.
+func (s Snapshot) afterRefusedToken(r Record, slot, now time.Time) time.Time {
+	decision := lockout.AllowToken(s.Ledger, now)
+	switch {
+	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight:
+		return clock.Later(s.freshTokenAt(r), decision.Until)
+	case s.Integration.Directory != "": // A lookup may show that it is safe to send another token.
+		return clock.Later(slot, s.freshTokenAt(r))
+	}
+	return slot // Checks stay on schedule, but send no token to the pod.
 }
 
 // freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops

@@ -26,27 +26,29 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 	switch {
 	case r.Method == MethodNone:
 		return MinCredentialTTL
-	case s.Standby != nil:
+	case s.Standby != nil: // A pair's password outlives the next rotation, so readers need not watch for it each second.
 		return ttlUntil(s.Policy.NextRotation(s.RotationBasis(), now), now, MinCredentialTTL)
-	case r.Phase != PhaseIdle && !r.Served && now.Sub(r.Begun) < rotatingTime:
+	case r.Phase != PhaseIdle && !r.Served && now.Sub(r.Begun) < rotatingTime: // The password is about to be replaced.
 		return rotatingTTL
-	case r.Phase != PhaseIdle:
+	case r.Phase != PhaseIdle: // The rotation is stuck, or readers have its password already.
 		return MinCredentialTTL
 	}
 
 	// NextRotation moves an overdue retry up to the time that it is given, so ask it for the earliest time that matters here.
 	since := now.Add(-rotatingTime)
 	next := s.NextRotation(since)
-	if !next.After(since) || (!next.After(now) && s.beginsAt(now).IsZero()) {
+	noneOrLongOverdue := !next.After(since)
+	dueButBlocked := !next.After(now) && s.rotationBeginsAt(now).IsZero()
+	if noneOrLongOverdue || dueButBlocked {
 		next = s.NextRotation(now) // the window of a cron schedule may have closed since
 		if !next.After(now) {
 			return MinCredentialTTL
 		}
 	}
 
-	if end := s.Integration.PausedUntil; end.After(now) {
-		// An operator may end the pause early, and an overdue rotation then starts at once.
-		return ttlUntil(clock.Earlier(next, now.Add(MinCredentialTTL)), now, rotatingTTL)
+	// An operator may end a pause early, and an overdue rotation then starts at once.
+	if s.Integration.PausedUntil.After(now) {
+		next = clock.Earlier(next, now.Add(MinCredentialTTL))
 	}
 	return ttlUntil(next, now, rotatingTTL)
 }

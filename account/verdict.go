@@ -6,9 +6,13 @@ import (
 	"time"
 )
 
-// This file decides which of several problems a status shows: the first case of problem that holds. Only a pause can hide it; see shown.
-// judgePassword and tokenReason each give that list one reason for their credential, the first of the most severe. The conditions of the
-// rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
+// This file decides which of several problems a status shows, in three steps:
+//
+//  1. judgePassword and tokenReason each find one reason for their credential, the first of the most severe.
+//  2. problem picks the first problem of the whole integration, from those two and the others.
+//  3. visible replaces that problem if a pause hides it.
+//
+// The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
 
 // A Verdict is the engine's assessment of an integration.
 type Verdict struct {
@@ -37,7 +41,7 @@ func Judge(s Snapshot, now time.Time) Verdict {
 func judge(s Snapshot, now time.Time) Verdict {
 	s = s.asOf(now)
 	a := assess(s, now)
-	v := a.shown(a.problem())
+	v := a.visible(a.problem())
 	v.Expiry = s.Expiry()
 	if s.Integration.NoPassword {
 		v.Expiry = s.Token.Signer.CertificateEnds()
@@ -48,23 +52,27 @@ func judge(s Snapshot, now time.Time) Verdict {
 
 // problem returns the integration's first problem. If there is none, it returns logged_in, no_rows or never_checked.
 func (a assessment) problem() Verdict {
-	switch {
+	loginWorks := a.password.State.LoginWorks()
+
 	// These are critical.
+	switch {
 	case a.Integration.Disabled: // An operator has disabled the integration.
 		return verdictOf(ReasonDisabled, Confirmed)
 	case a.alerts(a.password, a.now) && !a.tokensReplacePassword(): // The password has a critical reason.
 		return a.password
 	case a.alerts(a.token, a.now) && a.tokensUsed(): // Tokens fail, and applications use them.
 		return a.token
+	}
 
 	// These are warnings. Those about an imminent lock precede the password's own, which can last for weeks.
+	switch {
 	case a.password.critical(): // The password fails, but applications use only tokens, which work.
 		return verdictOf(ReasonPasswordTrouble, a.password.Confidence)
-	case a.password.State.LoginWorks() && a.Ledger.AtLastAttempt(a.now): // One more failed login locks the account.
+	case loginWorks && a.Ledger.AtLastAttempt(a.now): // One more failed login locks the account.
 		return verdictOf(ReasonForeignFailures, Inferred)
-	case a.password.State.LoginWorks() && foreignFailures(a.Current()) > 0: // Another client's logins fail.
+	case loginWorks && foreignFailures(a.Current()) > 0: // Another client's logins fail.
 		return verdictOf(ReasonForeignFailures, Confirmed)
-	case a.password.State.LoginWorks() && a.heldIndefinitely(a.now): // The engine's logins wait for an operator.
+	case loginWorks && a.heldIndefinitely(a.now): // The engine's logins wait for an operator.
 		return verdictOf(ReasonLoginsHeld, Inferred)
 	case a.password.warning() && !a.expiryPrevented: // The password has a warning.
 		return a.password
@@ -76,15 +84,16 @@ func (a assessment) problem() Verdict {
 		return a.token
 	case a.passwordOK && a.token.critical(): // Tokens fail, but no application uses them.
 		return verdictOf(ReasonTokenTrouble, Confirmed)
-	case (a.passwordOK || a.primary().Severity == SeverityOK) && a.misconfigured(a.now):
+	case (a.passwordOK || a.primary().Severity == SeverityOK) && a.misconfigured(a.now): // Only the settings have a problem.
 		return verdictOf(ReasonConfiguration, Confirmed)
 	}
+
 	return a.primary()
 }
 
-// shown returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
+// visible returns the problem, unless there is none or a pause hides it. Then the list continues with the cases that no pause hides.
 // An expiry that a rotation prevents comes last, because nobody is told of it.
-func (a assessment) shown(problem Verdict) Verdict {
+func (a assessment) visible(problem Verdict) Verdict {
 	paused := a.now.Before(a.Integration.PausedUntil)
 	prevented := a.expiryPrevented && problem.Reason == ReasonExpiring
 	switch {
@@ -117,8 +126,8 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 		observedProblem,    // critical: account_locked, then inactive, password_must_change and password_expired
 		loginRefused,       // critical: unlocked_waiting, then a known cause of a 401, then login_refused
 		unverifiedRotation, // rotation_unsettled is critical; rotation_unverified is a warning unless applications cannot log in
-		couldNotAsk,        // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
-		moduleWithheld,     // all_modules_forbidden is critical; module_forbidden, module_not_found and module_error are warnings
+		podUnreachable,     // the state unreachable: host_not_allowed is a warning; login_unanswered, timeout and the like are critical
+		moduleProblem,      // all_modules_forbidden is critical; module_forbidden, module_not_found and module_error are warnings
 		nearExpiry,         // password_past_expiry is critical; password_expiring and password_past_max_age are warnings
 		expiredUnchecked,   // never_checked, raised to critical
 		loggedIn,           // ok: logged_in or no_rows
@@ -160,20 +169,24 @@ func (s Snapshot) alerts(v Verdict, now time.Time) bool {
 func tokenReason(s Snapshot, now time.Time) Reason {
 	r := s.TokenRecord()
 	signer := s.Token.Signer
-	ends := signer.CertificateEnds()
+	certificateEnds := signer.CertificateEnds()
+	hasCertificate := !certificateEnds.IsZero()
+	domainUnreachable := signer.State() == SignerUnreachable && r.AtDomain
 	observed, _ := observedProblem(s, r, now)
-	switch { // these are critical
+
+	// These are critical.
+	switch {
 	case s.Integration.Disabled:
 		return ReasonDisabled
 	case signer.Disabled:
 		return ReasonSignerDisabled
 	case s.Token.NotServed != nil:
 		return ReasonNotSigned
-	case observed.Reason == ReasonLocked, observed.Reason == ReasonInactive:
+	case observed.Reason == ReasonLocked, observed.Reason == ReasonInactive: // the other problems concern only the password
 		return observed.Reason
-	case !ends.IsZero() && !now.Before(ends):
+	case hasCertificate && !now.Before(certificateEnds):
 		return ReasonCertificateExpired
-	case signer.State() == SignerRefused, ends.IsZero(), signer.State() == SignerUnreachable && r.AtDomain:
+	case signer.State() == SignerRefused, !hasCertificate, domainUnreachable:
 		return ReasonSigner
 	case r.Login == LoginRefused:
 		return ReasonTokenRefused
@@ -181,7 +194,7 @@ func tokenReason(s Snapshot, now time.Time) Reason {
 		return ReasonTokenDenied
 	}
 
-	return s.worstOf(r, now, tokenUnreachable, moduleWithheld, certificateExpiring, loggedIn).Reason
+	return s.worstOf(r, now, tokenUnreachable, moduleProblem, certificateExpiring, loggedIn).Reason
 }
 
 // An assessment holds the verdict for each credential of an integration.
@@ -193,6 +206,7 @@ type assessment struct {
 	passwordOK      bool    // the password's verdict is ok, or expiryPrevented is set
 }
 
+// assess judges the password and the token separately.
 func assess(s Snapshot, now time.Time) assessment {
 	a := assessment{Snapshot: s, now: now, token: judgeToken(s, now)}
 	if !s.Integration.NoPassword {
@@ -217,7 +231,8 @@ func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.Tok
 // tokensReplacePassword reports whether applications do not notice the password's problem. A locked or inactive account, an unreachable
 // pod and an unfinished rotation are more than a problem of the password.
 func (a assessment) tokensReplacePassword() bool {
-	onlyPassword := slices.Contains([]State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}, a.password.State)
+	passwordStates := []State{StateRejected, StateExpired, StateExpiring, StateMustChange, StateUnchecked}
+	onlyPassword := slices.Contains(passwordStates, a.password.State)
 	onlyTokensUsed := a.tokensUsed() && !inUse(a.Usage.Password, a.now)
 	tokensWork := a.TokenRecord().Login == LoginAccepted && !a.token.critical()
 	return onlyPassword && onlyTokensUsed && tokensWork
@@ -245,6 +260,7 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	return v.classified()
 }
 
+// verdictOf returns the verdict for a reason, without advice.
 func verdictOf(reason Reason, confidence Confidence) Verdict {
 	return Verdict{Reason: reason, Confidence: confidence}.classified()
 }

@@ -10,9 +10,10 @@ import (
 // The order of the rules is in verdict.go.
 type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 
+// unresolvedRotation returns a verdict if an operator has to name the valid password.
 func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonUnresolved, Confidence: Confirmed},
-		s.Integration.Rotation.Phase == PhaseUnresolved
+	unresolved := s.Integration.Rotation.Phase == PhaseUnresolved
+	return Verdict{Reason: ReasonUnresolved, Confidence: Confirmed}, unresolved
 }
 
 // passwordsEnded returns a verdict if Oracle seems to have turned off password logins. If tokens fail too, it returns their verdict.
@@ -33,63 +34,67 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 		return Verdict{}, false
 	}
 
-	said := Verdict{Confidence: Confirmed}
+	v := Verdict{Confidence: Confirmed}
 	switch {
 	case status.Locked == oracle.Yes:
-		said.Reason = ReasonLocked
+		v.Reason = ReasonLocked
 	case status.Active == oracle.No:
-		said.Reason = ReasonInactive
+		v.Reason = ReasonInactive
 	case status.MustChange == oracle.Yes:
-		said.Reason = ReasonMustChange
+		v.Reason = ReasonMustChange
 	case status.Expired == oracle.Yes:
-		said.Reason = ReasonExpired
+		v.Reason = ReasonExpired
 	default:
 		return Verdict{}, false
 	}
 
-	return said, true
+	return v, true
 }
 
-// loginRefused returns a verdict after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
-// and a locked or disabled account, so without a directory only the password's age suggests a cause.
+// loginRefused returns a verdict after a 401, or during the delay after an unlock.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	loginLeft := !s.Ledger.AtLastAttempt(now) && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
-	waits := !s.Ledger.Lifted.IsZero() && loginLeft
-	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
-	failsSinceUnlock := s.Ledger.AtLastAttempt(now) && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
-	switch {
-	case r.Login != LoginRefused && (waits || failsSinceUnlock): // no login was refused yet, but the next one would be
-		refused.Reason = ReasonUnlockedWaiting
-		refused.Confidence = Inferred
-		return refused, true
-	case r.Login != LoginRefused:
+	lastAttempt := s.Ledger.AtLastAttempt(now)
+	loginLeft := !lastAttempt && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
+	awaitsRetry := !s.Ledger.Lifted.IsZero() && loginLeft
+
+	// Even if no login was refused yet, the next one would be so soon after an unlock.
+	if r.Login != LoginRefused {
+		failsSinceUnlock := lastAttempt && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
+		if awaitsRetry || failsSinceUnlock {
+			return Verdict{Reason: ReasonUnlockedWaiting, Confidence: Inferred}, true
+		}
 		return Verdict{}, false
 	}
 
-	if s.Refusal().onlyReported() {
-		refused.Confidence = Inferred
+	v := Verdict{Reason: ReasonUnlockedWaiting, Confidence: Confirmed}
+	if !awaitsRetry {
+		v = s.causeOfRefusal(now)
 	}
+	if s.Refusal().onlyReported() { // the engine has not seen the refusal itself
+		v.Confidence = Inferred
+	}
+	return v, true
+}
 
+// causeOfRefusal returns the most likely reason for a 401. Oracle gives the same 401 for a wrong or expired password and a locked or
+// disabled account, so without a directory only the password's age suggests a cause.
+func (s Snapshot) causeOfRefusal(now time.Time) Verdict {
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
-	switch {
-	case waits:
-		refused.Reason = ReasonUnlockedWaiting
-	case fresh && status.Found == oracle.No:
-		refused.Reason = ReasonNoSuchUser
-	case fresh && s.setElsewhere():
-		refused.Reason = ReasonSetElsewhere
-		refused.Confidence = Inferred
-	case fresh && blamesPassword(status):
-		refused.Reason = ReasonWrongPassword
-		refused.Confidence = Inferred
-	case fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // the directory rules out expiry
-	case !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge():
-		refused.Reason = ReasonRefusedPastAge
-		refused.Confidence = Inferred
-	}
+	pastMaxAge := !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge()
+	expiryRuledOut := fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry)
 
-	return refused, true
+	switch {
+	case fresh && status.Found == oracle.No:
+		return Verdict{Reason: ReasonNoSuchUser, Confidence: Confirmed}
+	case fresh && s.setElsewhere():
+		return Verdict{Reason: ReasonSetElsewhere, Confidence: Inferred}
+	case fresh && blamesPassword(status):
+		return Verdict{Reason: ReasonWrongPassword, Confidence: Inferred}
+	case pastMaxAge && !expiryRuledOut:
+		return Verdict{Reason: ReasonRefusedPastAge, Confidence: Inferred}
+	}
+	return Verdict{Reason: ReasonRefused, Confidence: Confirmed}
 }
 
 // blamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
@@ -98,27 +103,36 @@ func blamesPassword(v oracle.UserStatus) bool {
 	return counted && v.Found == oracle.Yes && knownHealthy(v)
 }
 
-// unverifiedRotation returns a verdict while no login has verified a rotation's new password. The verdict is critical if applications read
-// a password that was replaced or refused, if their failed logins have stopped them, or if the pod does not answer.
+// knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
+func knownHealthy(v oracle.UserStatus) bool {
+	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
+}
+
+// unverifiedRotation returns a verdict while no login has verified a rotation's new password.
 func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool) {
 	r := s.Integration.Rotation
 	v := Verdict{Reason: ReasonUnverified, Confidence: Inferred}
+
 	switch {
-	case r.Pair:
-		_, unreachable := couldNotAsk(s, record, now)
+	case r.Pair: // Only the standby is rotated, so applications still read a valid password.
+		_, unreachable := podUnreachable(s, record, now)
 		return v, r.Phase == PhaseUnverified && !unreachable
-	case r.propagating(): // if that lasts, the reason is rotation_unconfirmed
+	case r.propagating(): // If that lasts, the reason is rotation_unconfirmed.
 		return Verdict{}, false
 	case r.Phase == PhaseSent && r.Wait.Failures > 0:
 		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
 	}
 
-	v.Raised = !r.Served || r.Refusals > 0 || s.Ledger.SpentWithReaders() || r.Wait.Failures >= s.Policy.FailureThreshold
+	// The verdict is critical if applications probably cannot log in.
+	replacedOrRefused := !r.Served || r.Refusals > 0
+	readersStopped := s.Ledger.SpentWithReaders()
+	podSilent := r.Wait.Failures >= s.Policy.FailureThreshold
+	v.Raised = replacedOrRefused || readersStopped || podSilent
 	return v, r.Phase == PhaseUnverified
 }
 
-// couldNotAsk reports the pod as unreachable after failure_threshold failures, or at once if retrying cannot help.
-func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
+// podUnreachable returns a verdict after failure_threshold failures, or at once if retrying cannot help.
+func podUnreachable(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
 	case s.Ledger.SpentUnanswered(s.Policy.Limits, now):
@@ -136,7 +150,7 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	return unreachable, true
 }
 
-// tokenUnreachable is like couldNotAsk for checks with a token, which use no login budget.
+// tokenUnreachable is like podUnreachable for checks with a token, which use no login budget.
 func tokenUnreachable(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if !s.HostAllowed {
 		return Verdict{Reason: ReasonHostNotAllowed}, true
@@ -150,7 +164,8 @@ func (r Record) unreachable(p Policy) bool {
 	return r.Failures > 0 && (permanent || r.Failures >= p.FailureThreshold)
 }
 
-func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
+// moduleProblem returns a verdict if the login works, but a selected module is forbidden, missing or returns an error.
+func moduleProblem(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	if r.Login != LoginAccepted {
 		return Verdict{}, false
 	}
@@ -174,10 +189,10 @@ func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
 	return limited, true
 }
 
+// nearExpiry returns a verdict if a verified password expires soon by its age, or is past its expiry and still works.
 func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	expiry := s.Expiry()
-	verified := r.Login == LoginAccepted && len(r.Modules) > 0
-	if !verified || expiry.IsZero() || now.Before(s.WarnFrom()) {
+	if !r.verified() || expiry.IsZero() || now.Before(s.WarnFrom()) {
 		return Verdict{}, false
 	}
 	if now.Before(expiry) {
@@ -192,18 +207,20 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 
 // expiredUnchecked returns a critical verdict for a password that no login has verified, and that has expired by its age.
 func expiredUnchecked(s Snapshot, r Record, now time.Time) (Verdict, bool) {
-	verified := r.Login == LoginAccepted && len(r.Modules) > 0
-	return Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, Raised: true}, !verified && s.expired(now)
+	v := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence, Raised: true}
+	return v, !r.verified() && s.expired(now)
 }
 
+// certificateExpiring returns a verdict if tokens work, but the signer's certificate expires soon.
 func certificateExpiring(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	warnFrom := s.Token.Signer.WarnFrom()
-	return Verdict{Reason: ReasonCertificateExpiring}, r.Login == LoginAccepted && !warnFrom.IsZero() && !now.Before(warnFrom)
+	expiresSoon := !warnFrom.IsZero() && !now.Before(warnFrom)
+	return Verdict{Reason: ReasonCertificateExpiring}, r.Login == LoginAccepted && expiresSoon
 }
 
 // loggedIn is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
 func loggedIn(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if r.Login != LoginAccepted || len(r.Modules) == 0 || len(accessibleModules(r.Modules)) < len(r.Modules) {
+	if !r.verified() || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
 	}
 	verdict := Verdict{Reason: ReasonLoggedIn, Confidence: Confirmed}
@@ -236,9 +253,4 @@ func (s Snapshot) misconfigured(now time.Time) bool {
 	directoryExpires := !s.Integration.NoPassword && s.DirectoryPassword.warns(now)
 	standbyUnsigned := s.Token != nil && s.Token.StandbyNotServed != nil
 	return directoryExpires || standbyUnsigned || len(s.Violations) > 0
-}
-
-// knownHealthy reports whether v rules out each problem of an existing account. A directory may leave some of them unknown.
-func knownHealthy(v oracle.UserStatus) bool {
-	return v.Active == oracle.Yes && v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
 }

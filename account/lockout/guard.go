@@ -50,7 +50,7 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	case l.overspentWithReaders():
 		return Decision{Denial: DenyWaits}
 	case l.WaitsAfterUnlock(limits, now):
-		return Decision{Denial: DenyUnlocked, Until: l.unlockDelayEnds(limits)}
+		return Decision{Denial: DenyUnlocked, Until: l.UnlockDelayEnds(limits)}
 	}
 
 	end, held := l.hold(limits, now)
@@ -68,7 +68,7 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 // budget. If both budgets deny the login, it returns the denial that ends first.
 func (l Ledger) allowNewPassword(limits Limits, engine Decision, now time.Time) Decision {
 	if l.WaitsAfterUnlock(limits, now) { // Oracle would refuse even the right password, which would start a hold
-		return Decision{Denial: DenyUnlocked, Until: l.unlockDelayEnds(limits)}
+		return Decision{Denial: DenyUnlocked, Until: l.UnlockDelayEnds(limits)}
 	}
 
 	person := l.allowPerson(limits, now)

@@ -62,7 +62,7 @@ func (l Ledger) fullHold(limits Limits, now time.Time) (end time.Time, held bool
 	switch {
 	case start.IsZero():
 		return time.Time{}, false
-	case start.Before(l.unlockDelayEnds(limits)): // the refusal preceded an unlock, or Oracle's API had not caught up with it
+	case start.Before(l.UnlockDelayEnds(limits)): // the refusal preceded an unlock, or Oracle's API had not caught up with it
 		return time.Time{}, false
 	case limits.HoldPeriod == 0, l.SpentWithReaders():
 		return time.Time{}, true

@@ -79,19 +79,19 @@ func (l Ledger) AsOf(limits Limits, now time.Time) Ledger {
 	return l
 }
 
-// unlockDelayEnds returns the time UnlockDelay after the last unlock, reactivation or release. Without one, that is long ago.
-func (l Ledger) unlockDelayEnds(limits Limits) time.Time { return l.Lifted.Add(limits.UnlockDelay) }
+// UnlockDelayEnds returns the time UnlockDelay after the last unlock, reactivation or release. Without one, that is long ago.
+func (l Ledger) UnlockDelayEnds(limits Limits) time.Time { return l.Lifted.Add(limits.UnlockDelay) }
 
 // WaitsAfterUnlock reports whether Oracle's API may still refuse logins because of a recently lifted lock.
 func (l Ledger) WaitsAfterUnlock(limits Limits, now time.Time) bool {
-	return !l.Lifted.IsZero() && now.Before(l.unlockDelayEnds(limits))
+	return !l.Lifted.IsZero() && now.Before(l.UnlockDelayEnds(limits))
 }
 
 // LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
 // Unlike WaitsAfterUnlock, it also notices a lock that has ended by time.
 func (l Ledger) LagsUntil(limits Limits, now time.Time) (until time.Time, lags bool) {
 	l = l.AsOf(limits, now)
-	return l.unlockDelayEnds(limits), l.WaitsAfterUnlock(limits, now)
+	return l.UnlockDelayEnds(limits), l.WaitsAfterUnlock(limits, now)
 }
 
 // WithUnlockDelay updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
