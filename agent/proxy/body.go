@@ -33,29 +33,33 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 		return nil
 	}
 
+	// A body gets a normal buffer first, and a large one only if a login may lie beyond that.
 	classes := []bufferClass{t.queue.memory.normal, t.queue.memory.large}
 	if b.upload.length > normalBuffer && service.NeedsWholeBody(header) {
 		classes = classes[1:] // it would only hold a normal buffer while it waits for a large one
 	}
 
 	for _, class := range classes {
-		if err := b.fill(ctx, t, class); err != nil || !service.MayBeSOAP(header) {
+		if err := b.fill(ctx, t, class); err != nil {
 			return err
 		}
-		if err := t.acquire(ctx, class.inspecting, 1); err != nil {
-			return err
+		if !service.MayBeSOAP(header) {
+			return nil
 		}
-
-		err := func() error {
-			defer class.inspecting.Release(1)
-			return b.inspect(service, header, class.limit)
-		}()
-		if !errors.Is(err, message.ErrShort) {
+		if err := b.inspectInTurn(ctx, t, class, service, header); !errors.Is(err, message.ErrShort) {
 			return err
 		}
 	}
-
 	return errTooLarge
+}
+
+// inspectInTurn calls inspect once no other body of the class is being inspected.
+func (b *body) inspectInTurn(ctx context.Context, t *ticket, class bufferClass, service message.Service, header http.Header) error {
+	if err := t.acquire(ctx, class.inspecting, 1); err != nil {
+		return err
+	}
+	defer class.inspecting.Release(1)
+	return b.inspect(service, header, class.limit)
 }
 
 // fill reads until head has the whole body, or more than class.limit bytes.
@@ -80,25 +84,27 @@ func (b *body) fill(ctx context.Context, t *ticket, class bufferClass) error {
 
 // grow makes room for more bytes in head. Each size includes one byte to detect a longer body.
 func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
-	final := class.limit + 1
+	finalSize := class.limit + 1
 	if b.upload.length >= 0 {
-		final = int(min(b.upload.length, int64(class.limit))) + 1
+		finalSize = int(min(b.upload.length, int64(class.limit))) + 1
 	}
 
-	size := min(max(2*len(b.head)-1, smallBody+1), len(b.head)+normalBuffer, final)
+	// The buffer doubles, but by at most normalBuffer at a time. A small one needs no reservation.
+	size := min(max(2*len(b.head)-1, smallBody+1), len(b.head)+normalBuffer, finalSize)
 	if size > smallBody+1 {
-		if err := b.reserved.grow(ctx, t, class.reserve, size, final); err != nil {
+		if err := b.reserved.grow(ctx, t, class.reserve, size, finalSize); err != nil {
 			return err
 		}
 	}
 
+	// A large buffer gets all its pages at once, and then only uses more of them. A normal one is copied.
 	switch {
 	case b.pages != nil:
 		b.head = b.pages[:len(b.head):size]
 	case class.limit > normalBuffer:
-		b.pages, b.reserved.freePages = allocate(final)
+		b.pages, b.reserved.freePages = allocate(finalSize)
 		b.head = append(b.pages[:0:size], b.head...)
-	case b.upload.length >= 0:
+	case b.upload.length >= 0: // a reservation of the final size saves further copies
 		b.head = append(make([]byte, 0, max(size, b.reserved.size)), b.head...)
 	default:
 		b.head = append(make([]byte, 0, size), b.head...)
@@ -132,23 +138,28 @@ func (b *body) inspect(service message.Service, header http.Header, limit int) e
 		return errUnknownCoding
 	}
 
-	head := b.head
-	whole := b.whole
-	err := error(nil)
+	text := b.head
+	textIsWhole := b.whole
+	var err error
 	if coding != "" {
-		text, free := allocate(limit + 1)
+		buffer, free := allocate(limit + 1)
 		defer free()
-		head, err = decodeInto(text, coding, b.head)
-		whole = whole && len(head) <= limit
-		if b.whole && !whole && err == nil {
+		text, err = decodeInto(buffer, coding, b.head)
+		textIsWhole = b.whole && len(text) <= limit
+
+		// If only the decompressed text is too long, the rest can still be checked for damage.
+		if b.whole && !textIsWhole && err == nil {
 			_, err = io.Copy(io.Discard, coding.Verify(bytes.NewReader(b.head)))
 		}
-		if err != nil && (b.whole || !errors.Is(err, io.ErrUnexpectedEOF)) {
+
+		endOfBuffer := !b.whole && errors.Is(err, io.ErrUnexpectedEOF)
+		if err != nil && !endOfBuffer {
 			return errDamaged
 		}
 	}
 
-	if b.soap, err = message.Inspect(service, header, head, whole); b.soap != nil {
+	b.soap, err = message.Inspect(service, header, text, textIsWhole)
+	if b.soap != nil {
 		b.coding = coding
 	}
 	if err != nil && !errors.Is(err, message.ErrShort) {
@@ -201,38 +212,39 @@ func (b *body) rewind(m *memory) (io.Reader, int64, error) {
 	return nil, 0, errRefused
 }
 
-// edit returns what to send for r, the result of rewind, and its length or -1. In a SOAP body, login replaces the program's own login.
-func (b *body) edit(r io.Reader, length int64, login message.Login) (_ io.Reader, _ int64, err error) {
+// edit returns what to send for original, the result of rewind, and its length or -1. In a SOAP body, login replaces the program's own.
+func (b *body) edit(original io.Reader, length int64, login message.Login) (io.Reader, int64, error) {
 	if b.soap == nil {
-		return r, length, nil
+		return original, length, nil
 	}
 
 	edits := b.soap.Edits(login)
 	switch {
 	case len(edits) == 0:
-		return b.checked(b.coding.Verify(r)), length, nil
+		return b.checked(b.coding.Verify(original)), length, nil
 	case b.coding == "" && length >= 0:
-		return message.Splice(r, edits), length + int64(message.Growth(edits)), nil
+		return message.Splice(original, edits), length + int64(message.Growth(edits)), nil
 	}
 
-	raw := r // kept to forward any trailing bytes that the decompressor leaves unread
-	if r, err = b.coding.Decode(raw); err != nil {
+	// The body is compressed or chunked, so its new length cannot be calculated.
+	decoded, err := b.coding.Decode(original)
+	if err != nil {
 		return nil, 0, errDamaged
 	}
-
-	r = b.coding.Encode(message.Splice(b.checked(r), edits))
+	edited := b.coding.Encode(message.Splice(b.checked(decoded), edits))
 	if !b.whole {
-		return io.MultiReader(r, raw), -1, nil
+		return io.MultiReader(edited, original), -1, nil // the decompressor may leave trailing bytes unread
 	}
 	if length > normalBuffer {
-		return r, -1, nil
+		return edited, -1, nil
 	}
 
-	packed, err := io.ReadAll(io.LimitReader(r, normalBuffer))
-	if len(packed) == normalBuffer {
-		return io.MultiReader(bytes.NewReader(packed), r), -1, err
+	// A short body is edited in memory, so that it can be sent with a length.
+	head, err := io.ReadAll(io.LimitReader(edited, normalBuffer))
+	if len(head) == normalBuffer {
+		return io.MultiReader(bytes.NewReader(head), edited), -1, err
 	}
-	return bytes.NewReader(packed), int64(len(packed)), err
+	return bytes.NewReader(head), int64(len(head)), err
 }
 
 // checked wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as a broken

@@ -83,6 +83,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 		panic(http.ErrAbortHandler)
 	}
 
+	// Sessions need no credential, so they would outlast a withdrawal of access in Vault.
 	if client.IsWithdrawn(err) {
 		p.sessions.clear()
 	}
@@ -120,7 +121,9 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	}
 
 	w.WriteHeader(answer.status)
-	defer x.body.upload.discard(nil)()
 
+	// Some programs read the answer only after they have sent everything.
+	awaitUpload := x.body.upload.discard(nil)
+	defer awaitUpload()
 	fmt.Fprint(w, text)
 }

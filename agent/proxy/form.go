@@ -58,6 +58,7 @@ func (b *body) checkForm(service message.Service, header http.Header) error {
 		_, err = io.Copy(searchWriter(search), decoded)
 	}
 
+	// A form that could not be searched to its end is refused, unless it may hold files.
 	switch {
 	case errors.Is(err, errLoginParameter):
 		return err

@@ -33,26 +33,18 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 
 // forward sends the request and copies the response. If it returns an error, it has written nothing.
 func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err error) {
+	// Each request gets a copy of the ReverseProxy, with hooks of its own.
 	reverse := x.proxy.reverse
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
 		// Use ctx instead of r's context, which carries ReverseProxy's hook for relaying 1xx responses. The proxy sends its own 100
 		// Continue, and some programs fail on a second 100 Continue from the pod.
 		return x.roundTrip(r.WithContext(context.WithValue(evidence.WithSender(ctx, x.sender()), exchangeKey{}, x)))
 	})
-
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
-	var awaitUpload func()
+
+	var awaitUpload func() // set if the pod answers before the upload has ended
 	reverse.ModifyResponse = func(response *http.Response) error {
-		if response.StatusCode == http.StatusSwitchingProtocols {
-			return errSwitched
-		}
-
-		x.body.finish()
-		x.ticket.leave()
-		x.trackSession(response)
-		x.warnOfSecureCookie(response)
-
-		if err := x.replaceLinks(response); err != nil {
+		if err := x.accept(response); err != nil {
 			return err
 		}
 		if x.buffered {
@@ -62,6 +54,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		// Keep net/http from adding headers that the pod did not send.
 		w.Header()["Content-Type"] = nil
 		w.Header()["Date"] = nil
+
 		if !x.body.upload.complete() {
 			w.Header().Set("Connection", "close") // otherwise net/http discards the rest of the upload while it is being forwarded
 			awaitUpload = x.answerEarly(response)
@@ -88,6 +81,20 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	reverse.ServeHTTP(w, x.request)
 	brokeOff = false
 	return err
+}
+
+// accept takes the pod's response as the final one, and prepares it for the program.
+func (x *exchange) accept(response *http.Response) error {
+	if response.StatusCode == http.StatusSwitchingProtocols {
+		return errSwitched
+	}
+
+	x.body.finish()
+	x.ticket.leave()
+
+	x.trackSession(response)
+	x.warnOfSecureCookie(response)
+	return x.replaceLinks(response)
 }
 
 // answerEarly prepares a response that arrived before the end of the upload, and discards what the pod does not take of that upload. The
@@ -127,6 +134,7 @@ func rewrite(r *httputil.ProxyRequest) {
 		r.Out.URL.Opaque = path
 	}
 
+	// ReverseProxy removes these. They pass, unless the program has declared them hop-by-hop.
 	for _, name := range []string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto"} {
 		if values, sent := r.In.Header[name]; sent && !httpguts.HeaderValuesContainsToken(r.In.Header["Connection"], name) {
 			r.Out.Header[name] = values
@@ -144,6 +152,7 @@ func rewrite(r *httputil.ProxyRequest) {
 	}
 
 	maps.DeleteFunc(r.Out.Header, func(name string, _ []string) bool { return message.IsLoginHeader(name) })
+
 	// Package client and upstream.RoundTrip set these later.
 	r.Out.Host = ""
 	r.Out.Body = nil
@@ -152,6 +161,7 @@ func rewrite(r *httputil.ProxyRequest) {
 // roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a
 // forwarded 401 would tell the program that its own login is wrong.
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
+	// Package client adds the credential and the pod's address, so an anonymous request goes around it.
 	var transport http.RoundTripper = x.proxy.client
 	if x.anonymous {
 		transport = upstream{x.proxy.options.Transport}
@@ -159,25 +169,33 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	}
 
 	response, err := transport.RoundTrip(r)
-	if err != nil || (response.StatusCode != http.StatusUnauthorized && !x.echoed && !x.lostTo417) {
+	if err != nil {
 		return response, err
 	}
+	if err := x.reasonToWithhold(r, response); err != nil {
+		_ = response.Body.Close()
+		return nil, err
+	}
+	return response, nil
+}
 
-	_ = response.Body.Close()
-	if x.lostTo417 {
-		return nil, errExpectRefused
+// reasonToWithhold returns the error that the program gets in place of the response, or nil if it may have the response.
+func (x *exchange) reasonToWithhold(r *http.Request, response *http.Response) error {
+	switch {
+	case x.lostTo417:
+		return errExpectRefused
+	case x.echoed:
+		return errEchoed
+	case response.StatusCode != http.StatusUnauthorized:
+		return nil
+	case x.anonymous: // no credential was sent, so the program has to log in
+		return x.proxy.errDenied()
 	}
-	if x.echoed {
-		return nil, errEchoed
-	}
-	if x.anonymous {
-		return nil, x.proxy.errDenied()
-	}
+
 	if until, held := x.proxy.client.HeldPaths()[r.URL.Path]; held {
-		return nil, &client.PathHeldError{Path: r.URL.Path, Until: until}
+		return &client.PathHeldError{Path: r.URL.Path, Until: until}
 	}
-
-	return nil, errRefused
+	return errRefused
 }
 
 type exchangeKey struct{}

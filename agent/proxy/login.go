@@ -48,21 +48,13 @@ type caller struct {
 // authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message, or else its session.
 func (x *exchange) authenticate(ctx context.Context) error {
 	p := x.proxy
-	r := x.request
-	if p.connector == nil {
+	if p.connector == nil { // the proxy requires no login
 		return x.checkTestedNames(ctx)
 	}
 
-	var sent []message.Login
-	if username, password, ok := r.BasicAuth(); ok {
-		sent = append(sent, message.Login{Username: username, Password: secret.New(password)})
-	}
-	if x.body.soap != nil {
-		sent = append(sent, x.body.soap.Logins...)
-	}
-
-	if len(sent) == 0 && r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery) {
-		// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
+	// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
+	logins := x.logins()
+	if len(logins) == 0 && x.asksForDescription() {
 		credential, err := p.client.Credential(ctx)
 		x.anonymous = true
 		x.serverURL = credential.ServerURL
@@ -70,32 +62,51 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	}
 
 	arrived := time.Now()
-	var known *connectorLogin
-	if len(sent) > 0 {
-		known = p.connector.recent(ctx)
-		if who, ok := p.identify(ctx, known, sent); ok {
-			return x.admit(ctx, known, who)
+	var cached *connectorLogin
+	if len(logins) > 0 {
+		cached = p.connector.recent(ctx)
+		if who, ok := p.identify(ctx, cached, logins); ok {
+			return x.admit(ctx, cached, who)
 		}
 	}
 
+	// Without a valid login, the request may still belong to a session.
 	if resumed, err := x.resumeSession(ctx); resumed || err != nil {
 		return err
 	}
-	if known == nil {
+	if len(logins) == 0 {
 		return p.errDenied()
 	}
 
-	if !known.unreachable || known.err != nil {
-		stale := known
-		known = p.connector.get(ctx, arrived) // read Vault again, because the login may have changed since it was cached
-		if known.generation != stale.generation {
-			if who, ok := p.identify(ctx, known, sent); ok {
-				return x.admit(ctx, known, who)
-			}
+	// The login may have changed since it was cached, so read it again. While Vault is unreachable, the last known one decides.
+	if cached.unreachable && cached.err == nil {
+		return p.errDenied()
+	}
+	current := p.connector.get(ctx, arrived)
+	if current.generation != cached.generation {
+		if who, ok := p.identify(ctx, current, logins); ok {
+			return x.admit(ctx, current, who)
 		}
 	}
+	return cmp.Or(current.err, p.errDenied())
+}
 
-	return cmp.Or(known.err, p.errDenied())
+// logins returns the logins that the program has sent, in the Authorization header and in a SOAP message.
+func (x *exchange) logins() []message.Login {
+	var logins []message.Login
+	if username, password, ok := x.request.BasicAuth(); ok {
+		logins = append(logins, message.Login{Username: username, Password: secret.New(password)})
+	}
+	if x.body.soap != nil {
+		logins = append(logins, x.body.soap.Logins...)
+	}
+	return logins
+}
+
+// asksForDescription reports whether the request only fetches a WSDL or a schema.
+func (x *exchange) asksForDescription() bool {
+	r := x.request
+	return r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery)
 }
 
 // identify reports whether one of the logins is the connector's, or that of a user in the web config file.
@@ -221,27 +232,28 @@ func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 	}
 }
 
+// read reads the login from Vault, at least connectorGap after the last read. While Vault is unreachable, the last login stays valid.
 func (c *connector) read(ctx context.Context) *connectorLogin {
 	last := c.last.Load()
+	hadLogin := last != nil && last.err == nil
 	if last != nil && time.Since(last.readAt) < connectorGap {
 		<-time.After(connectorGap - time.Since(last.readAt))
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, connectorLimit)
 	defer cancel()
-
 	next := &connectorLogin{readAt: time.Now()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
-	var refusal *api.ResponseError
-	if errors.As(err, &refusal) && refusal.StatusCode == http.StatusForbidden && last != nil && last.err == nil {
-		// The agent's Vault token may only have expired. Let the agent log in again, because a withdrawal ends every session.
+
+	// After a 403, the agent's Vault token may only have expired. Let the agent log in again, because a withdrawal ends every session.
+	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.StatusCode == http.StatusForbidden && hadLogin {
 		<-time.After(connectorGap)
 		answer, err = c.vault.ReadWithContext(ctx, c.path)
 	}
 
 	next.unreachable = err != nil && !client.IsWithdrawn(err)
 	switch {
-	case next.unreachable && last != nil && last.err == nil:
+	case next.unreachable && hadLogin:
 		next.Login = last.Login
 	case err != nil:
 		next.err = fmt.Errorf("read %s: %w", c.path, err)
@@ -257,6 +269,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 		}
 	}
 
+	// A new generation ends the sessions that were opened with the earlier login.
 	if last != nil {
 		next.generation = last.generation
 		if next.err == nil && !last.accepts(next.Login) {

@@ -119,6 +119,7 @@ func (p *Proxy) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// serve admits a request to the queue and handles it. If it returns an error, it has written no response.
 func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error) {
 	if err := x.checkTarget(); err != nil {
 		return err
@@ -126,29 +127,33 @@ func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error)
 
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-
 	if x.ticket, err = x.proxy.queue.admit(cancel); err != nil {
 		return err
 	}
 	defer x.ticket.leave()
 	defer x.body.close()
 
-	err = x.body.read(ctx, x.ticket, x.service, x.request.Header)
-	if err == nil {
-		err = x.body.checkForm(x.service, x.request.Header)
-	}
-	if err == nil {
-		x.ticket.awaitTurn()
-		err = x.authenticate(ctx)
-	}
-	if err == nil {
-		err = x.forward(ctx, w)
-	}
-
-	if err != nil {
+	// A broken upload, or too long a wait in the queue, is the cause of any error that follows from it.
+	if err := x.handle(ctx, w); err != nil {
 		return cmp.Or(x.body.failure(), context.Cause(ctx), err)
 	}
 	return nil
+}
+
+// handle forwards a request that has a place in the queue. It reads the body first, because that may hold the program's login.
+func (x *exchange) handle(ctx context.Context, w http.ResponseWriter) error {
+	if err := x.body.read(ctx, x.ticket, x.service, x.request.Header); err != nil {
+		return err
+	}
+	if err := x.body.checkForm(x.service, x.request.Header); err != nil {
+		return err
+	}
+
+	x.ticket.awaitTurn()
+	if err := x.authenticate(ctx); err != nil {
+		return err
+	}
+	return x.forward(ctx, w)
 }
 
 // checkTarget returns an error if a request is not meant for the pod, or must not get the credential.

@@ -24,41 +24,54 @@ type readCloser struct {
 func (x *exchange) replaceLinks(response *http.Response) error {
 	links := message.Links{Pod: strings.TrimSuffix(response.Request.URL.Host, ":443"), Proxy: x.publicURL()}
 	links.Header(response.Header)
+
 	format := x.service.FormatOf(x.request.URL.RawQuery, response)
-
 	coding, known := message.CodingOf(response.Header)
-	if format == message.Opaque || !known || response.ContentLength == 0 || x.request.Method == http.MethodHead {
+	hasBody := response.ContentLength != 0 && x.request.Method != http.MethodHead
+	switch {
+	case format == message.Opaque, !known, !hasBody:
 		return nil
+	case format == message.XML:
+		return replaceXMLLinks(response, links, coding)
+	}
+	return x.replaceJSONLinks(response, links, coding)
+}
+
+// replaceXMLLinks edits a service description or a feed, which must fit into largeBuffer.
+func replaceXMLLinks(response *http.Response, links message.Links, coding message.Coding) error {
+	text, complete, err := readShort(response, coding, largeBuffer)
+	if err != nil {
+		return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
+	}
+	if !complete {
+		return errDescriptionTooLarge
 	}
 
-	limit := normalBuffer
-	if format == message.XML {
-		limit = largeBuffer
-	}
+	edits := links.XML(text, response.Header.Get("Content-Type"))
+	edited := bytes.NewBuffer(make([]byte, 0, len(text)+message.Growth(edits)+bytes.MinRead))
+	_, _ = edited.ReadFrom(message.Splice(bytes.NewReader(text), edits)) // reading from memory cannot fail
+	return setShort(response, coding, text, edited.Bytes())
+}
 
-	// Edit a short body in memory, so that it can be sent with a Content-Length. A body without links is not recompressed.
+// replaceJSONLinks edits a short JSON body in memory, and any other while it is streamed.
+func (x *exchange) replaceJSONLinks(response *http.Response, links message.Links, coding message.Coding) error {
+	// A body that was edited in memory can be sent with a Content-Length, and is not recompressed if it has no links.
 	worthWaiting := response.ContentLength > 0 || coding != "" || noTransform(x.request.Header, response.Header)
-	if format == message.XML || (response.ContentLength <= normalBuffer && worthWaiting) {
-		text, complete, err := readShort(response, coding, limit)
-		switch {
-		case err != nil:
+	if response.ContentLength <= normalBuffer && worthWaiting {
+		text, complete, err := readShort(response, coding, normalBuffer)
+		if err != nil {
 			return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
-		case complete && format == message.XML:
-			edits := links.XML(text, response.Header.Get("Content-Type"))
-			edited := bytes.NewBuffer(make([]byte, 0, len(text)+message.Growth(edits)+bytes.MinRead))
-			_, _ = edited.ReadFrom(message.Splice(bytes.NewReader(text), edits)) // reading from memory cannot fail
-			return setShort(response, coding, text, edited.Bytes())
-		case complete:
+		}
+		if complete {
 			x.buffered = true
 			return setShort(response, coding, text, links.WholeJSON(x.service, text))
-		case format == message.XML:
-			return errDescriptionTooLarge
 		}
 	}
 
 	decoded, err := coding.Decode(response.Body)
 	if err != nil {
-		return fmt.Errorf("the answer cannot be decompressed (%w): check whether Oracle processed the request, and send it without Accept-Encoding", err)
+		return fmt.Errorf("the answer cannot be decompressed (%w): "+
+			"check whether Oracle processed the request, and send it without Accept-Encoding", err)
 	}
 
 	// Read response.Body to its end to receive the trailers. The decompressor may stop earlier.

@@ -19,30 +19,35 @@ const expectPause = time.Hour
 
 // send takes the request out of the queue, and sends r with the program's body. In a SOAP body, login replaces the program's own login.
 func (x *exchange) send(transport http.RoundTripper, r *http.Request, login message.Login) (*http.Response, error) {
-	switch {
-	case x.anonymous: // it stays in the queue, as MaxInFlight does not limit it
+	if x.anonymous { // it stays in the queue, as MaxInFlight does not limit it
 		x.ticket.unanswered.Store(true)
-	case !x.ticket.leave():
-		return nil, x.ticket.queue.waitedTooLong()
-	default:
+	} else {
+		if inTime := x.ticket.leave(); !inTime {
+			return nil, x.ticket.queue.waitedTooLong()
+		}
 		x.ticket.queue.sent.Add(1)
 		defer x.ticket.queue.sent.Add(-1)
 	}
 
 	refusedAt := x.proxy.expectRefused.Load()
-	response, err := x.sendOnce(transport, r, login, refusedAt == nil || time.Since(*refusedAt) >= expectPause)
-	if err == nil && refusesExpect(response) { // RFC 9110, section 10.1.1
+	mayExpect := refusedAt == nil || time.Since(*refusedAt) >= expectPause
+	response, err := x.sendOnce(transport, r, login, mayExpect)
+
+	// A gateway that refuses the header Expect gets the request again without it (RFC 9110, section 10.1.1).
+	if err == nil && refusesExpect(response) {
 		x.proxy.expectRefused.Store(new(time.Now()))
-		_ = response.Body.Close()
 		refusal := response
+		_ = refusal.Body.Close()
+
 		response, err = x.sendOnce(transport, r, login, false)
-		if errors.Is(err, errRefused) {
+		if errors.Is(err, errRefused) { // the body was not kept
 			x.lostTo417 = true
 			refusal.Body = http.NoBody
 			return refusal, nil
 		}
 	}
 
+	// After a 401, the request waits for a second attempt.
 	if err == nil && response.StatusCode == http.StatusUnauthorized {
 		x.ticket.rejoin()
 	}
@@ -64,10 +69,11 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		return nil, err
 	}
 
-	a, _ := original.(*attempt)
-	if a != nil && a.mayBeLost && mayExpect {
+	// A long body may not be kept for a second attempt, so the pod gets the chance to refuse the credential before it is sent.
+	replayed, _ := original.(*attempt)
+	if replayed != nil && replayed.mayBeLost && mayExpect {
 		var reacted func()
-		r, reacted = withExpect(r, a)
+		r, reacted = withExpect(r, replayed)
 		defer reacted()
 	}
 
@@ -85,8 +91,8 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	r.ContentLength = length
 	r.TransferEncoding = nil
 	switch {
-	case a != nil || x.body.coding != "":
-		r.Body = newSentBody(content, a)
+	case replayed != nil || x.body.coding != "":
+		r.Body = newSentBody(content, replayed)
 	case length != 0:
 		r.Body = io.NopCloser(content) // the transport recognizes this type, and sends a short body in one packet with the header
 	case r.Header.Get("Content-Length") != "":
@@ -100,8 +106,8 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		return nil, describe(r.URL.Host, err)
 	}
 
-	if a != nil && (response.StatusCode == http.StatusUnauthorized || refusesExpect(response)) {
-		a.close() // sending more could only rule out the next attempt
+	if replayed != nil && (response.StatusCode == http.StatusUnauthorized || refusesExpect(response)) {
+		replayed.close() // sending more could only rule out the next attempt
 	}
 	return response, nil
 }

@@ -59,32 +59,34 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 
-	known := p.connector.recent(ctx)
-	if known.err != nil {
-		return false, known.err
+	login := p.connector.recent(ctx)
+	if login.err != nil {
+		return false, login.err
 	}
 
-	server := s.serverURL
+	serverURL := s.serverURL
 	switch credential, err := p.client.Credential(ctx); {
 	case err == nil:
-		server = credential.ServerURL
+		serverURL = credential.ServerURL
 	case !errors.Is(err, client.ErrRefused): // a session does not need the password
 		return false, err
 	}
 
+	// A session ends when its user's password, the proxy's password or the pod's address changes.
 	userChanged := s.caller.hash != "" && p.users.Hash(s.caller.user) != s.caller.hash
-	if userChanged || s.caller.generation != known.generation || s.serverURL != server {
+	if userChanged || s.caller.generation != login.generation || s.serverURL != serverURL {
 		p.sessions.end(s)
 		return false, nil
 	}
+
 	if !x.ticket.leave() { // a report may take longer than a request may wait in the queue
 		return false, x.proxy.queue.waitedTooLong()
 	}
 
 	p.sessions.use(s)
 	x.anonymous = true
-	x.serverURL = server
-	return true, x.hidePassword(known)
+	x.serverURL = serverURL
+	return true, x.hidePassword(login)
 }
 
 // trackSession records the session that Oracle's response opens or closes.
@@ -102,7 +104,7 @@ func (x *exchange) trackSession(response *http.Response) {
 			x.proxy.sessions.end(s)
 		}
 		return
-	case x.anonymous:
+	case x.anonymous: // only a request with the credential can open a session
 		return
 	case soap != nil && soap.OpensSession:
 		coding, _ := message.CodingOf(response.Header)
@@ -184,6 +186,7 @@ func (t *sessionTable) find(application message.Application, id secret.Value) *s
 	return t.byKey[key]
 }
 
+// add records a session under each of its IDs.
 func (t *sessionTable) add(s *session, ids []secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -193,6 +196,7 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 		t.groups = map[sessionGroup]*list.List{}
 	}
 
+	// The largest group loses its least recently used session, so that one busy program displaces no other's.
 	if t.count >= maxSessions {
 		largest := list.New()
 		for _, group := range t.groups {

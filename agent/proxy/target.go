@@ -16,36 +16,47 @@ const allowedMethods = "GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"
 // isOwnURL reports whether the absolute URL in r's request line names the proxy: by its public URL, or by the scheme, the port and the
 // address or TLS server name of the connection. The Host header proves nothing, because users of HTTP_PROXY send the other host there.
 func (p *Proxy) isOwnURL(r *http.Request) bool {
-	target := r.URL
-	name := r.URL.Hostname()
-	if name == "" || target.User != nil {
+	if r.URL.Hostname() == "" || r.URL.User != nil {
+		return false
+	}
+	return p.isPublicURL(r.URL) || namesConnection(r)
+}
+
+// isPublicURL reports whether target has the scheme, host and port of the proxy's public URL.
+func (p *Proxy) isPublicURL(target *url.URL) bool {
+	public, err := url.Parse(p.options.Config.PublicURL)
+	if err != nil {
 		return false
 	}
 
-	public, err := url.Parse(p.options.Config.PublicURL)
-	if err == nil && target.Scheme == public.Scheme && strings.EqualFold(name, public.Hostname()) && portOf(target) == portOf(public) {
-		return true
-	}
+	sameHost := strings.EqualFold(target.Hostname(), public.Hostname())
+	return target.Scheme == public.Scheme && sameHost && portOf(target) == portOf(public)
+}
 
+// namesConnection reports whether the URL of r names the local end of the connection on which r arrived.
+func namesConnection(r *http.Request) bool {
 	scheme := "http"
 	serverName := ""
 	if r.TLS != nil {
 		scheme = "https"
 		serverName = r.TLS.ServerName
 	}
-
-	address, _ := netip.ParseAddr(name)
-	loopback := address.IsLoopback() || strings.EqualFold(name, "localhost")
-	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
-	switch {
-	case target.Scheme != scheme:
+	if r.URL.Scheme != scheme {
 		return false
-	case !isTCP: // a Unix socket has no port
-		return loopback || strings.EqualFold(name, serverName)
 	}
 
-	return portOf(target) == strconv.Itoa(local.Port) &&
-		((loopback && local.IP.IsLoopback()) || local.IP.Equal(address.AsSlice()) || strings.EqualFold(name, serverName))
+	name := r.URL.Hostname()
+	address, _ := netip.ParseAddr(name)
+	isLoopback := address.IsLoopback() || strings.EqualFold(name, "localhost")
+	isServerName := strings.EqualFold(name, serverName)
+
+	local, isTCP := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
+	if !isTCP { // a Unix socket has no port
+		return isLoopback || isServerName
+	}
+
+	isLocalAddress := (isLoopback && local.IP.IsLoopback()) || local.IP.Equal(address.AsSlice())
+	return portOf(r.URL) == strconv.Itoa(local.Port) && (isLocalAddress || isServerName)
 }
 
 func portOf(u *url.URL) string {

@@ -59,43 +59,47 @@ const (
 	inText
 )
 
+// write copies the next piece of the stream to t.out. It holds back the beginning of a link until endPending can rewrite it.
 func (t *jsonTokenizer) write(p []byte, last bool) error {
-	copied := 0
+	handled := 0 // p[:handled] has been written or held back
 	for i := 0; i < len(p); i++ {
 		if t.state == betweenStrings {
 			t.punctuation(p[i])
-			if t.state == inLink {
-				t.out.Write(p[copied : i+1])
-				copied = i + 1
+			if t.state == inLink { // p[i] is its opening quote
+				t.out.Write(p[handled : i+1])
+				handled = i + 1
 			}
 			continue
 		}
 
+		// Skip to the string's closing quote, or to the end of this piece.
 		from := i
 		for ; i < len(p) && (t.escaped || p[i] != '"'); i++ {
 			t.escaped = !t.escaped && p[i] == '\\'
 		}
+		closed := i < len(p)
 
+		// Collect the beginning of a name or a link, which may span several pieces.
 		if t.state != inText {
 			n := min(i-from, t.links.lookahead()-len(t.pending))
 			t.pending = append(t.pending, p[from:from+n]...)
 			if t.state == inLink {
-				copied = from + n
+				handled = from + n
 			}
 		}
 
-		if i < len(p) {
+		if closed || len(t.pending) == t.links.lookahead() {
 			t.endPending()
+		}
+		if closed {
 			t.state = betweenStrings
-		} else if len(t.pending) == t.links.lookahead() {
-			t.endPending()
 		}
 	}
 
 	if last {
 		t.endPending()
 	}
-	t.out.Write(p[copied:])
+	t.out.Write(p[handled:])
 	return nil
 }
 
@@ -120,6 +124,8 @@ func (t *jsonTokenizer) endPending() {
 	t.pending = t.pending[:0]
 }
 
+// punctuation follows the structure of the document through one byte outside strings. At an opening quote it sets t.state to the kind
+// of the string. Containers beyond maxDepth are only counted.
 func (t *jsonTokenizer) punctuation(c byte) {
 	depth := len(t.stack)
 	tracked := depth > 0 && t.tooDeep == 0

@@ -93,11 +93,6 @@ func (s Service) FormatOf(query string, response *http.Response) Format {
 func (l Links) XML(raw []byte, contentType string) []Edit {
 	d, err := newDocument(raw, parameter(contentType, "charset"))
 	var edits []Edit
-	edit := func(at int) {
-		if n, replacement := l.match(string(d.text[at:min(len(d.text), at+l.lookahead())])); n > 0 {
-			edits = append(edits, Edit{at, at + n, encode(d.charset, html.EscapeString(replacement))})
-		}
-	}
 	for err == nil {
 		var token xml.Token
 		var from int
@@ -106,28 +101,44 @@ func (l Links) XML(raw []byte, contentType string) []Edit {
 		if !ok {
 			continue
 		}
-		if d.depth == 1 && !slices.Contains([]string{"definitions", "description", "schema", "feed"}, start.Name.Local) {
+
+		isRoot := d.depth == 1
+		if isRoot && !slices.Contains([]string{"definitions", "description", "schema", "feed"}, start.Name.Local) {
 			break
 		}
 
-		tag := d.text[from:d.offset()]
-		for _, at := range attribute.FindAllSubmatchIndex(tag, -1) {
-			name := string(tag[at[2]:at[3]])
-			if name == "location" || name == "schemaLocation" || name == "address" || (name == "href" && start.Name.Local == "link") {
-				edit(from + at[4] + len(`"`))
+		for _, at := range d.linkOffsets(start, from) {
+			head := d.text[at:min(len(d.text), at+l.lookahead())]
+			if n, replacement := l.match(string(head)); n > 0 {
+				edits = append(edits, Edit{at, at + n, encode(d.charset, html.EscapeString(replacement))})
 			}
-		}
-
-		if start.Name.Local == "Address" && strings.Contains(start.Name.Space, "addressing") {
-			edit(len(d.text) - len(bytes.TrimLeft(d.text[d.offset():], " \t\r\n")))
 		}
 	}
 
+	// The offsets are those of the decoded text, but the edits are applied to the raw bytes.
 	var offsets []*int
 	for i := range edits {
 		offsets = append(offsets, &edits[i].From, &edits[i].To)
 	}
-
 	d.rawOffsets(offsets)
 	return edits
+}
+
+// linkOffsets returns where URLs begin in the element whose start tag was just read, and begins at the offset from.
+func (d *document) linkOffsets(start xml.StartElement, from int) (offsets []int) {
+	tag := d.text[from:d.offset()]
+	for _, match := range attribute.FindAllSubmatchIndex(tag, -1) {
+		name := string(tag[match[2]:match[3]])
+		isFeedLink := name == "href" && start.Name.Local == "link"
+		if name == "location" || name == "schemaLocation" || name == "address" || isFeedLink {
+			offsets = append(offsets, from+match[4]+len(`"`))
+		}
+	}
+
+	// WS-Addressing has the URL as the element's text.
+	if start.Name.Local == "Address" && strings.Contains(start.Name.Space, "addressing") {
+		content := bytes.TrimLeft(d.text[d.offset():], " \t\r\n")
+		offsets = append(offsets, len(d.text)-len(content))
+	}
+	return offsets
 }

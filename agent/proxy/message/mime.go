@@ -61,10 +61,11 @@ func rootPart(head []byte, contentType string) (part, error) {
 			return part{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
 		}
 
+		// Note where the value of the part's Content-Length lies, so that it can be edited. It is the last one before the content.
 		root := part{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
 		if p.Header.Get("Content-Length") != "" {
 			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {
-				root.length = found[2:]
+				root.length = found[2:] // the offsets of the submatch
 			}
 		}
 

@@ -2,7 +2,6 @@ package message
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/xml"
 	"errors"
 	"io"
@@ -132,6 +131,7 @@ func (in *inspection) result() *SOAP {
 	return &soap
 }
 
+// read finds the envelope in the beginning of a body, and inspects it.
 func (in *inspection) read(contentType string, head []byte, whole bool) (err error) {
 	in.root = part{size: len(head), whole: whole, charset: parameter(contentType, "charset")}
 	if strings.HasPrefix(MediaType(contentType), "multipart/") {
@@ -147,23 +147,31 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 		return errors.New("it does not begin with XML")
 	}
 
+	// Edits has to correct the part's Content-Length. If the part is cut off, only that header has its size.
 	if in.root.length != nil && !in.root.whole {
 		in.root.size, _ = strconv.Atoi(string(head[in.root.length[0]:in.root.length[1]]))
 	}
 
 	in.readsAll = in.service.hasBodyLogins()
-	for doctype := false; err == nil; {
+	return in.readDocument()
+}
+
+// readDocument inspects the elements at the top of the document, each of which must be an envelope.
+func (in *inspection) readDocument() (err error) {
+	hasDoctype := false
+	for err == nil {
 		var token xml.Token
 		token, _, err = in.doc.next()
+
 		switch token := token.(type) {
 		case xml.Directive:
-			doctype = true
+			hasDoctype = true
 		case xml.StartElement:
 			if !strings.EqualFold(token.Name.Local, "Envelope") {
 				return errNotSOAP
 			}
 			in.inEnvelope = true
-			if doctype {
+			if hasDoctype {
 				return errors.New("it has a DOCTYPE, which SOAP forbids")
 			}
 			err = in.doc.children(&element{}, in.section)
@@ -189,27 +197,29 @@ func (in *inspection) section(e *element) error {
 // header marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
 // element, because Oracle refuses an empty Security element.
 func (in *inspection) header(e *element) error {
-	security := e.Name.Local == "Security"
-	others := 0
-	first := len(in.slots)
+	isSecurity := e.Name.Local == "Security"
+	otherChildren := 0
+	firstSlot := len(in.slots)
 
 	err := in.doc.children(e, func(child *element) error {
 		switch name := child.Name.Local; {
-		case name == "UsernameToken", security && name == "Assertion":
+		case name == "UsernameToken", isSecurity && name == "Assertion":
 			return in.token(child)
-		case security && name == "EncryptedData":
+		case isSecurity && name == "EncryptedData":
 			return errors.New("its security header is encrypted")
 		}
 
-		others++
+		otherChildren++
 		err := in.header(child)
 		if err == nil && isSessionID(child) {
 			in.addSession(child)
 		}
 		return err
 	})
-	if err == nil && security && others == 0 && len(in.slots) > first {
-		in.slots = append(in.slots[:first], slot{from: e.from, to: e.to})
+
+	// One slot for the whole element replaces those of its logins.
+	if err == nil && isSecurity && otherChildren == 0 && len(in.slots) > firstSlot {
+		in.slots = append(in.slots[:firstSlot], slot{from: e.from, to: e.to})
 	}
 
 	return err
@@ -278,11 +288,52 @@ func (in *inspection) operation(e *element) error {
 		return nil
 	}
 
-	in.readsAll = in.readsAll || !in.service.ends("wssservice")
-	found := map[field][]*element{}
-	var otherName *element // a few operations name the parameter username instead of userID
+	// A WSSService has its login in the SOAP header, so it needs none among the parameters.
+	loginInHeader := in.service.ends("wssservice")
+	in.readsAll = in.readsAll || !loginInHeader
+	found, otherName, err := in.readParameters(e, parameters)
+	if err != nil {
+		return err
+	}
 
-	err := in.doc.children(e, func(child *element) error {
+	expectsLogin := needsPassword && parameters != nil && in.service.hasBodyLogins()
+	switch {
+	case len(found) == 0 && expectsLogin: // some services take parameters by position
+		return errors.New("its login operation has no parameter named password")
+	case len(found) == 0, len(found[passwordField]) == 0 && loginInHeader:
+		return nil
+	case !in.service.isPublisher() && !in.service.isAnalytics(): // another service might store or return the password
+		return errors.New("it has a login for BI Publisher or Analytics, but is addressed to another service")
+	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
+		return errors.New("its operation does not have exactly one login")
+	}
+
+	username := otherName
+	if len(found[usernameField]) > 0 {
+		username = found[usernameField][0]
+	}
+	password := found[passwordField][0]
+	in.addLogin(username, password)
+	in.fill(password, passwordField)
+	if username != nil {
+		in.fill(username, usernameField)
+	}
+
+	in.BodyLogin = true
+	in.NeedsPassword = in.NeedsPassword || needsPassword
+	if operation == "validatelogin" {
+		in.Tested = append(in.Tested, in.Logins[len(in.Logins)-1])
+	} else if needsPassword {
+		in.OpensSession = true
+	}
+	return nil
+}
+
+// readParameters returns the children of the operation e that carry a login, by field, and records those that carry a session. It also
+// returns the child named username, if any, because a few operations have that instead of userID.
+func (in *inspection) readParameters(e *element, parameters map[string]field) (found map[field][]*element, otherName *element, err error) {
+	found = map[field][]*element{}
+	err = in.doc.children(e, func(child *element) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
 			otherName = child
@@ -296,42 +347,15 @@ func (in *inspection) operation(e *element) error {
 			return err
 		}
 
-		if parameters[name] == noField {
+		kind := parameters[name]
+		if kind == noField {
 			return nil
 		}
-
-		found[parameters[name]] = append(found[parameters[name]], child)
+		found[kind] = append(found[kind], child)
 		in.readsAll = true
 		return in.plainText(child)
 	})
-
-	switch {
-	case err == nil && len(found) == 0 && needsPassword && parameters != nil && in.service.hasBodyLogins():
-		return errors.New("its login operation has no parameter named password") // some services take parameters by position
-	case err != nil, len(found) == 0, len(found[passwordField]) == 0 && in.service.ends("wssservice"):
-		return err
-	case !in.service.isPublisher() && !in.service.isAnalytics(): // another service might store or return the password
-		return errors.New("it has a login for BI Publisher or Analytics, but is addressed to another service")
-	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
-		return errors.New("its operation does not have exactly one login")
-	}
-
-	username := cmp.Or(append(found[usernameField], otherName)...)
-	password := found[passwordField][0]
-	in.addLogin(username, password)
-	in.BodyLogin = true
-	in.NeedsPassword = in.NeedsPassword || needsPassword
-	if operation == "validatelogin" {
-		in.Tested = append(in.Tested, in.Logins[len(in.Logins)-1])
-	} else if needsPassword {
-		in.OpensSession = true
-	}
-
-	in.fill(password, passwordField)
-	if username != nil {
-		in.fill(username, usernameField)
-	}
-	return nil
+	return found, otherName, err
 }
 
 // fill marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.

@@ -39,6 +39,7 @@ var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["'](
 // charsetOf returns the character set of an XML document, or nil for UTF-8. In order of precedence, it uses the first bytes, the
 // charset label from Content-Type, and the XML declaration.
 func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
+	// A document begins with a byte order mark or an ASCII character, so its zero bytes show the wide encodings.
 	var b [4]byte
 	switch n := copy(b[:], raw); {
 	case n < len(b), bytes.HasPrefix(raw, []byte("\ufeff")):
@@ -58,7 +59,8 @@ func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 	}
 
 	label = strings.ToLower(label)
-	if label == "" || (strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7")) { // .NET labels UTF-8 as UTF-16; real UTF-16 was detected above
+	isUTF := strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7")
+	if label == "" || isUTF { // .NET labels UTF-8 as UTF-16; real UTF-16 was detected above
 		return nil, nil
 	}
 	if charset, _ := ianaindex.IANA.Encoding(label); charset != nil {
@@ -89,6 +91,7 @@ func (d *document) offset() int { return len(d.text) - d.unread.Len() }
 // next returns the next markup token and its position in d.text. It skips character data, so that the decoder does not copy a whole
 // embedded file. It returns io.ErrUnexpectedEOF if the document is cut off. Errors never quote the document.
 func (d *document) next() (xml.Token, int, error) {
+	// After a tag such as <a/>, the decoder still has to return the end element, so nothing is skipped.
 	if !d.empty {
 		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
 		d.unread.Reset(d.text[d.offset()+len(text):])
@@ -109,7 +112,7 @@ func (d *document) next() (xml.Token, int, error) {
 	case d.depth > maxDepth:
 		err = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
 	case err == nil, errors.Is(err, io.EOF):
-	case d.unread.Len() < utf8.UTFMax:
+	case d.unread.Len() < utf8.UTFMax: // the text ends here, perhaps within a character
 		err = io.ErrUnexpectedEOF
 	default:
 		err = fmt.Errorf("it is not well-formed XML 1.0 near byte %d", from)
