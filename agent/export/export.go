@@ -111,22 +111,24 @@ func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]
 	return summaries, cmp.Or(err, document.Flush())
 }
 
+// writeMount writes the events of one mount that lie in the period, and returns the mount's summary and inventory.
 func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
+	// The first page says since when the record is complete, which is where the period begins by default.
 	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPage}
 	page, err := record.read(ctx, "")
 	if err != nil {
 		return Summary{}, nil, err
 	}
-
 	schedules, err := x.readSchedules(ctx, mount.Path)
 	if err != nil {
 		return Summary{}, nil, err
 	}
 
 	now := mount.Generated.Add(time.Second) // add a second, because the engine rounds Generated down to whole seconds
-	period := Period{cmp.Or(x.Period.From, page.CompleteSince), clock.Earlier(cmp.Or(x.Period.To, now), now)}
+	period := Period{From: cmp.Or(x.Period.From, page.CompleteSince), To: clock.Earlier(cmp.Or(x.Period.To, now), now)}
 	if !period.From.Before(period.To) {
-		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(period.From), clock.Stamp(period.To))
+		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to",
+			clock.Stamp(period.From), clock.Stamp(period.To))
 	}
 
 	s := Summary{
@@ -137,32 +139,21 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		CompleteSince: page.CompleteSince,
 		NotRecorded:   notRecorded(),
 	}
-
-	day := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
 	inventory := newInventory(period, s.CompleteSince, schedules)
+	dayOfRecord := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
+
 	for {
-		for _, e := range page.Events {
-			// Keep events that are newer than mount.Statuses out of the inventory, because the inventory combines the two sources.
-			if e.Time.Before(now) {
-				inventory.add(e)
-			} else {
-				inventory.addLater(e)
-			}
-
-			e.Mount = mount.Path
-			if period.contains(e.Time) {
-				s.Events++
-				if err := events.write(e); err != nil {
-					return Summary{}, nil, err
-				}
-			}
+		inventory.addPage(page.Events, now)
+		written, err := writeEvents(events, page.Events, mount.Path, period)
+		if err != nil {
+			return Summary{}, nil, err
 		}
-
-		if len(page.Events) > 0 {
-			x.Progress(day(page.Events[0].Time), day(now), "days of "+mount.Path)
-		}
-
+		s.Events += written
 		s.Damaged += page.Damaged
+		if len(page.Events) > 0 {
+			x.Progress(dayOfRecord(page.Events[0].Time), dayOfRecord(now), "days of "+mount.Path)
+		}
+
 		if page.Next == "" {
 			break
 		}
@@ -175,6 +166,27 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	users := inventory.finish(mount, now)
 	s.Gaps = inventory.gaps
 	s.Complete = !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
+	s.countVerdicts(users)
+	return s, users, nil
+}
+
+// writeEvents writes those of a mount's events that lie in the period, and returns their number.
+func writeEvents(to *table[Event], events []Event, mount string, period Period) (written int, err error) {
+	for _, e := range events {
+		if !period.contains(e.Time) {
+			continue
+		}
+
+		e.Mount = mount
+		if err := to.write(e); err != nil {
+			return written, err
+		}
+		written++
+	}
+	return written, nil
+}
+
+func (s *Summary) countVerdicts(users []User) {
 	counts := map[Verdict]int{}
 	for _, u := range users {
 		counts[u.Compliance]++
@@ -183,7 +195,6 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	s.Compliant = counts[Compliant]
 	s.NotCompliant = counts[NotCompliant]
 	s.Unknown = counts[Unknown]
-	return s, users, nil
 }
 
 func (x Export) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {

@@ -47,7 +47,6 @@ func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) 
 	for _, file := range files {
 		err = cmp.Or(err, file.Sync(), file.Close())
 	}
-
 	if err != nil {
 		return nil, err
 	}

@@ -81,6 +81,18 @@ func (v *inventory) timeline(name string) *timeline {
 	return v.latest[name]
 }
 
+// addPage processes the next audit events. The statuses were read at now, and newer events are kept apart, because the inventory combines
+// the two sources.
+func (v *inventory) addPage(events []Event, now time.Time) {
+	for _, e := range events {
+		if e.Time.Before(now) {
+			v.add(e)
+		} else {
+			v.addLater(e)
+		}
+	}
+}
+
 // add processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
 func (v *inventory) add(e Event) {
 	switch {
@@ -122,32 +134,39 @@ func (v *inventory) checkVersion(t *timeline, version, step int64, at time.Time)
 	}
 }
 
+// addTo processes an event of an integration: first for its timeline, and then for the row of the user that the event names.
 func (v *inventory) addTo(t *timeline, e Event) {
 	switch e.Kind {
 	case account.AuditCreate:
-		t.created = e.Time
-		t.judged = e.Time
-		t.current = e.Time
-		t.held = e.Time
-		t.username = e.Account
-		t.serverURL = e.ServerURL
-		t.version, _ = e.Version.Int64()
-		t.versionTime = e.Time
+		t.begin(e)
 	case account.AuditChange, account.AuditRotation, account.AuditDelete:
 		v.addChange(t, e)
 	default: // other kinds change no stored password
-		switch known := t.rowOf(e.Account) != nil; {
-		case e.Before != nil && len(e.Before.Users) > 0 && (!known || e.Kind == account.AuditInvalidation):
-			v.advance(t, e.Before, "", e.Time)
-		case e.Kind == account.AuditRoles && !known:
-			t.username = cmp.Or(t.username, e.Account)
-			t.setUsers(t.usersOf(nil, e.Account))
-		}
+		v.learnUsers(t, e)
 	}
 
-	r := t.rowOf(e.Account)
+	if r := t.rowOf(e.Account); r != nil {
+		v.addToRow(r, e)
+	}
+}
+
+// learnUsers makes sure that the user of an event has a row, if the event says enough for that.
+func (v *inventory) learnUsers(t *timeline, e Event) {
+	hasRow := t.rowOf(e.Account) != nil
+	listsUsers := e.Before != nil && len(e.Before.Users) > 0
+
 	switch {
-	case r == nil:
+	case listsUsers && (!hasRow || e.Kind == account.AuditInvalidation):
+		v.advance(t, e.Before, "", e.Time)
+	case e.Kind == account.AuditRoles && !hasRow:
+		t.username = cmp.Or(t.username, e.Account)
+		t.setUsers(t.usersOf(nil, e.Account))
+	}
+}
+
+// addToRow records what an event says about a user's old password, or else counts it if it lies in the period.
+func (v *inventory) addToRow(r *row, e Event) {
+	switch {
 	case e.Kind == account.AuditInvalidation:
 		r.setInvalidated(e.Result == account.ResultVerified)
 	case e.changes("password_invalidated"):
@@ -164,18 +183,17 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
+// addChange judges the time up to a change, a rotation or a deletion, and then applies that to the timeline.
 func (v *inventory) addChange(t *timeline, e Event) {
+	// Only a new password or user raises credential_version. Any other growth shows that events are missing.
 	version, _ := e.Version.Int64() // zero if the event has none
-	step := int64(0)
-	rotated := ""
-	if e.Kind == account.AuditRotation {
-		step = 1
-		rotated = e.Account
-	} else if e.changes("password", "username") {
+	var step int64
+	if e.Kind == account.AuditRotation || e.changes("password", "username") {
 		step = 1
 	}
-
 	v.checkVersion(t, version, step, e.Time)
+
+	// What the event does not change was the same before it.
 	if t.username == "" && !e.changes("username") {
 		t.username = e.Account
 	}
@@ -183,10 +201,17 @@ func (v *inventory) addChange(t *timeline, e Event) {
 		t.serverURL = e.ServerURL
 	}
 
-	v.advance(t, e.Before, rotated, e.Time)
+	rotatedUser := ""
+	if e.Kind == account.AuditRotation {
+		rotatedUser = e.Account
+	}
+	v.advance(t, e.Before, rotatedUser, e.Time)
 	t.apply(e)
-	if e.changes("username", "standby_username") && (e.Before == nil || len(e.Before.Users) == 0) {
-		t.setUsers([]account.UserFacts{{Username: t.username}}) // an event of an earlier release names only the current user
+
+	// An event of an earlier release names only the current user.
+	listsUsers := e.Before != nil && len(e.Before.Users) > 0
+	if e.changes("username", "standby_username") && !listsUsers {
+		t.setUsers([]account.UserFacts{{Username: t.username}})
 	}
 	if e.Kind == account.AuditDelete {
 		t.deleted = e.Time
@@ -222,22 +247,27 @@ const ownLimit = -1
 
 // judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
 func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time.Time) {
-	start := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince))
-	end := clock.Earlier(until, v.period.To)
 	if limits != nil && limits.RotationSchedule != t.schedule {
 		t.schedule = limits.RotationSchedule
 		t.scheduleStart = t.judged
 	}
 
-	inPeriod := t.judged.Before(v.period.To)
-	t.judged = until
+	// A row shows the pod's last address in the period, or else the first that is known.
 	for _, r := range t.active {
-		if inPeriod || r.ServerURL == "" {
+		if t.judged.Before(v.period.To) || r.ServerURL == "" {
 			r.ServerURL = t.serverURL
 		}
-		if end.Before(start) || !start.Before(v.period.To) {
-			continue
-		}
+	}
+
+	// Only the part of the interval counts that lies in both the period and the complete record.
+	start := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince))
+	end := clock.Earlier(until, v.period.To)
+	t.judged = until
+	if end.Before(start) || !start.Before(v.period.To) {
+		return
+	}
+
+	for _, r := range t.active {
 		if limits == nil {
 			r.Reason = graver(r.Reason, RecordIncomplete)
 			continue
@@ -247,7 +277,6 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 		if maxAge == ownLimit || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
-
 		r.cover(end, maxAge, t.schedule)
 		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
@@ -337,7 +366,28 @@ func (v *inventory) complete(t *timeline, r *row) bool {
 
 // addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
 func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) {
-	accounts := status.Accounts()
+	v.checkVersion(t, status.Version, 0, now)
+	v.advance(t, v.factsOf(status), "", now)
+	t.exists = true
+	t.deleted = time.Time{} // any delete event came from an interrupted deletion
+
+	// Former users get the integration's labels too.
+	for _, r := range t.rows {
+		r.Owner = status.Owner
+		r.Description = status.Description
+	}
+
+	for i, a := range status.Accounts() {
+		t.active[i].describe(status, a)
+	}
+	t.active[0].Invalidated = status.Invalidated
+	if status.Standby != nil {
+		t.active[0].StandbyUsername = status.Standby.Username
+	}
+}
+
+// factsOf returns the facts that an audit event would have about a status.
+func (v *inventory) factsOf(status estate.Status) *account.PasswordFacts {
 	facts := &account.PasswordFacts{
 		Policy:           status.Policy,
 		RotationSchedule: v.schedules[status.Policy],
@@ -345,6 +395,8 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 		Users:            status.Users,
 	}
 
+	// Older engines report no facts about the users, so those are derived from the accounts.
+	accounts := status.Accounts()
 	for _, a := range accounts[min(len(status.Users), len(accounts)):] {
 		user := account.UserFacts{
 			Username:            a.Username,
@@ -357,24 +409,7 @@ func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) 
 		}
 		facts.Users = append(facts.Users, user)
 	}
-
-	v.checkVersion(t, status.Version, 0, now)
-	v.advance(t, facts, "", now)
-	t.exists = true
-	t.deleted = time.Time{} // any delete event came from an interrupted deletion
-	for _, r := range t.rows {
-		r.Owner = status.Owner
-		r.Description = status.Description
-	}
-
-	for i, a := range accounts {
-		t.active[i].describe(status, a)
-	}
-
-	t.active[0].Invalidated = status.Invalidated
-	if status.Standby != nil {
-		t.active[0].StandbyUsername = status.Standby.Username
-	}
+	return facts
 }
 
 // setTime returns when the account's password was set, or zero if that is unknown.

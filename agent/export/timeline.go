@@ -50,6 +50,18 @@ type password struct {
 	replaced          time.Time // when a write replaced it; zero otherwise
 }
 
+// begin starts the timeline with the event that created the integration.
+func (t *timeline) begin(e Event) {
+	t.created = e.Time
+	t.judged = e.Time
+	t.current = e.Time
+	t.held = e.Time
+	t.username = e.Account
+	t.serverURL = e.ServerURL
+	t.version, _ = e.Version.Int64()
+	t.versionTime = e.Time
+}
+
 // usersOf returns the facts about each user of the integration. Facts from earlier releases describe only the older password of a pair
 // and name no user, so usersOf applies them to the users that are known from other events.
 func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users []account.UserFacts) {
@@ -72,8 +84,10 @@ func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users 
 		names = append(names, r.Username)
 	}
 
+	// The current user always counts, even if its name is unknown. The others count once each.
 	for i, name := range names {
-		if i == 0 || (name != "" && !slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) })) {
+		repeated := slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) })
+		if i == 0 || (name != "" && !repeated) {
 			user.Username = name
 			users = append(users, user)
 		}
@@ -115,25 +129,34 @@ func (t *timeline) rowOf(username string) *row {
 
 // apply updates the timeline with what an event changed. The interval before the event must have been judged.
 func (t *timeline) apply(e Event) {
-	rotated := e.Kind == account.AuditRotation && (e.Result == account.ResultRotated || e.Result == account.ResultUnverified)
+	verified := e.Result == account.ResultRotated
+	rotated := e.Kind == account.AuditRotation && (verified || e.Result == account.ResultUnverified)
 	anyChanged := rotated || e.changes("password", "standby_password", "username")
 	if anyChanged {
 		t.held = e.Time
 	}
-	if e.Result == account.ResultRotated || e.changes("password") {
+	if verified || e.changes("password") {
 		t.current = e.Time
 	}
 
 	for i, r := range t.active {
-		mine := sameUser(r.Username, e.Account)
-		if mine && e.Result == account.ResultRotated && r.password.SetSource == account.SetByEngine {
-			r.password.Unverified = false // the rotation may have served the password before this login verified it
+		// The rotation may have served the password before this login verified it.
+		ownRotation := verified && sameUser(r.Username, e.Account)
+		if ownRotation && r.password.SetSource == account.SetByEngine {
+			r.password.Unverified = false
 		}
-		ended := (i == 0 && e.changes("password")) || (i > 0 && e.changes("standby_password")) || (mine && e.Result == account.ResultRotated)
+
+		ownField := "password"
+		if i > 0 {
+			ownField = "standby_password"
+		}
+		ended := e.changes(ownField) || ownRotation
 		if ended && e.Kind == account.AuditChange && !e.changes("username", "standby_username") {
 			r.password.replaced = e.Time
 		}
-		if ended || (anyChanged && r.password.HeldSince.IsZero()) { // earlier releases did not tell the passwords of a pair apart
+
+		// Earlier releases did not tell the passwords of a pair apart, so a change of either ends both.
+		if ended || (anyChanged && r.password.HeldSince.IsZero()) {
 			r.endPassword()
 		}
 	}
@@ -143,7 +166,9 @@ func (t *timeline) apply(e Event) {
 	if otherPod && e.changes("password", "password_set_time") {
 		t.setUsers(nil)
 	}
-	if e.Kind != account.AuditRotation || e.Result == account.ResultRotated {
+
+	// A rotation's user, which may be the standby, is the current one only once the rotation has succeeded.
+	if e.Kind != account.AuditRotation || verified {
 		t.username = cmp.Or(e.Account, t.username)
 	}
 	t.serverURL = cmp.Or(e.ServerURL, t.serverURL)
@@ -162,17 +187,19 @@ func (r *row) learn(facts account.UserFacts, held time.Time) {
 	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
 		facts.SetTime = r.lastSet
 		facts.Retired = true
-	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero():
+	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero(): // it is at least as old as Vault has held it
 		facts.SetTime = clock.Earlier(facts.SetTime, held)
 	}
 
+	// A password that Vault holds is not invalidated.
 	if !facts.SetTime.IsZero() && !facts.Retired {
 		r.Invalidated = false
 	}
 
+	// If the facts are about another password, or none, the earlier one can be judged.
 	before := r.password.UserFacts
-	another := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
-	if another || before.Retired != facts.Retired || facts.SetTime.IsZero() {
+	replaced := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
+	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
 		r.endPassword()
 	} else if before.HeldSince.IsZero() && !before.SetTime.IsZero() {
 		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.

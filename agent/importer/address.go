@@ -78,33 +78,40 @@ type site struct {
 // parseSite parses an address with or without a scheme. It returns false for a mail address, and for text that is no address in a cell
 // of the given role.
 func parseSite(text string, r role) (site, bool) {
-	_, rest, hasScheme := strings.Cut(text, "://")
+	isJDBC := strings.HasPrefix(text, "jdbc:")
+	_, authority, hasScheme := strings.Cut(text, "://")
 	if !hasScheme {
-		rest = text
+		authority = text
 	}
-	if end := strings.IndexAny(rest, `/?#\`); end >= 0 {
-		rest = rest[:end]
+	if end := strings.IndexAny(authority, `/?#\`); end >= 0 {
+		authority = authority[:end]
 	}
 
-	if at := strings.LastIndex(rest, "@"); at >= 0 {
-		if !hasScheme && !strings.HasPrefix(text, "jdbc:") {
+	// In a URL, a login may precede the host. Other text with an @ is a mail address.
+	if at := strings.LastIndex(authority, "@"); at >= 0 {
+		if !hasScheme && !isJDBC {
 			return site{}, false
 		}
-		rest = rest[at+1:]
+		authority = authority[at+1:]
 	}
 
-	u := url.URL{Host: strings.ToLower(rest)}
-	s := site{text, strings.TrimSuffix(u.Hostname(), "."), u.Port()}
+	u := url.URL{Host: strings.ToLower(authority)}
+	s := site{text: text, host: strings.TrimSuffix(u.Hostname(), "."), port: u.Port()}
+
+	// The less the cell's label says, the more the text has to look like an address.
 	switch {
 	case strings.HasPrefix(text, "otpauth:"):
 		return s, false
-	case hasScheme, r == roleExportAddress, strings.HasPrefix(text, "jdbc:"):
-		return s, fold(s.host) != "" || strings.HasPrefix(text, "jdbc:")
+	case isJDBC:
+		return s, true
+	case hasScheme, r == roleExportAddress:
+		return s, fold(s.host) != ""
 	case r == roleUnknown:
 		return s, hostName.MatchString(s.host) && webHost.MatchString(s.host)
 	}
 
-	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || (s.port != "" && hostName.MatchString(s.host+".com"))
+	isWordWithPort := s.port != "" && hostName.MatchString(s.host+".com")
+	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || isWordWithPort
 }
 
 // sites returns the addresses in a cell. Bitwarden and 1Password put several into one.
@@ -164,6 +171,8 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 		_, err := parseURL(s.text)
 		return err == nil
 	}
+
+	// Each preference narrows the choice, unless no address meets it.
 	for _, better := range []func(site) bool{isAllowed, isValid, site.resemblesPod} {
 		if slices.ContainsFunc(found, better) {
 			found = slices.DeleteFunc(found, func(s site) bool { return !better(s) })
@@ -171,7 +180,8 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 	}
 
 	first := found[0]
-	return first.text, isAllowed(first) && slices.ContainsFunc(found, func(s site) bool { return !s.is("https://" + first.hostPort()) })
+	isOtherHost := func(s site) bool { return !s.is("https://" + first.hostPort()) }
+	return first.text, isAllowed(first) && slices.ContainsFunc(found, isOtherHost)
 }
 
 func (s site) hostPort() string { return strings.TrimSuffix(net.JoinHostPort(s.host, s.port), ":") }

@@ -71,38 +71,51 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 // findHeader detects the separator and the header row by trying each separator on the first rows. It prefers a row with both a user name
 // column and a password column, and then the row that matches the most field names.
 func (o Options) findHeader(text string) sheet {
+	// A file may name its separator, which is then tried first.
 	separators := []string{",", ";", "\t", "|"}
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
 		separators = slices.Insert(separators, 0, m[1])
 	}
 
-	inCell := quotedLines(text, separators)
+	continuesCell := quotedLines(text, separators)
 	var best sheet
 	for _, separator := range separators {
+		// Each row in turn is taken for the header, until one has the columns of a login.
 		s := sheet{scanner: scanner{text: text, separator: separator}}
 		for s.text != "" && s.row <= maxTitleRows && !s.hasLogin() {
-			line, _, _ := strings.Cut(s.text, "\n")
 			if s.header != nil {
 				s.above = append(s.above, s.header)
 			}
 
-			start := len(text) - len(s.text)
+			offset := len(text) - len(s.text)
+			line, _, _ := strings.Cut(s.text, "\n")
 			s.header, _ = s.next()
-			if inCell(start) {
+			if continuesCell(offset) {
 				continue
 			}
 
 			s.format = findFormat(s.header)
 			s.columns = s.format.match(s.header, o)
-			if (s.hasLogin() && !best.hasLogin()) || (s.hasLogin() == best.hasLogin() && len(s.columns) > len(best.columns)) {
-				line = strings.TrimRight(line, separator+" ")
+			if s.hasBetterHeader(&best) {
 				best = s
-				best.padded = strings.Count(line, separator) == strings.Count(line, separator+" ")
+				best.padded = isPadded(line, separator)
 			}
 		}
 	}
-
 	return best
+}
+
+func (s *sheet) hasBetterHeader(other *sheet) bool {
+	if s.hasLogin() != other.hasLogin() {
+		return s.hasLogin()
+	}
+	return len(s.columns) > len(other.columns)
+}
+
+// isPadded reports whether a space follows each separator between the cells of a line.
+func isPadded(line, separator string) bool {
+	line = strings.TrimRight(line, separator+" ")
+	return strings.Count(line, separator) == strings.Count(line, separator+" ")
 }
 
 // quotedLines returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators. Such a
@@ -125,6 +138,7 @@ func quotedLines(text string, separators []string) func(offset int) bool {
 func (s *sheet) has(field string) bool { return len(s.columns[field]) > 0 }
 func (s *sheet) hasLogin() bool        { return s.has(fieldUsername) && s.has(fieldPassword) }
 
+// checkHeader returns an error if a field has several columns, or a required field has none.
 func (s *sheet) checkHeader(o Options) error {
 	if len(s.columns) == 0 {
 		return errors.New("the file has no header: add a row such as name,server_url,username,password above the users, " +
@@ -133,11 +147,15 @@ func (s *sheet) checkHeader(o Options) error {
 
 	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
 	for _, f := range o.fields() {
-		switch columns := s.columns[f.name]; {
-		case len(columns) > 1 && (f.name != fieldURL || !s.format.isExport()):
+		columns := s.columns[f.name]
+		mayRepeat := f.name == fieldURL && s.format.isExport()
+
+		switch {
+		case len(columns) > 1 && !mayRepeat:
 			return fmt.Errorf("row %d: %s and %s could both be %s: rename one, or choose with --map %[4]s=COLUMN",
 				s.row, columnName(columns[0]), columnName(columns[1]), f.name)
 		case len(columns) > 0:
+			// The cases below are for a field without a column.
 		case o.Map[f.name] != "":
 			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.row, f.name)
 		case f.name == fieldURL && !given(fieldURL):
@@ -179,20 +197,14 @@ func (s *sheet) prepare() {
 	}
 }
 
+// readRows returns the users in the rows below the header.
 func (s *sheet) readRows(o Options) (Source, error) {
 	var source Source
-	if ignored := unmatched(s.header, s.columns); len(ignored) > 0 {
-		var names []string
-		for _, i := range ignored {
-			name := columnName(i)
-			if label := trim(s.header[i]); plainLabel.MatchString(label) {
-				name += " (" + label + ")"
-			}
-			names = append(names, name)
-		}
-		source.noteIgnored(names)
+	if ignored := s.ignoredColumns(); len(ignored) > 0 {
+		source.noteIgnored(ignored)
 	}
 
+	// A login above the header is reported, so that it is not left out silently.
 	for i, cells := range s.above {
 		if s.resemblesRow(cells) {
 			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.row)
@@ -202,47 +214,65 @@ func (s *sheet) readRows(o Options) (Source, error) {
 
 	width := s.usualWidth()
 	for count := 0; s.text != ""; {
-		before := s.text
-		cells, broken := s.next()
+		unread := s.text
+		cells, brokenCell := s.next()
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
 		}
-
 		count++
 		if count > MaxUsers {
 			return Source{}, errTooMany
 		}
 
+		// Unbalanced quotes put the following rows in doubt too.
 		where := fmt.Sprintf("row %d", s.row)
-		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, broken, width))
-		if broken >= 0 {
-			s.noteBroken(before[:len(before)-len(s.text)], broken)
+		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, brokenCell, width))
+		if brokenCell >= 0 {
+			s.noteBroken(unread[:len(unread)-len(s.text)], brokenCell)
 		}
 
 		switch {
-		case broken < 0 && s.isDecoration(cells):
-			if column := s.findLogin(cells); column >= 0 {
-				err := skipf("has no user, but %s seems to hold a login: to import it, fill in user and password", columnName(column))
-				source.Users = append(source.Users, User{Where: where, Err: err})
-			} else {
-				source.Notes = append(source.Notes, where+" has no user and was skipped")
-			}
+		case brokenCell < 0 && s.isDecoration(cells):
+			s.skipDecoration(&source, where, cells)
 		case err != nil:
 			source.Users = append(source.Users, s.refuse(o, where, cells, err))
 		default:
 			source.Users = append(source.Users, s.readUser(o, where, cells))
 		}
 	}
-
 	if len(source.Users) == 0 {
 		return Source{}, errors.New("the file has a header but no users: check that the right sheet was saved")
 	}
+
 	if s.format.isExport() {
 		o.skipOtherSites(source.Users)
 	}
-
 	markDuplicates(source.Users)
 	return source, nil
+}
+
+// ignoredColumns returns the names of the columns from which no field is read, with their headings if those are plain labels.
+func (s *sheet) ignoredColumns() (names []string) {
+	for _, i := range unmatched(s.header, s.columns) {
+		name := columnName(i)
+		if label := trim(s.header[i]); plainLabel.MatchString(label) {
+			name += " (" + label + ")"
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// skipDecoration adds a note about a row without a user to source, or a skipped user if a cell of the row seems to hold a login.
+func (s *sheet) skipDecoration(source *Source, where string, cells []string) {
+	column := s.findLogin(cells)
+	if column < 0 {
+		source.Notes = append(source.Notes, where+" has no user and was skipped")
+		return
+	}
+
+	err := skipf("has no user, but %s seems to hold a login: to import it, fill in user and password", columnName(column))
+	source.Users = append(source.Users, User{Where: where, Err: err})
 }
 
 // usualWidth returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every row

@@ -30,41 +30,52 @@ func (m mention) contradicts(other mention) bool {
 // markDuplicates sets Err on each user that repeats an earlier account. If rows give different passwords for one account, all of them
 // fail, because trying the wrong password would count towards a lockout.
 func markDuplicates(users []User) {
+	markContradictions(users)
+
+	firstPlace := map[account.ID]string{}
+	for i := range users {
+		u := &users[i]
+		if u.Err != nil {
+			continue
+		}
+
+		for field, id := range u.accounts {
+			if firstPlace[id] != "" {
+				u.Err = cmp.Or(u.Err, u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", firstPlace[id]))
+			} else {
+				firstPlace[id] = u.Where
+			}
+		}
+	}
+}
+
+// markContradictions sets Err on each user for whose account another row gives a different password. That row counts even if it has failed.
+func markContradictions(users []User) {
 	type mentionAt struct {
 		mention
 		where string
 	}
+
 	byUsername := map[string][]mentionAt{}
 	for _, u := range users {
+		if u.otherSite {
+			continue
+		}
 		for _, m := range u.mentions {
-			if !u.otherSite {
-				byUsername[m.username.Reveal()] = append(byUsername[m.username.Reveal()], mentionAt{m, u.Where})
-			}
+			byUsername[m.username.Reveal()] = append(byUsername[m.username.Reveal()], mentionAt{m, u.Where})
 		}
 	}
 
-	first := map[account.ID]string{}
 	for i := range users {
 		u := &users[i]
 		for _, m := range u.mentions {
 			if u.Err != nil {
 				break
 			}
+
 			others := byUsername[m.username.Reveal()]
 			if at := slices.IndexFunc(others, func(other mentionAt) bool { return other.contradicts(m) }); at >= 0 {
 				u.Err = u.errorf(m.field, "has a duplicate with another password in %s: keep the right one", others[at].where)
-			}
-		}
-
-		if u.Err != nil {
-			continue
-		}
-
-		for field, id := range u.accounts {
-			if first[id] != "" {
-				u.Err = cmp.Or(u.Err, u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", first[id]))
-			} else {
-				first[id] = u.Where
 			}
 		}
 	}

@@ -91,11 +91,11 @@ func (o Options) match(labels []string) map[string][]int {
 		}
 	}
 
+	// A label that is mapped to one field is no longer available to the others.
 	found := map[string][]int{}
 	for name, label := range o.Map {
 		found[name] = indexes[fold(label)]
 	}
-
 	for _, label := range o.Map {
 		delete(indexes, fold(label))
 	}
@@ -116,6 +116,7 @@ func (o Options) match(labels []string) map[string][]int {
 	return found
 }
 
+// validate returns an error for a mistake in the flags --set, --map, --date-order or --name.
 func (o Options) validate() error {
 	var names []string
 	for _, f := range o.fields() {
@@ -141,7 +142,9 @@ func (o Options) validate() error {
 	if !slices.Contains([]string{"", "dmy", "mdy", "ymd"}, o.DateOrder) {
 		return errors.New("--date-order must be dmy, mdy or ymd")
 	}
-	if a := secret.New("a"); !engine.ValidName(nameParts{a, a, a}.expand(o.Name)) {
+
+	// The template is tried with parts that are valid themselves.
+	if part := secret.New("a"); !engine.ValidName(nameParts{part, part, part}.expand(o.Name)) {
 		return errors.New(`--name must consist of {name}, {username}, {pod}, letters, digits, "_", "-" and "."`)
 	}
 	return nil

@@ -32,31 +32,51 @@ func findFormat(header []string) format {
 		labels[fold(label)] = true
 	}
 
-	isPresent := func(list string) bool {
+	hasAll := func(list string) bool {
 		return !slices.ContainsFunc(strings.Fields(list), func(label string) bool { return !labels[label] })
 	}
-	for _, f := range []format{
-		{keePass, []string{"loginname website"}, "website", "loginname", ""},
-		{"Bitwarden", []string{"loginuri"}, "loginuri", "loginusername", "loginpassword"},
-		{lastPass, []string{"url extra grouping"}, "", "", ""},
-		{
-			cyberArk,
-			[]string{"address safe", "address safename", "address platformid", "address policyid", "targetsystemaddress"},
-			"address targetsystemaddress", "targetsystemusername", "secret",
-		},
-		{
-			"KeePassXC or 1Password",
-			[]string{"title url", "title urls", "title website", "title loginurl"},
-			"urls website loginurl", "loginusername", "loginpassword",
-		},
-		{"Chrome", []string{"name url username password note"}, "", "", ""},
-	} {
-		if slices.ContainsFunc(f.headers, isPresent) {
+	for _, f := range exportFormats() {
+		if slices.ContainsFunc(f.headers, hasAll) {
 			return f
 		}
 	}
 
-	return format{plainSheet, nil, "website loginurl address", "loginname loginusername", "loginpassword"}
+	return format{
+		name:      plainSheet,
+		addresses: "website loginurl address",
+		usernames: "loginname loginusername",
+		passwords: "loginpassword",
+	}
+}
+
+// exportFormats returns the formats of password managers, in the order in which they are tried.
+func exportFormats() []format {
+	return []format{
+		{name: keePass, headers: []string{"loginname website"}, addresses: "website", usernames: "loginname"},
+		{
+			name:      "Bitwarden",
+			headers:   []string{"loginuri"},
+			addresses: "loginuri",
+			usernames: "loginusername",
+			passwords: "loginpassword",
+		},
+		{name: lastPass, headers: []string{"url extra grouping"}},
+		{
+			name:      cyberArk,
+			headers:   []string{"address safe", "address safename", "address platformid", "address policyid", "targetsystemaddress"},
+			addresses: "address targetsystemaddress",
+			usernames: "targetsystemusername",
+			passwords: "secret",
+		},
+		{
+			name:      "KeePassXC or 1Password",
+			headers:   []string{"title url", "title urls", "title website", "title loginurl"},
+			addresses: "urls website loginurl",
+			usernames: "loginusername",
+			passwords: "loginpassword",
+		},
+		{name: "Chrome", headers: []string{"name url username password note"}},
+	}
 }
 
 func (f format) isExport() bool { return f.name != plainSheet }
@@ -65,28 +85,33 @@ func (f format) isExport() bool { return f.name != plainSheet }
 func (f format) match(header []string, o Options) map[string][]int {
 	columns := o.match(header)
 	used := slices.Concat(slices.Collect(maps.Values(columns))...)
-	for field, labels := range map[string]string{fieldURL: f.addresses, fieldUsername: f.usernames, fieldPassword: f.passwords} {
-		_, mapped := o.Map[field]
-		wanted := len(columns[field]) == 0
-		switch {
-		case field == fieldURL && f.isExport():
-			wanted = wanted || fold(header[columns[field][0]]) != fold(fieldURL)
-		case field == fieldURL: // in a plain sheet, "Address" may mean something else
-			wanted = wanted && o.Set[fieldURL] == ""
-		}
 
-		if mapped || !wanted {
+	ownLabels := map[string]string{fieldURL: f.addresses, fieldUsername: f.usernames, fieldPassword: f.passwords}
+	for field, labels := range ownLabels {
+		if !f.usesOwnLabels(field, header, columns[field], o) {
 			continue
 		}
-
 		for _, i := range indexesOf(header, labels) {
 			if !slices.Contains(used, i) {
 				columns[field] = append(columns[field], i)
 			}
 		}
 	}
-
 	return columns
+}
+
+// usesOwnLabels reports whether the format's labels count for a field, for which Options.match has found the given columns.
+func (f format) usesOwnLabels(field string, header []string, found []int, o Options) bool {
+	_, mapped := o.Map[field]
+	switch {
+	case mapped:
+		return false
+	case field == fieldURL && f.isExport(): // every address column counts, unless one is named server_url
+		return len(found) == 0 || fold(header[found[0]]) != fold(fieldURL)
+	case field == fieldURL: // in a plain sheet, "Address" may mean something else
+		return len(found) == 0 && o.Set[fieldURL] == ""
+	}
+	return len(found) == 0
 }
 
 // indexesOf returns the indexes of the columns that have one of the labels, which are normalized by fold and separated by spaces.

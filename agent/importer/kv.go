@@ -57,12 +57,13 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 
 	// The root path may itself be a secret. If so, and nothing is listed below it, drop any listing error from r.source.Users. Importing a
 	// single secret needs no permission to list.
+	foundNothing := len(secrets)+len(r.source.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.entries == 0 {
 			r.source.Users = nil
 		}
 		r.add(folder, path.Base(folder), data)
-	} else if err != nil && len(secrets)+len(r.source.Users) == 0 && folder != "" {
+	} else if err != nil && foundNothing && folder != "" {
 		return Source{}, kvError("read the path of --kv", err)
 	}
 
@@ -115,6 +116,7 @@ func (r *kvReader) apiPath(prefix, name string) string {
 	return path.Join(r.mount, prefix, name)
 }
 
+// list returns the paths of all secrets below a folder, including those in its subfolders.
 func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	listed, err := r.vault.ListSecrets(ctx, r.apiPath("metadata", folder))
 	if err != nil {
@@ -193,12 +195,19 @@ func kvError(action string, err error) error {
 	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
 }
 
+// add adds the user in a secret to r.source, or a note on why the secret has none. The data of a deleted secret is nil.
 func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	where := r.mount + name
+	if data == nil {
+		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
+		return
+	}
+
+	// Any key may hold an address, and those that are not imported may hold another login.
 	keys := slices.Sorted(maps.Keys(data))
 	matches := r.options.match(keys)
-	rec := record{where: where, path: defaultName, fields: map[string]cell{}}
 	fields := fieldsByIndex(matches)
+	rec := record{where: where, path: defaultName}
 	var unread []leaf
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
@@ -209,18 +218,15 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 			unread = append(unread, values...)
 		}
 	}
+	otherLogin := findLoginKeys(unread)
 
-	login := findLoginKeys(unread)
-	hasUser := matches[fieldUsername] != nil || matches[fieldPassword] != nil
-	switch {
-	case data == nil:
-		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
-		return
-	case !hasUser && login.found(r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil):
-		r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", login.describe(data))})
-		return
-	case !hasUser:
-		r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
+	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
+		hasSigner := r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil
+		if otherLogin.found(hasSigner) {
+			r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", otherLogin.describe(data))})
+		} else {
+			r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
+		}
 		return
 	}
 
@@ -229,24 +235,34 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	}
 
 	var err error
+	rec.fields, err = r.cellsOf(data, keys, matches)
+	user := r.options.newUser(rec)
+	user.Err = cmp.Or(err, user.Err)
+
+	hasPair := len(otherLogin.usernames) > 0 && len(otherLogin.passwords) > 0
+	if hasPair || len(otherLogin.texts) > 0 {
+		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.describe(data))
+	}
+	r.source.Users = append(r.source.Users, user)
+}
+
+// cellsOf returns a secret's cell for each field that matches a key. After a mistake it returns the cells too, with the last error.
+func (r *kvReader) cellsOf(data map[string]any, keys []string, matches map[string][]int) (cells map[string]cell, err error) {
+	cells = map[string]cell{}
 	for _, field := range slices.Sorted(maps.Keys(matches)) {
 		key := keys[matches[field][0]]
-		text, ok := kvText(field, data[key])
-		if !ok && (field != fieldName || r.options.usesTitle()) {
+		text, isText := kvText(field, data[key])
+		cells[field] = cell{text: text, where: "key " + key}
+
+		isUsed := field != fieldName || r.options.usesTitle()
+		if !isText && isUsed {
 			err = fmt.Errorf("key %s: %s must be text: store it as a string", key, field)
 		}
 		if len(matches[field]) > 1 {
 			err = fmt.Errorf("keys %s and %s could both be %s: choose with --map %[3]s=KEY", key, keys[matches[field][1]], field)
 		}
-		rec.fields[field] = cell{text: text, where: "key " + key}
 	}
-
-	user := r.options.newUser(rec)
-	user.Err = cmp.Or(err, user.Err)
-	if (len(login.usernames) > 0 && len(login.passwords) > 0) || len(login.texts) > 0 {
-		user.Warnings = append(user.Warnings, "the secret also "+login.describe(data))
-	}
-	r.source.Users = append(r.source.Users, user)
+	return cells, err
 }
 
 // exactNumber matches integers that KV version 2 returns exactly as they were written. KV stores numbers as float64, which rounds

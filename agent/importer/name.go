@@ -100,17 +100,22 @@ func (o Options) setName(u *User, path string) {
 	title := u.name()
 	username := u.get(fieldUsername)
 	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
-	parts := func(spell func(string) string) nameParts {
-		user := strings.ToLower(slug(spell(username)))
-		return nameParts{secret.New(cmp.Or(joinTitle(spell(title)), slug(spell(path)), user)), secret.New(user), secret.New(slug(pod))}
-	}
-	u.parts = parts(transliterate)
-	u.values[fieldName] = secret.New(u.parts.expand(o.Name))
-	u.oldName = secret.New(parts(withoutAccents).expand(o.Name))
 
-	if (title == "" && slug(transliterate(path)) == "") || strings.Contains(o.Name, "{username}") {
+	// The name is spelled in two ways, because older agents stored it without transliteration.
+	partsWith := func(spell func(string) string) nameParts {
+		user := strings.ToLower(slug(spell(username)))
+		name := cmp.Or(joinTitle(spell(title)), slug(spell(path)), user)
+		return nameParts{secret.New(name), secret.New(user), secret.New(slug(pod))}
+	}
+	u.parts = partsWith(transliterate)
+	u.values[fieldName] = secret.New(u.parts.expand(o.Name))
+	u.oldName = secret.New(partsWith(withoutAccents).expand(o.Name))
+
+	hasPath := slug(transliterate(path)) != ""
+	switch {
+	case title == "" && !hasPath, strings.Contains(o.Name, "{username}"):
 		u.namedBy = fieldUsername
-	} else if title != "" {
+	case title != "":
 		u.namedBy = fieldName
 	}
 
@@ -120,7 +125,7 @@ func (o Options) setName(u *User, path string) {
 		u.nameErr = u.errorf(fieldUsername, lost+`give the user a "name" in Latin letters, and leave {username} out of --name`)
 	case losesLetters(title):
 		u.nameErr = u.errorf(fieldName, lost+"write it in Latin letters, or add --name '{username}'")
-	case title == "" && o.usesTitle() && slug(transliterate(path)) != "" && losesLetters(path):
+	case title == "" && o.usesTitle() && hasPath && losesLetters(path):
 		u.nameErr = errors.New("the path " + lost + `add a key "name" in Latin letters, or add --name '{username}'`)
 	}
 }

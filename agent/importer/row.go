@@ -16,6 +16,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	r := s.newRecord(where, cells)
 	var warnings []string
 	var err error
+
 	// Two stray quotes make one valid cell of several rows. Its text must not be stored, because it holds passwords.
 	for i, text := range cells[:min(len(cells), len(s.header))] {
 		if !s.holdsRow(text, i) {
@@ -27,7 +28,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 
 		problem := columnName(i) + " has a line that looks like another login"
 		switch s.fields[i] {
-		case "":
+		case "": // the column is not imported
 			warnings = append(warnings, problem+", which was not imported: if it should be a row, check the quotes")
 		case fieldOwner, fieldDescription:
 			delete(r.fields, s.fields[i])
@@ -51,6 +52,7 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	return u
 }
 
+// newRecord sorts the cells of a row into the fields, and the other cells that may hold an address.
 func (s *sheet) newRecord(where string, cells []string) record {
 	r := record{where: where, fields: map[string]cell{}}
 	for field, columns := range s.columns {
@@ -62,12 +64,14 @@ func (s *sheet) newRecord(where string, cells []string) record {
 		if i < len(s.header) {
 			c.role = s.roles[i]
 		}
-		if c.role != roleNone && text != "" && !s.format.isPlaceholder(text) && !slices.Contains(s.columns[fieldURL], i) {
+		mayBeAddress := c.role != roleNone && text != "" && !s.format.isPlaceholder(text)
+		if mayBeAddress && !slices.Contains(s.columns[fieldURL], i) {
 			c.where = columnName(i)
 			r.others = append(r.others, c)
 		}
 	}
 
+	// CyberArk has the port in a column of its own.
 	port, err := parseNumber(trim(s.join(cells, s.extras["port"])), 1, math.MaxUint16)
 	if c := r.fields[fieldURL]; err == nil && bareHost.MatchString(c.text) {
 		c.text += ":" + port

@@ -77,6 +77,7 @@ func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun boo
 		}
 	}
 
+	// The source may name an account that the integration lacks.
 	for field, id := range u.accounts {
 		if !slices.ContainsFunc(stored, func(a storedAccount) bool { return a.id == id }) {
 			steps = append(steps, t.otherStandby(ctx, u, s, field))

@@ -48,8 +48,9 @@ func Import(
 		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
 	}
 
+	// The tasks are named after their rows. A result gets the integration's name where that can be shown.
 	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
-	created := ""
+	exampleName := ""
 	for i, u := range source.Users {
 		result := &report.Results[i]
 		switch s, found := t.integrationOf(u); {
@@ -57,10 +58,10 @@ func Import(
 			result.Name = s.Name
 		case result.Outcome == fleet.Done:
 			result.Name = u.name()
-			created = u.name()
+			exampleName = u.name()
 		case result.Outcome == fleet.Planned:
 			result.Name = cmp.Or(u.label(), u.Where)
-			created = cmp.Or(u.label(), "NAME")
+			exampleName = cmp.Or(u.label(), "NAME")
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}
@@ -71,9 +72,9 @@ func Import(
 		}
 	}
 
-	if created != "" {
+	if exampleName != "" {
 		report.Notes = append(report.Notes, "Imported users do not rotate. Turn rotation on for each once its applications read from this "+
-			"engine, as in `"+estate.Command("set", t.mount, created)+" auto_rotate=true`.")
+			"engine, as in `"+estate.Command("set", t.mount, exampleName)+" auto_rotate=true`.")
 	}
 	if slices.ContainsFunc(source.Users, t.getsDefaultModule) {
 		report.Notes = append(report.Notes, "The engine tries only the module GL for users without modules, and refuses those that may not read it. "+

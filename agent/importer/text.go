@@ -22,7 +22,7 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 		return "", false, fmt.Errorf("read the file: %w", err)
 	}
 
-	starts := func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) }
+	hasPrefix := func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) }
 	head := data[:min(len(data), 1024)]
 	var zeros [2]int // counts of zero bytes at even and odd offsets; in UTF-16, every ASCII character has a zero byte
 	for i, b := range head {
@@ -31,26 +31,27 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 		}
 	}
 
-	var from encoding.Encoding
+	// A byte order mark decides, and otherwise the zero bytes do.
+	var charset encoding.Encoding
 	switch {
-	case starts("PK\x03\x04"), starts("\xd0\xcf\x11\xe0"):
+	case hasPrefix("PK\x03\x04"), hasPrefix("\xd0\xcf\x11\xe0"):
 		return "", false, errors.New(`the file is a workbook (.xlsx, .xls, .ods) or an archive: save the sheet as "CSV UTF-8", and import that file`)
 	case len(data) > MaxBytes:
 		return "", false, fmt.Errorf("the file is larger than %d MiB: split it", MaxBytes>>20)
-	case starts("\xff\xfe\x00\x00"), starts("\x00\x00\xfe\xff"):
-		from = utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
-	case starts("\xff\xfe"), starts("\xfe\xff"), zeros[1]-zeros[0] > len(head)/8:
-		from = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case hasPrefix("\xff\xfe\x00\x00"), hasPrefix("\x00\x00\xfe\xff"):
+		charset = utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
+	case hasPrefix("\xff\xfe"), hasPrefix("\xfe\xff"), zeros[1]-zeros[0] > len(head)/8:
+		charset = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
 	case zeros[0]-zeros[1] > len(head)/8:
-		from = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
-	case starts("\xef\xbb\xbf"), utf8.Valid(data):
-		from = unicode.UTF8BOM
+		charset = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+	case hasPrefix("\xef\xbb\xbf"), utf8.Valid(data):
+		charset = unicode.UTF8BOM
 	default:
-		from = charmap.Windows1252
+		charset = charmap.Windows1252
 		guessed = true
 	}
 
-	if data, err = from.NewDecoder().Bytes(data); err != nil {
+	if data, err = charset.NewDecoder().Bytes(data); err != nil {
 		return "", false, fmt.Errorf("decode the file: %w", err)
 	}
 
@@ -93,6 +94,7 @@ func (s *scanner) next() (cells []string, broken int) {
 			}
 		}
 
+		// The rest of a very wide row is read, but not kept.
 		if len(cells) <= maxColumns {
 			cells = append(cells, cell)
 		}
@@ -116,6 +118,7 @@ func (s *scanner) quoted() (cell string, ok bool) {
 		return "", false
 	}
 
+	// Find the closing quote, skipping doubled and escaped ones.
 	end := 0
 	for ; end < len(body); end++ {
 		if (s.escaped && body[end] == '\\') || strings.HasPrefix(body[end:], `""`) {
@@ -124,11 +127,11 @@ func (s *scanner) quoted() (cell string, ok bool) {
 			break
 		}
 	}
-
 	if end >= len(body) {
 		return "", false
 	}
 
+	// Only the end of the cell may follow it.
 	cell = body[:end]
 	rest := strings.TrimLeft(body[end+1:], " ")
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {

@@ -109,60 +109,87 @@ func (u User) errorf(field, format string, args ...any) error {
 	return fmt.Errorf("%s %w", field, fmt.Errorf(format, args...))
 }
 
-// newUser parses the cells of one user.
+// newUser parses the cells of one user. After a mistake it sets Err and continues, because a failed user still counts as a duplicate.
 func (o Options) newUser(r record) User {
 	u := User{Where: r.where, values: map[string]secret.Value{}, places: map[string]string{}}
-	if !o.usesTitle() {
-		delete(r.fields, fieldName)
-	}
-	for field, c := range r.fields {
-		if isSecret(field) {
-			c.text = secret.TrimLineBreaks(c.text)
-			r.fields[field] = c
-		}
-	}
-	for _, field := range []string{fieldOwner, fieldDescription} { // these show in status and in the auditor's export
-		if c := r.fields[field]; mentionsLogin(c.text) || mentionsPassword(c.text) {
-			delete(r.fields, field)
-			u.Warnings = append(u.Warnings, c.where+" seems to hold a password, so it was not stored as "+field)
-		}
-	}
+	u.Warnings = o.cleanCells(r.fields)
+
 	pod := o.setAddress(&u, r)
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
+
+	// A login of another site is skipped, whatever else is wrong with it.
 	if u.serverURL() != "" {
 		pod = oracle.Host(u.serverURL())
 		u.disallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
+
 		var err error
 		if u.hasAddress, err = r.checkSite(u.serverURL()); err != nil {
 			u.otherSite = true
 			u.Err = err
 		}
 	}
-	for _, pair := range [][2]string{{fieldUsername, fieldPassword}, {fieldStandbyUsername, fieldStandbyPassword}} {
-		username := r.fields[pair[0]].text
-		password := r.fields[pair[1]].text
-		if hasText(username) && hasText(password) {
-			u.mentions = append(u.mentions, newMention(pair[0], username, pod, secret.New(password)))
+	u.mentions = mentionsIn(r.fields, pod)
+
+	title := joinTitle(transliterate(u.name())) // setName replaces it
+	o.setName(&u, r.path)
+	u.checkName(title, trim(r.fields[fieldPassword].text))
+	return u
+}
+
+// cleanCells removes the cells that must not be read, and the line breaks around secrets. It returns warnings about what it removed.
+func (o Options) cleanCells(cells map[string]cell) (warnings []string) {
+	if !o.usesTitle() {
+		delete(cells, fieldName)
+	}
+
+	for field, c := range cells {
+		if isSecret(field) {
+			c.text = secret.TrimLineBreaks(c.text)
+			cells[field] = c
 		}
 	}
 
-	title := joinTitle(transliterate(u.name()))
-	o.setName(&u, r.path)
-	origin := u.get(u.namedBy)
-	password := trim(r.fields[fieldPassword].text)
+	for _, field := range []string{fieldOwner, fieldDescription} { // these show in status and in the auditor's export
+		if c := cells[field]; mentionsLogin(c.text) || mentionsPassword(c.text) {
+			delete(cells, field)
+			warnings = append(warnings, c.where+" seems to hold a password, so it was not stored as "+field)
+		}
+	}
+	return warnings
+}
+
+// mentionsIn returns the accounts for which the cells have both a user name and a password.
+func mentionsIn(cells map[string]cell, pod string) (mentions []mention) {
+	for _, login := range []struct{ usernameField, passwordField string }{
+		{fieldUsername, fieldPassword},
+		{fieldStandbyUsername, fieldStandbyPassword},
+	} {
+		username := cells[login.usernameField].text
+		password := cells[login.passwordField].text
+		if hasText(username) && hasText(password) {
+			mentions = append(mentions, newMention(login.usernameField, username, pod, secret.New(password)))
+		}
+	}
+	return mentions
+}
+
+// checkName sets u.aligned, and sets Err if the user has no error yet and its name cannot be used.
+func (u *User) checkName(title, password string) {
+	nameSource := u.get(u.namedBy)
 	if u.namedBy == fieldName {
-		origin = title
+		nameSource = title
 	}
-	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(origin, password)
-	// Reject a name that may be a password. The name goes into the request path, which Vault logs even if the Oracle login fails.
-	if u.Err == nil && password != "" && !u.aligned && resemblesPassword(origin) {
+	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(nameSource, password)
+
+	switch {
+	case u.Err != nil:
+	case password != "" && !u.aligned && resemblesPassword(nameSource):
+		// The name goes into the request path, which Vault logs even if the Oracle login fails.
 		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
-	}
-	if u.Err == nil && !engine.ValidName(u.name()) {
+	case !engine.ValidName(u.name()):
 		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
 	}
-	return u
 }
 
 // setAddress reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
@@ -237,6 +264,7 @@ func resemblesUsername(text string) bool {
 
 // checkFields returns an error if a required field is empty, or if a password appears in a field that is visible in the status.
 func (u User) checkFields() error {
+	// With a signer, the password is optional, unless the source has a column or key for it.
 	required := []string{fieldUsername, fieldURL}
 	if u.get(fieldSigner) == "" || u.places[fieldPassword] != "" {
 		required = append(required, fieldPassword)

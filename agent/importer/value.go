@@ -170,31 +170,43 @@ func (o Options) parseDate(text string) (string, error) {
 	return at.UTC().Format(time.RFC3339), nil
 }
 
+// parseDay parses a date without a time: a spreadsheet's day number, three numbers in some order, or a form that cannot be ambiguous.
 func (o Options) parseDay(text string) (time.Time, error) {
 	if m := serialDate.FindStringSubmatch(text); m != nil {
 		days, err := strconv.Atoi(m[1])
 		return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC), err // Excel and LibreOffice count days from 1899-12-30
 	}
-
-	m := numericDate.FindStringSubmatch(text)
-	if m == nil {
-		words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,./-", r) })
-		return parseAny(strings.Join(words, " "), "2006 1 2", "20060102", "2 Jan 2006", "2 Jan 06", "2 January 2006",
-			"Jan 2 2006", "January 2 2006", "Monday January 2 2006", "Monday 2 January 2006")
+	if m := numericDate.FindStringSubmatch(text); m != nil {
+		return o.parseNumericDay(m[1]+" "+m[3]+" "+m[4], m[2])
 	}
 
+	words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,./-", r) })
+	return parseAny(strings.Join(words, " "), "2006 1 2", "20060102", "2 Jan 2006", "2 Jan 06", "2 January 2006",
+		"Jan 2 2006", "January 2 2006", "Monday January 2 2006", "Monday 2 January 2006")
+}
+
+// parseNumericDay parses three numbers with spaces between them, which the source wrote with the given separator. Without --date-order it
+// tries each usual order, and fails if two of them give different days.
+func (o Options) parseNumericDay(numbers, separator string) (time.Time, error) {
+	layoutsByOrder := map[string][]string{"dmy": {"2 1 2006", "2 1 06"}, "mdy": {"1 2 2006", "1 2 06"}, "ymd": {"06 1 2"}}
+
 	var found time.Time
-	for order, layouts := range map[string][]string{"dmy": {"2 1 2006", "2 1 06"}, "mdy": {"1 2 2006", "1 2 06"}, "ymd": {"06 1 2"}} {
-		unusual := (order == "ymd" && m[2] != "-") || (order == "mdy" && m[2] == ".") // no spreadsheet uses this separator with this order
-		if order != o.DateOrder && (o.DateOrder != "" || unusual) {
+	for order, layouts := range layoutsByOrder {
+		// No spreadsheet uses such a separator with such an order.
+		unusual := (order == "ymd" && separator != "-") || (order == "mdy" && separator == ".")
+		applies := order == o.DateOrder || (o.DateOrder == "" && !unusual)
+		if !applies {
 			continue
 		}
-		if day, err := parseAny(m[1]+" "+m[3]+" "+m[4], layouts...); err == nil {
-			if !found.IsZero() && !found.Equal(day) {
-				return found, errors.New("is ambiguous, because day and month could be swapped: add --date-order dmy or --date-order mdy")
-			}
-			found = day
+
+		day, err := parseAny(numbers, layouts...)
+		if err != nil {
+			continue
 		}
+		if !found.IsZero() && !found.Equal(day) {
+			return found, errors.New("is ambiguous, because day and month could be swapped: add --date-order dmy or --date-order mdy")
+		}
+		found = day
 	}
 
 	if found.IsZero() {
