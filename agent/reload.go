@@ -53,6 +53,8 @@ func (a *Agent) Reload() error {
 	}
 
 	a.options.Log.Info("configuration reloaded", args...)
+
+	// The level changes last, so that a quieter one does not hide that message.
 	if level := loaded.config.LogLevel; level != before.config.LogLevel {
 		a.options.Log.SetLevel(hclog.LevelFromString(level))
 	}

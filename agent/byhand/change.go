@@ -69,7 +69,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 		return nil, err
 	}
 
-	c.resumed = s.Disabled
+	c.resumed = s.Disabled // an earlier run may have stopped halfway
 	c.noteTrouble()
 
 	c.person.Step("1. Stop applications")
@@ -88,6 +88,8 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 	c.sayf(openFusion)
 	c.sayf("Until step 5, even proxies and readers of tokens get nothing. After %.0f minutes, that raises an alert.", estate.PlannedFor.Minutes())
+
+	// In two cases, the change may not be needed at all.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
 		c.sayf("If applications still work, answer no and change nothing: Oracle may be refusing only Vault.")
 	}
@@ -197,6 +199,7 @@ func (c *change) setInFusion(ctx context.Context) (step, error) {
 	if c.troubled {
 		c.sayf("Then sign in to Fusion once with that password, so that Oracle counts failed logins from 0 again.")
 	}
+
 	answer, err := c.choose(ctx, "Is that done?", "done", "quit")
 	if answer != "done" {
 		return c.decide, err

@@ -81,16 +81,16 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 	const lineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
 	end := time.Now().Add(length)
-	over := time.After(length)
+	timeUp := time.After(length)
 	tick := time.Tick(time.Second)
-	left := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
-	fmt.Fprintln(t.out, left())
+	timeLeft := func() string { return indent + max(0, time.Until(end)).Round(time.Second).String() + " left" }
+	fmt.Fprintln(t.out, timeLeft())
 
 	for waiting := true; waiting; {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-over:
+		case <-timeUp:
 			waiting = false
 		case <-tick:
 		case line := <-t.nextLine():
@@ -101,7 +101,7 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 		}
 
 		if t.redraw {
-			fmt.Fprintf(t.out, lineAbove, left())
+			fmt.Fprintf(t.out, lineAbove, timeLeft())
 		}
 	}
 

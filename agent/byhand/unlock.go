@@ -76,6 +76,8 @@ func (c *change) awaitUnlock(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
+
+	// These show afterwards whether somebody else has changed the integration.
 	version := c.status.Version
 	reason := c.entry.PauseReason
 

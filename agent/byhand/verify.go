@@ -50,6 +50,7 @@ func (c *change) testStored(ctx context.Context) (step, error) { return c.verify
 
 // verify logs in once with the stored password. If unlocked is set, an unlock has reset Oracle's count of failed logins.
 func (c *change) verify(ctx context.Context, unlocked bool) (step, error) {
+	// If the guard allows no login, the engine's warning names the field that stands in the way.
 	warnings, err := c.release(ctx, false)
 	if namesField(warnings, "count_reset") {
 		if !unlocked {

@@ -70,7 +70,8 @@ func (a Auth) faults() []Fault {
 		}
 	}
 
-	if a.Method == MethodAppRole && present["role_id"] == present["role_id_file"] {
+	bothOrNeither := present["role_id"] == present["role_id_file"]
+	if a.Method == MethodAppRole && bothOrNeither {
 		faults = append(faults, Fault{
 			Key:       section,
 			secondary: true,
@@ -107,6 +108,7 @@ func (c Config) mountFaults() []Fault {
 	return faults
 }
 
+// plainFaults returns the mistakes in the keys at the top level.
 func (c Config) plainFaults() []Fault {
 	var faults []Fault
 	if c.Interval < MinInterval {

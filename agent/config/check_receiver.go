@@ -86,6 +86,7 @@ func (r Receiver) typeFaults(key string) []Fault {
 	return faults
 }
 
+// urlFaults returns the mistake in url and url_file, if any. The rules of the type say which of the two it takes.
 func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	switch {
 	case rules.urlFile && r.URL != "":

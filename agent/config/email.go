@@ -36,6 +36,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 	missing := func(name, advice string) {
 		faults = append(faults, Fault{Key: join(key, name), Text: "is missing: " + advice, secondary: true})
 	}
+
 	switch host, port, _ := net.SplitHostPort(r.SMTPServer); {
 	case r.SMTPServer == "":
 		missing("smtp_server", "name the mail server and its port, such as smtp.example.com:587")
@@ -46,7 +47,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 	switch {
 	case !slices.Contains(TLSModes(), r.TLS):
 		add("tls", oneOf(r.TLS, TLSModes()))
-	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.Scope != "":
+	case r.TokenURL+r.ClientID+r.ClientSecretFile+r.Scope != "": // any key for OAuth is set
 		faults = append(faults, r.oauthFaults(key)...)
 	case r.TLS == TLSNone && (r.Username != "" || r.PasswordFile != ""):
 		add("tls", "is none, but the agent never sends a password without TLS: set starttls or implicit, or remove username and password_file")
@@ -71,15 +72,15 @@ func (r Receiver) emailFaults(key string) []Fault {
 		missing("to", "list at least one recipient, such as [oracle-admins@example.com]")
 	}
 
-	seen := map[string]bool{}
+	listed := map[string]bool{}
 	for i, to := range r.To {
 		address := bareEmail(to)
 		if address == "" {
 			add(fmt.Sprintf("to[%d]", i), notAddress)
-		} else if seen[address] {
+		} else if listed[address] {
 			add(fmt.Sprintf("to[%d]", i), "is listed twice: remove one")
 		}
-		seen[address] = true
+		listed[address] = true
 	}
 
 	return faults

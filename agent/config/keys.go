@@ -42,6 +42,7 @@ var keyText = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
 
 // unknown records a fault for an unknown key. If possible, the fault suggests the correct spelling or section.
 func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
+	// Text that does not look like a key is not quoted, because it may be a secret.
 	if !keyText.MatchString(name.Value) {
 		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
@@ -109,24 +110,24 @@ func normalizeName(name string) string {
 // findSection returns the path of the first nested section that has key, or "" if there is none.
 func findSection(key string, section reflect.Type, path string) string {
 	for field := range section.Fields() {
-		below := field.Type
-		at := join(path, keyOf(field))
+		fieldType := field.Type
+		fieldPath := join(path, keyOf(field))
 		if keyOf(field) == "" {
 			continue
 		}
 
-		if below.Kind() == reflect.Slice {
-			below = below.Elem()
-			at = at + "[]"
+		if fieldType.Kind() == reflect.Slice {
+			fieldType = fieldType.Elem()
+			fieldPath = fieldPath + "[]"
 		}
 
-		if below.Kind() != reflect.Struct {
+		if fieldType.Kind() != reflect.Struct {
 			continue
 		}
-		if slices.Contains(keysOf(below), key) {
-			return strings.ReplaceAll(at, "[]", "")
+		if slices.Contains(keysOf(fieldType), key) {
+			return strings.ReplaceAll(fieldPath, "[]", "")
 		}
-		if home := findSection(key, below, at); home != "" {
+		if home := findSection(key, fieldType, fieldPath); home != "" {
 			return home
 		}
 	}

@@ -68,6 +68,7 @@ func parse(file string, text []byte, environ func(string) string, flags ...Flag)
 	return c, nil
 }
 
+// readFile reads the text of a configuration file into c. The text must be one YAML document, which may be empty.
 func (c *Config) readFile(text []byte) []Fault {
 	file := c.origin.file
 	if len(text) > maxSize {

@@ -100,6 +100,7 @@ func (t *tree) value(key string, node *yaml.Node, into reflect.Value) {
 	}
 }
 
+// scalar stores the value of a node in a field, or records a fault if it does not suit the field's type.
 func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 	if _, ok := into.Interface().(time.Duration); ok {
 		duration, err := readDuration(node.Value)

@@ -72,6 +72,7 @@ func (c Config) fileProblem(key, path string) string {
 		return problem
 	}
 
+	// The files of a proxy are checked by their key within its section.
 	if strings.HasPrefix(key, "proxies[") {
 		_, key, _ = strings.Cut(key, ".")
 	}

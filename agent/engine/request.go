@@ -177,16 +177,19 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		request.Method = http.MethodPatch
 		request.Headers.Set("Content-Type", "application/merge-patch+json")
 	}
+
 	response, err := client.RawRequestWithContext(ctx, request) //nolint:staticcheck // SA1019: the other methods drop the body of an error
 	if response == nil {
 		return reply{}, err
 	}
 	defer response.Body.Close()
+
 	text, readErr := io.ReadAll(response.Body)
 	if namespace := namespaceOf(client); namespace != "" {
 		text = []byte(shell.Mount(c.mount).WithoutNamespace(string(text), namespace))
 	}
 
+	// Only a write may be answered without a body, or without data.
 	var decoded reply
 	if readErr == nil && (len(text) > 0 || body == nil) {
 		readErr = json.Unmarshal(text, &decoded)
@@ -234,6 +237,7 @@ func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *a
 	if response, ok := errors.AsType[*api.ResponseError](err); ok {
 		fault.Status = response.StatusCode
 	}
+
 	if fault.Kind == Denied {
 		e.vault.Rejected()
 	}

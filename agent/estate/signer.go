@@ -149,6 +149,17 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	return all
 }
 
+// IntegrationsBySigner returns the number of the mount's integrations that use each signer.
+func (m Mount) IntegrationsBySigner() map[string]int {
+	counts := map[string]int{}
+	for _, status := range m.Statuses {
+		if status.Token != nil {
+			counts[status.Token.Signer]++
+		}
+	}
+	return counts
+}
+
 // FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
 	if s.Token == nil {

@@ -27,12 +27,7 @@ func (r Rotator) WithInvalidation(
 	results := run(ctx, Tasks(selected, action))
 	if ctx.Err() != nil {
 		for i, s := range selected {
-			if results[i].Outcome.Succeeded() && hasUnheld(s) {
-				results[i] = results[i].and(Resultf(Unfinished, "no invalidation was started: run the command again"))
-			}
-			if len(results[i].Warnings) == 0 || hasUnheld(s) {
-				results[i] = results[i].naming(usersOf(s))
-			}
+			results[i] = withoutInvalidation(results[i], s)
 		}
 		return results
 	}
@@ -41,11 +36,25 @@ func (r Rotator) WithInvalidation(
 	if len(unheld) == 0 {
 		return results
 	}
-	for _, next := range run(ctx, Tasks(unheld, r.invalidate)) {
-		i := slices.IndexFunc(results, func(result Result) bool { return result.Mount == next.Mount && result.Name == next.Name })
-		results[i] = results[i].and(next)
+
+	for _, invalidation := range run(ctx, Tasks(unheld, r.invalidate)) {
+		i := slices.IndexFunc(results, func(result Result) bool {
+			return result.Mount == invalidation.Mount && result.Name == invalidation.Name
+		})
+		results[i] = results[i].and(invalidation)
 	}
 	return results
+}
+
+// withoutInvalidation returns the result of an integration for a command that was interrupted before its second step.
+func withoutInvalidation(result Result, s estate.Status) Result {
+	if result.Outcome.Succeeded() && hasUnheld(s) {
+		result = result.and(Resultf(Unfinished, "no invalidation was started: run the command again"))
+	}
+	if len(result.Warnings) == 0 || hasUnheld(s) {
+		result = result.warnOfOldPasswords(usersOf(s))
+	}
+	return result
 }
 
 // hasUnheld reports whether an integration has a user whose password Vault does not hold.
@@ -62,7 +71,7 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 	// The cutoff stands for its whole second.
 	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
-		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).naming(usersOf(s))
+		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).warnOfOldPasswords(usersOf(s))
 	}
 
 	result := resetsResult(response.Users).throttledIf(response.Throttled)
@@ -80,8 +89,8 @@ func usersOf(s estate.Status) []string {
 	return append(slices.Compact([]string{s.Username, rotating.Username}), s.FormerUsernames...)
 }
 
-// naming adds a warning to a result that is no success. It names the users whose old passwords may still log in.
-func (r Result) naming(users []string) Result {
+// warnOfOldPasswords adds a warning to a result that is no success. It names the users whose old passwords may still log in.
+func (r Result) warnOfOldPasswords(users []string) Result {
 	if r.Outcome.Succeeded() {
 		return r
 	}

@@ -96,6 +96,7 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 		progress(name)
 	}
 
+	// Each request moves some entries, and says after which the next one continues.
 	fields := engine.Fields{"id": m.ID, "dry_run": dryRun}
 	for {
 		var page struct {

@@ -30,29 +30,28 @@ func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
 		path := "signers/" + signerOf(s)
-		if s.Token == nil || slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path }) {
+		hasTask := slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path })
+		if s.Token == nil || hasTask {
 			continue
 		}
 
-		tasks = append(tasks, Task{
-			Mount: s.Mount,
-			Name:  path,
-			Pod:   s.ServerURL,
-			Run: func(ctx context.Context, dryRun bool) Result {
-				if dryRun {
-					return Resultf(Planned, "would test whether the identity domain trusts its key")
-				}
-				var signer estate.Signer
-				warnings, err := r.Engine.Write(ctx, s.Mount, path+"/check", nil, &signer)
-				if err != nil {
-					return Failure(err)
-				}
-				return signerResult(signer, r.Cutoff).withWarnings(warnings...)
-			},
-		})
+		check := func(ctx context.Context, dryRun bool) Result { return r.checkSigner(ctx, s.Mount, path, dryRun) }
+		tasks = append(tasks, Task{Mount: s.Mount, Name: path, Pod: s.ServerURL, Run: check})
+	}
+	return tasks
+}
+
+func (r Rotator) checkSigner(ctx context.Context, mount, path string, dryRun bool) Result {
+	if dryRun {
+		return Resultf(Planned, "would test whether the identity domain trusts its key")
 	}
 
-	return tasks
+	var signer estate.Signer
+	warnings, err := r.Engine.Write(ctx, mount, path+"/check", nil, &signer)
+	if err != nil {
+		return Failure(err)
+	}
+	return signerResult(signer, r.Cutoff).withWarnings(warnings...)
 }
 
 // signerResult judges a signer after its check. A check that could send no request leaves the state ok, so the state is not enough.
@@ -78,7 +77,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice, command := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command).naming(settings.usernames())
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).WithAction(command).warnOfOldPasswords(settings.usernames())
 	}
 
 	result := r.replacePasswords(ctx, s, settings, dryRun)
@@ -92,13 +91,14 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 
 	switch {
 	case result.Outcome == Failed:
-		return r.explainFailure(ctx, s, result).naming(settings.usernames())
+		return r.explainFailure(ctx, s, result).warnOfOldPasswords(settings.usernames())
 	case !result.Outcome.Succeeded():
-		return result.naming(settings.usernames())
+		return result.warnOfOldPasswords(settings.usernames())
 	case s.Token != nil:
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 
+	// New passwords do not show that the user still has its roles and modules.
 	if dryRun || !result.Outcome.Succeeded() {
 		return result
 	}
@@ -174,11 +174,8 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 
 // verifyToken checks that the integration's tokens work. The result is Unchanged if an earlier run has found that too.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
-	works := func(token *estate.Token) bool {
-		return token == nil || ((s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff))
-	}
 	outcome := Done
-	if works(s.Token) {
+	if r.tokenVerified(s.Token, s.Disabled) {
 		outcome = Unchanged
 	}
 
@@ -190,12 +187,26 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	}
 
 	checked, result := r.check(ctx, s)
+	hasStatus := result.Outcome.Succeeded() || checked.NoResult
 	switch {
-	case (result.Outcome.Succeeded() || checked.NoResult) && !works(checked.Token):
-		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).withWarnings(result.Warnings...).
-			WithAction(checked.Token.Action).throttledIf(checked.Token.Reason == account.ReasonThrottled)
+	case hasStatus && !r.tokenVerified(checked.Token, s.Disabled):
+		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).
+			withWarnings(result.Warnings...).
+			WithAction(checked.Token.Action).
+			throttledIf(checked.Token.Reason == account.ReasonThrottled)
 	case !result.Outcome.Succeeded():
 		return result
 	}
 	return Resultf(outcome, "tokens work")
+}
+
+// tokenVerified reports whether the token, if there is one, has worked since the cutoff. It must not be critical either, unless its
+// integration is disabled.
+func (r Rotator) tokenVerified(token *estate.Token, disabled bool) bool {
+	if token == nil {
+		return true
+	}
+
+	workedSinceCutoff := token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
+	return workedSinceCutoff && (disabled || token.Severity != account.SeverityCritical)
 }

@@ -118,43 +118,49 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 			continue
 		}
 
-		elsewhere := func(s estate.Status) bool { return s.Mount != d.Mount || s.ServerURL != d.URL }
-		wholePod := len(slices.DeleteFunc(all.All(), elsewhere)) == len(slices.DeleteFunc(slices.Clone(selected), elsewhere))
 		path := "directories/" + d.Name
+		wholePod := countOnPod(selected, d) == countOnPod(all.All(), d)
+		release := func(ctx context.Context, dryRun bool) Result {
+			switch {
+			case d.Type != fusionDirectory:
+				return Resultf(Skipped, "is held, and only an administrator can release it").
+					WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
+			case !wholePod:
+				return Resultf(Skipped, "is held, and can be released only together with its whole pod").
+					WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
+			case dryRun:
+				return Resultf(Planned, "would test its password with one login")
+			}
+			return releaseDirectory(ctx, e, d, countReset)
+		}
+		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: release})
+	}
+	return tasks
+}
 
-		tasks = append(tasks, Task{
-			Mount: d.Mount,
-			Name:  path,
-			Pod:   d.URL,
-			Run: func(ctx context.Context, dryRun bool) Result {
-				switch {
-				case d.Type != fusionDirectory:
-					return Resultf(Skipped, "is held, and only an administrator can release it").
-						WithAction(shell.Mount(d.Mount).Write(path+"/reconcile", "action=release"))
-				case !wholePod:
-					return Resultf(Skipped, "is held, and can be released only together with its whole pod").
-						WithAction(estate.Command("release", d.Mount, "--pod", d.URL))
-				case dryRun:
-					return Resultf(Planned, "would test its password with one login")
-				}
+// countOnPod returns how many of the integrations have the directory's mount and address.
+func countOnPod(statuses []estate.Status, d estate.Directory) (count int) {
+	for _, s := range statuses {
+		if s.Mount == d.Mount && s.ServerURL == d.URL {
+			count++
+		}
+	}
+	return count
+}
 
-				_, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
-				if err == nil {
-					err = e.Read(ctx, d.Mount, path, nil, &d)
-				}
-
-				switch {
-				case err != nil:
-					return Failure(err)
-				case d.State == account.DirectoryHeld:
-					return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
-				}
-				return Resultf(Done, "released; the state is %s", d.State)
-			},
-		})
+// releaseDirectory releases the directory's pod, and reads the directory again to see whether its hold has ended.
+func releaseDirectory(ctx context.Context, e *engine.Engine, d estate.Directory, countReset bool) Result {
+	if _, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil); err != nil {
+		return Failure(err)
+	}
+	if err := e.Read(ctx, d.Mount, "directories/"+d.Name, nil, &d); err != nil {
+		return Failure(err)
 	}
 
-	return tasks
+	if d.State == account.DirectoryHeld {
+		return Resultf(Failed, "still held: %s", d.Message).WithAction(d.Action)
+	}
+	return Resultf(Done, "released; the state is %s", d.State)
 }
 
 // fusionDirectory is the type of a directory that logs in to the pod as a user.

@@ -157,6 +157,7 @@ func (r Report) WriteText(w io.Writer, withMounts bool) error {
 	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
 
+	// The rows are ordered by outcome. Their warnings and actions are collected on the way.
 	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
 		if counts[outcome] > 0 {
 			summary = append(summary, fmt.Sprintf("%d %s", counts[outcome], outcome))

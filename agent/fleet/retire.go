@@ -26,20 +26,21 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 
-		stopped := func(result Result) Result {
+		// Whoever asked for an invalidation has to learn that the old passwords still work.
+		notRetired := func(result Result) Result {
 			if o.Invalidate {
-				return result.naming(usersOf(s))
+				return result.warnOfOldPasswords(usersOf(s))
 			}
 			return result
 		}
 		if err != nil {
-			return stopped(Failure(err))
+			return notRetired(Failure(err))
 		}
 
 		result := unknownResult(response.Result)
 		switch {
 		case response.Result == "recently_read":
-			return stopped(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
+			return notRetired(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
 				withWarnings(warnings...)
 		case response.Result == "already_retired", s.Access == account.AccessToken:
 			result = Resultf(Unchanged, "has no password")

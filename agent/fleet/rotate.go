@@ -90,6 +90,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		}
 	}
 
+	// The history shows what an earlier run, or the rotation just finished, has already done.
 	history, err := r.Engine.History(ctx, s.Mount, s.Name)
 	if err != nil {
 		return Failure(err)
@@ -128,6 +129,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	deadline := time.Now().Add(settleTime)
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
+
+	// The rotation has succeeded only if it has ended without an error, and has itself stored a new password.
 	switch {
 	case err != nil:
 		return s, Failure(err)

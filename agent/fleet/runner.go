@@ -62,6 +62,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		byPod[podOf(task.Pod)] = append(byPod[podOf(task.Pod)], i)
 	}
 
+	// Each pod has its own workers, and all of them share the slots.
 	results := make([]Result, len(tasks))
 	slots := make(chan struct{}, max(r.Limits.Total, 1))
 	var workers sync.WaitGroup
@@ -71,8 +72,8 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		for _, i := range indexes {
 			queue <- i
 		}
-
 		close(queue)
+
 		for range max(r.Limits.PerPod, 1) {
 			workers.Go(func() {
 				for i := range queue {

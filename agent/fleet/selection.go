@@ -68,6 +68,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 		return nil, err
 	}
 
+	// An integration must match every criterion, by any of that criterion's values.
 	selected := slices.Clone(statuses)
 	for _, c := range s.criteria() {
 		var matchers []matcher

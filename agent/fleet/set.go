@@ -87,7 +87,8 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 			return Failure(err)
 		}
 
-		if fields["auto_rotate"] == true && stored["password_set"] == true && written.NextRotation == "" && !slices.Contains(warnings, notChecked) {
+		turnsRotationOn := fields["auto_rotate"] == true && stored["password_set"] == true
+		if turnsRotationOn && written.NextRotation == "" && !slices.Contains(warnings, notChecked) {
 			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
 				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule")
 		}

@@ -57,6 +57,7 @@ type heartbeat struct {
 
 // step makes the call that is due, if it may, and returns the time of the next step.
 func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
+	// A reload may turn the heartbeat on again, which is then logged like a first start.
 	cfg := h.source.Config()
 	if cfg.HeartbeatURLFile == "" {
 		h.withheldSince = time.Time{}
@@ -76,19 +77,29 @@ func (h *heartbeat) step(ctx context.Context, now time.Time) time.Time {
 	}
 
 	h.withheldSince = time.Time{}
-	switch err := receiver.Ping(ctx, h.client, cfg.HeartbeatURLFile); {
-	case err == nil && !h.accepted:
-		h.log.Info("the heartbeat was accepted")
-		h.accepted = true
-		clear(h.logged)
-	case err == nil, ctx.Err() != nil, !h.isNew(err.Error()):
-	case errors.Is(err, receiver.ErrWebPage):
-		h.log.Warn("the heartbeat may not have arrived", "error", err)
-	default:
-		h.log.Error("the heartbeat failed", "error", err)
+	h.logResult(ctx, receiver.Ping(ctx, h.client, cfg.HeartbeatURLFile))
+	return now.Add(period)
+}
+
+// logResult logs the result of a call, unless that was logged before or the agent is stopping.
+func (h *heartbeat) logResult(ctx context.Context, err error) {
+	if err == nil {
+		if !h.accepted {
+			h.log.Info("the heartbeat was accepted")
+			h.accepted = true
+			clear(h.logged)
+		}
+		return
+	}
+	if ctx.Err() != nil || !h.isNew(err.Error()) {
+		return
 	}
 
-	return now.Add(period)
+	if errors.Is(err, receiver.ErrWebPage) {
+		h.log.Warn("the heartbeat may not have arrived", "error", err)
+	} else {
+		h.log.Error("the heartbeat failed", "error", err)
+	}
 }
 
 // isNew records a fault, and reports whether it has yet to be logged.

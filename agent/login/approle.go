@@ -52,20 +52,22 @@ func (a *approleLogin) Login(ctx context.Context, client *api.Client) (*api.Secr
 
 // secretID reads the secret ID and unwraps it if necessary.
 func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret.Value, error) {
-	read, err := readFile(a.auth.SecretIDFile)
+	content, err := readFile(a.auth.SecretIDFile)
 	if err != nil || !a.auth.SecretIDWrapped {
-		return read, err
+		return content, err
 	}
-	if read.Equal(a.wrapping) {
+
+	// A wrapping token works only once, so its secret ID is kept for later logins.
+	if content.Equal(a.wrapping) {
 		return a.unwrapped, nil
 	}
 
 	// UnwrapWithContext stores the wrapping token in a client that has no token. Remove it again afterwards.
 	defer client.ClearToken()
 
-	response, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
+	response, err := client.Logical().UnwrapWithContext(ctx, content.Reveal())
 	if err != nil {
-		return secret.Value{}, a.unwrapFailure(scrubbed(err, read))
+		return secret.Value{}, a.unwrapFailure(scrubbed(err, content))
 	}
 	if response == nil {
 		return secret.Value{}, a.unwrapFailure(nil)
@@ -77,7 +79,7 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 		return secret.Value{}, a.unwrapFailure(nil)
 	}
 
-	a.wrapping = read
+	a.wrapping = content
 	a.unwrapped = secret.New(text)
 	return a.unwrapped, nil
 }

@@ -25,6 +25,7 @@ func (s *Session) Extend(ctx context.Context, d time.Duration) time.Time {
 	if err != nil || response == nil || response.Auth == nil {
 		return current.expiry
 	}
+
 	current = current.withTTL(time.Now(), response.Auth.LeaseDuration)
 	s.setToken(current)
 

@@ -66,6 +66,7 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 		TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
 	}
 
+	// A flag whose variable is not set keeps its value.
 	for name, flag := range map[string]*bool{
 		"BAO_SKIP_VERIFY":       &tls.Insecure,
 		"BAO_SRV_LOOKUP":        &settings.SRVLookup,
@@ -80,8 +81,8 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 	if err != nil {
 		return errors.New("BAO_CLIENT_TIMEOUT must be a duration, such as 60s")
 	}
-
 	settings.Timeout = cmp.Or(timeout, settings.Timeout)
+
 	if text := cmp.Or(os.Getenv("BAO_PROXY_ADDR"), os.Getenv("BAO_HTTP_PROXY")); text != "" {
 		proxy, err := url.Parse(text)
 		if err != nil {
@@ -114,7 +115,8 @@ func openBaoToken() (*cliToken, error) {
 	}
 
 	text, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
-	if (err != nil && !errors.Is(err, fs.ErrNotExist)) || hcl.Unmarshal(config.Text(text), &settings) != nil {
+	unreadable := err != nil && !errors.Is(err, fs.ErrNotExist)
+	if unreadable || hcl.Unmarshal(config.Text(text), &settings) != nil {
 		return nil, fmt.Errorf("cannot read OpenBao's configuration %s: run bao token lookup to see the reason, or set BAO_TOKEN", configFile)
 	}
 	if settings.Helper == "" {

@@ -95,22 +95,23 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 		return send()
 	}
 
-	waiting, cancel := context.WithTimeout(ctx, p.maxWait)
+	waitCtx, cancel := context.WithTimeout(ctx, p.maxWait)
 	defer cancel()
 
-	for p.wait(waiting) {
-		sent := time.Now()
+	for p.wait(waitCtx) {
+		sentAt := time.Now()
 		err := send()
 		refusal, refused := errors.AsType[*QuotaError](err)
 		if !refused {
-			p.passed(sent)
+			p.passed(sentAt)
 			return err
 		}
-		if p.pause(sent, refusal.RetryAfter) && p.onPause != nil {
+		if p.pause(sentAt, refusal.RetryAfter) && p.onPause != nil {
 			p.onPause()
 		}
 	}
 
+	// The time is up. The quota is to blame, unless the caller cancelled, or its own deadline passed while no quota slowed requests.
 	p.mu.Lock()
 	defer p.mu.Unlock()
 

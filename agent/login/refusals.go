@@ -96,6 +96,7 @@ func (l *ledger) save(refused refusals) error {
 	return err
 }
 
+// write replaces the file atomically, or removes it if no login is refused.
 func (l *ledger) write(refused refusals) error {
 	if refused.InARow == 0 {
 		if err := os.Remove(l.file); !errors.Is(err, fs.ErrNotExist) {
@@ -150,14 +151,14 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 		return nil
 	}
 
-	clock := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
+	stamp := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. "+
 		"Five lock the role for all its users, so the agent waits until %s before the next one: %s",
-		refused.InARow, s.method.name, clock(refused.Last), clock(until), s.method.hint)
-	if refused.Hash == hash {
+		refused.InARow, s.method.name, stamp(refused.Last), stamp(until), s.method.hint)
+	if refused.Hash == hash { // the credential is the one that was refused
 		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. "+
 			"Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
-			s.method.name, clock(refused.Last), clock(until), s.method.hint)
+			s.method.name, stamp(refused.Last), stamp(until), s.method.hint)
 	}
 
 	if s.refused.file != "" {

@@ -27,40 +27,40 @@ func (s *Session) Run(ctx context.Context) {
 
 	failures := 0
 	lastError := ""
-	loggedIn := s.currentToken() != nil
+	needsLogin := s.currentToken() == nil
 	for ctx.Err() == nil {
-		hash := s.hashFiles()
-		if !loggedIn {
+		// A pause ends early if the credential files differ from those of this attempt.
+		filesHash := s.hashFiles()
+		if needsLogin {
 			if err := s.Login(ctx); err != nil {
 				failures++
 				lastError = s.logFailure(ctx, err, lastError)
-				s.pause(ctx, retryDelay(time.Now(), err, failures, randomFraction()), hash)
+				s.pause(ctx, retryDelay(time.Now(), err, failures, randomFraction()), filesHash)
 				continue
 			}
 		}
-
-		loggedIn = false
 		lastError = ""
 		s.logLogin()
-		began := time.Now()
 
-		why := s.watch(ctx)
-		if why == endStopped {
+		began := time.Now()
+		reason := s.watch(ctx)
+		if reason == endStopped {
 			return
 		}
 
-		s.log.Info("the Vault token is no longer used", "reason", string(why))
-		if why == endRevoked {
+		needsLogin = true
+		s.log.Info("the Vault token is no longer used", "reason", string(reason))
+		if reason == endRevoked {
 			s.drop()
 		}
 
+		// A token that lasted only a moment counts as a failure, so that the agent does not log in every second.
 		if time.Since(began) >= minTokenLife {
 			failures = 0
 			continue
 		}
-
 		failures++
-		s.pause(ctx, backoff(Unreachable, failures, randomFraction()), hash)
+		s.pause(ctx, backoff(Unreachable, failures, randomFraction()), filesHash)
 	}
 }
 

@@ -69,6 +69,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		return nil, err
 	}
 
+	// Logins and renewals get a client of their own, because they set and clear its token.
 	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
@@ -165,8 +166,8 @@ func (s *Session) Login(ctx context.Context) error {
 		renewable: response.Auth.Renewable,
 		lifetime:  response.Auth.LeaseDuration,
 	}
-
 	current.expiry, current.expires = expiryAfter(now, current.lifetime)
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -220,6 +221,7 @@ func (s *Session) toFailure(err error) *Failure {
 		return &Failure{Reason: Unreachable, Text: ErrTooLarge.Error(), cause: err}
 	}
 
+	// Any other error counts as a refusal of the credential.
 	message := oneLine(err.Error())
 	var response *api.ResponseError
 	if errors.As(err, &response) {

@@ -74,6 +74,7 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 		return tokenInfo{}, errors.New("vault's token lookup returned no data")
 	}
 
+	// A round trip through JSON converts the two untyped values.
 	raw, err := json.Marshal(map[string]any{"ttl": response.Data["ttl"], "renewable": response.Data["renewable"]})
 	if err != nil {
 		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")

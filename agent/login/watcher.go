@@ -35,27 +35,25 @@ func (s *Session) watch(ctx context.Context) endReason {
 	s.forgetRejection()
 	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
 	defer w.timer.Stop()
+	w.plan() // sets the timer to the first step
 
-	w.plan()
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 
-	for why := endReason(""); ; {
+	var reason endReason // empty while the token can be used
+	for reason == "" {
 		select {
 		case <-ctx.Done():
-			return endStopped
+			reason = endStopped
 		case <-w.timer.C:
-			why = w.takeStep(ctx)
+			reason = w.takeStep(ctx)
 		case <-poll.C:
-			why = w.replaced()
+			reason = w.replaced()
 		case <-s.rejected:
-			why = w.handleDenial(ctx)
-		}
-
-		if why != "" {
-			return why
+			reason = w.handleDenial(ctx)
 		}
 	}
+	return reason
 }
 
 // forgetRejection discards any unhandled signal from Rejected, because that 403 concerned the previous token.
@@ -102,17 +100,19 @@ func (w *watcher) renew(ctx context.Context) endReason {
 
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
 	now := time.Now()
-	switch failure := cmp.Or(Unavailable(err), serverFailure(err)); {
-	case failure != nil:
+	outage := cmp.Or(Unavailable(err), serverFailure(err))
+
+	switch {
+	case outage != nil:
 		w.failures++
 		if w.failures == 1 && Unavailable(err) == nil {
-			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", failure.Text)
+			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", outage.Text)
 		}
 		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
 		return ""
 	case tokenGone(err):
 		return endRevoked
-	case err != nil || response == nil || response.Auth == nil:
+	case err != nil || response == nil || response.Auth == nil: // Vault refuses the renewal
 		current.renewable = false
 	default:
 		w.failures = 0

@@ -166,6 +166,7 @@ func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	}
 }
 
+// credential sends the series of one integration.
 func (s scrape) credential(mount, name string, status estate.Status) {
 	for _, state := range s.states {
 		s.gauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))

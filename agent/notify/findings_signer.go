@@ -17,7 +17,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 	}
 
 	severities := mount.SignerSeverities(now)
-	integrations := countBySigner(mount.Statuses)
+	integrations := mount.IntegrationsBySigner()
 	for _, signer := range mount.Signers {
 		key := keyOf("signer", signer.Mount, signer.Name)
 		standing := signer.Standing(now)
@@ -39,17 +39,6 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 		}
 	}
 	return troubled
-}
-
-// countBySigner returns the number of integrations that use each signer.
-func countBySigner(statuses []estate.Status) map[string]int {
-	counts := map[string]int{}
-	for _, status := range statuses {
-		if status.Token != nil {
-			counts[status.Token.Signer]++
-		}
-	}
-	return counts
 }
 
 // signerIncident returns the incident of a signer in trouble, which the given number of integrations use.

@@ -84,6 +84,7 @@ func Ambiguous(name string, found []Name) error {
 	return fmt.Errorf("%s exists in several mounts: use %s", name, alternatives(found))
 }
 
+// resolve returns the integration that text names. Without a mount in the text, it must exist in exactly one of the mounts.
 func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name, error) {
 	name, err := split(mounts, text)
 	switch {

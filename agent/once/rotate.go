@@ -45,14 +45,14 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return Rotation{}, err
 	}
 
-	now, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
+	status, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
 	if err != nil {
 		return classifyError(ctx, e, name, report, err)
 	}
 
-	report(Update{now.Phase, warnings})
-	phase := now.Phase
-	waited := now.RotationOpen()
+	report(Update{status.Phase, warnings})
+	phase := status.Phase
+	waited := status.RotationOpen()
 
 	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
@@ -62,8 +62,9 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return !awaitsPerson(s)
 	}
 
-	now, err = AwaitRotation(ctx, e, name, now, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: now, Outcome: OutcomeOf(before, now, waited), Changed: now.Version != before.Version}, err
+	// The wait outlasts an outage or a failover of Vault.
+	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
+	return Rotation{Status: status, Outcome: OutcomeOf(before, status, waited), Changed: status.Version != before.Version}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.

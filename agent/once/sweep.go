@@ -36,6 +36,7 @@ func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report f
 	return swept
 }
 
+// sweep starts a sweep of one mount, and repeats its request until that sweep has ended. It calls report with each answer.
 func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.Progress)) Swept {
 	swept := Swept{Mount: mount}
 	request := engine.SweepRequest{Wait: sweepWait}

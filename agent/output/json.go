@@ -51,6 +51,7 @@ func (e Estate) json(w io.Writer) error {
 		document.Integrations = append(document.Integrations, integration)
 	}
 
+	// Only problems that several integrations share are listed apart.
 	for _, p := range estate.GroupProblems(e.Statuses) {
 		if len(p) == 1 {
 			continue

@@ -31,11 +31,11 @@ const (
 
 // nagios writes the summary line, followed by the services and problems, the failed requests, the caller's extra lines, and the notes.
 func (e Estate) nagios(w io.Writer, more []string) error {
-	var long []string
+	var details []string
 	for _, s := range e.Services {
-		long = append(long, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
+		details = append(details, fmt.Sprintf("%s is %s (%s): %s", e.label(s.Mount, s.Path()), s.State, s.Severity, s.Message))
 		if s.Action != "" {
-			long = append(long, nagiosLine(line{text: s.Action, command: true}, s.Mount))
+			details = append(details, nagiosLine(line{text: s.Action, command: true}, s.Mount))
 		}
 	}
 
@@ -49,23 +49,23 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 			lines = append(lines, nagiosLine(line, p[0].Mount, p[0].Name))
 		}
 		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
-		long = append(long, lines...)
+		details = append(details, lines...)
 	}
 
 	for _, fault := range e.Faults {
-		long = append(long, e.fault(fault))
+		details = append(details, e.fault(fault))
 		if fault.Action != "" {
-			long = append(long, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
+			details = append(details, nagiosLine(line{text: fault.Action, command: true}, fault.Mount, fault.Name))
 		}
 	}
 
-	long = append(long, more...)
+	details = append(details, more...)
 	for _, note := range e.notes() {
-		long = append(long, note.text)
+		details = append(details, note.text)
 	}
 
 	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
-	_, err := io.WriteString(w, first+longText(long, outputBytes-len(first)))
+	_, err := io.WriteString(w, first+longText(details, outputBytes-len(first)))
 	return err
 }
 
@@ -135,6 +135,7 @@ func service(code int) string {
 // nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.
 func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
 
+// headline returns the text of the summary line: urgent expiries, problems, failed requests and services in trouble.
 func (e Estate) headline() string {
 	var parts []string
 	if len(e.Reminders) > 0 {
@@ -195,12 +196,14 @@ func (e Estate) perfData() string {
 		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(e.Statuses)))
 	}
 
-	whole := strings.Join(data, " ")
+	countsOnly := strings.Join(data, " ")
 	if len(e.Statuses) > maxPerfSeries {
-		return whole
+		return countsOnly
 	}
 
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
+
+		// A negative number of days is critical, unless Oracle does not expire the password.
 		critical := "0:"
 		if s.OutlivesMaxAge() {
 			critical = ""
@@ -210,10 +213,10 @@ func (e Estate) perfData() string {
 		}
 	}
 
-	if each := strings.Join(data, " "); len(each) <= perfDataBytes {
-		return each
+	if withExpiries := strings.Join(data, " "); len(withExpiries) <= perfDataBytes {
+		return withExpiries
 	}
-	return whole
+	return countsOnly
 }
 
 func perfLabel(label string) string {

@@ -86,16 +86,16 @@ func (e Estate) explain(p estate.Problem) []line {
 // notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
 // and changed roles.
 func (e Estate) notes() []line {
-	var failed, off, changed []estate.Status
+	var noResult, rotationOff, rolesChanged []estate.Status
 	for _, s := range e.Statuses {
 		if s.Failures > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
-			failed = append(failed, s)
+			noResult = append(noResult, s)
 		}
 		if s.RotationOff() {
-			off = append(off, s)
+			rotationOff = append(rotationOff, s)
 		}
 		if s.RolesChange != nil {
-			changed = append(changed, s)
+			rolesChanged = append(rolesChanged, s)
 		}
 	}
 
@@ -103,24 +103,24 @@ func (e Estate) notes() []line {
 	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Action != "" }) {
 		notes = append(notes, line{text: "The commands need VAULT_NAMESPACE=" + e.Namespace + "."})
 	}
-	if len(failed) > 0 {
+	if len(noResult) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",
-			count(len(failed), "integration"), e.names(failed))})
+			count(len(noResult), "integration"), e.names(noResult))})
 	}
 
-	if len(off) > 0 {
+	if len(rotationOff) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("Scheduled rotation is off for %s: %s. Turn it on for each, once its applications read the password "+
-			"from this engine:", count(len(off), "integration"), e.names(off))})
-		turnOn := shell.Mount(off[0].Mount).Patch("integrations/"+off[0].Name, "auto_rotate=true")
+			"from this engine:", count(len(rotationOff), "integration"), e.names(rotationOff))})
+		turnOn := shell.Mount(rotationOff[0].Mount).Patch("integrations/"+rotationOff[0].Name, "auto_rotate=true")
 		notes = append(notes, line{text: turnOn, command: true})
 	}
 
-	if len(changed) > maxListed {
+	if len(rolesChanged) > maxListed {
 		return append(notes, line{text: fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.",
-			len(changed), e.names(changed))})
+			len(rolesChanged), e.names(rolesChanged))})
 	}
 
-	for _, s := range changed {
+	for _, s := range rolesChanged {
 		notes = append(notes, line{text: fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
 			e.label(s.Mount, s.Name), date(s.RolesChange.Time), s.RolesChange)})
 	}

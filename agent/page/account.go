@@ -131,7 +131,7 @@ func moduleLines(r row) []moduleLine {
 	var lines []moduleLine
 	for _, code := range codes {
 		l := moduleLine{Code: code, Title: moduleTitle(code), Result: "not known", Tone: toneUnknown}
-		if m, asked := r.Modules[code]; asked {
+		if m, probed := r.Modules[code]; probed {
 			l.Result = resultWords(m.Result)
 			l.HTTP = m.HTTPStatus
 			l.Probe = m.Probe

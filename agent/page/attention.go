@@ -71,6 +71,7 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 	return separate(estate.GroupCauses(statuses)), blamed
 }
 
+// itemOf returns the view of a problem: its first integration in full, and up to maxNamed others and owners by name.
 func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	advice, forAll := p.Advice()
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]

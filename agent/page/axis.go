@@ -106,6 +106,7 @@ func (a axis) ticks() []tick {
 		}
 	}
 
+	// Take the smallest step that gives few enough labels, or else the largest.
 	months := 1
 	for _, months = range []int{1, 2, 3, 6, 12, 24, 60, 120} {
 		if int(a.to.Sub(a.from)/(30*account.Day)) <= maxTicks*months {
@@ -113,6 +114,7 @@ func (a axis) ticks() []tick {
 		}
 	}
 
+	// Steps of several years begin at a multiple of their length.
 	year := a.from.UTC().Year()
 	first := time.Date(year-year%max(1, months/12), 1, 1, 0, 0, 0, 0, time.UTC)
 	return a.marks(first, func(t time.Time) time.Time { return t.AddDate(0, months, 0) }, func(t time.Time) string {

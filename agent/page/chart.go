@@ -33,16 +33,17 @@ const (
 
 // layout returns a copy of c with its vertical positions set.
 func (c chart) layout() *chart {
-	used := 1
+	// From the top, a chart has the lanes of its pins, the bars, the ribbon of states and the axis. Lane 0 is the lowest.
+	lanes := 1
 	for _, p := range c.Pins {
-		used = max(used, p.Lane+1)
+		lanes = max(lanes, p.Lane+1)
 	}
 
-	for lane := range used {
-		c.PinY = append(c.PinY, (used-1-lane)*laneHeight+laneHeight/2+2)
+	for lane := range lanes {
+		c.PinY = append(c.PinY, (lanes-1-lane)*laneHeight+laneHeight/2+2)
 	}
 
-	y := used*laneHeight + 10
+	y := lanes*laneHeight + 10
 	if len(c.Bars) > 0 {
 		c.BarTop = y
 		y += barHeight + 6
@@ -70,36 +71,30 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifeOf(r row, events []estate.Event, now time.Time) *chart {
-	times := []time.Time{now}
-	expires := r.Expiry
-	if r.PasswordFault(now) != estate.NoPasswordFault {
-		expires = nil
+	// A password that is already out of use has no lifetime to show.
+	inUse := r.PasswordFault(now) == estate.NoPasswordFault
+	var expires *time.Time
+	if inUse {
+		expires = r.Expiry
 	}
 
-	last := pinAt("Expiry date", expires, now, toneCritical)
+	endPin := pinAt("Expiry date", expires, now, toneCritical)
 	if r.OutlivesMaxAge() {
-		last = pinAt("Maximum age", expires, now, toneWarning)
+		endPin = pinAt("Maximum age", expires, now, toneWarning)
 	}
-
 	pins := []pin{
 		pinAt("Password set", r.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", distinct(r.LastRotation, r.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
 		pinAt("Warning begins", warnFrom(r, expires), now, toneWarning),
-		last,
+		endPin,
 	}
 
-	for _, p := range pins {
-		if p.At.Known {
-			times = append(times, p.time)
-		}
-	}
-
-	if len(times) == 1 {
+	a, hasDates := axisFor(pins, now)
+	if !hasDates {
 		return nil
 	}
 
-	a := newAxis(times...)
 	c := chart{
 		ID:      "life-points",
 		Pins:    a.placePins(pins),
@@ -109,26 +104,44 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)),
 		Caption: lifeWords(r, now),
 	}
+	if r.PasswordSet != nil && inUse {
+		c.addLifeBars(a, r, now)
+	}
+	return c.layout()
+}
 
-	if r.PasswordSet != nil && r.PasswordFault(now) == estate.NoPasswordFault {
-		end := a.to
-		if r.Expiry != nil {
-			end = *r.Expiry
-		}
+// addLifeBars adds three bars, each drawn over the one before: the password's whole life, the time of the warning, and the time so far.
+func (c *chart) addLifeBars(a axis, r row, now time.Time) {
+	end := a.to
+	if r.Expiry != nil {
+		end = *r.Expiry
+	}
+	c.Bars = append(c.Bars, a.segment(*r.PasswordSet, end, toneQuiet))
 
-		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, end, toneQuiet))
-		if warn := warnFrom(r, r.Expiry); warn != nil && warn.Before(end) {
-			c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
-		}
-
-		spent := end
-		if now.Before(end) {
-			spent = now
-		}
-		c.Bars = append(c.Bars, a.segment(*r.PasswordSet, spent, toneOK))
+	if warn := warnFrom(r, r.Expiry); warn != nil && warn.Before(end) {
+		c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
 	}
 
-	return c.layout()
+	spent := end
+	if now.Before(end) {
+		spent = now
+	}
+	c.Bars = append(c.Bars, a.segment(*r.PasswordSet, spent, toneOK))
+}
+
+// axisFor returns an axis that spans now and the pins, and reports whether any pin has a time.
+func axisFor(pins []pin, now time.Time) (axis, bool) {
+	times := []time.Time{now}
+	for _, p := range pins {
+		if p.At.Known {
+			times = append(times, p.time)
+		}
+	}
+
+	if len(times) == 1 {
+		return axis{}, false
+	}
+	return newAxis(times...), true
 }
 
 // distinct returns its first argument, or nil if the two times are less than gap apart, so that a chart marks one event only once.
@@ -139,6 +152,7 @@ func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 	return nil
 }
 
+// lifeWords returns the caption of the chart of a password's life.
 func lifeWords(r row, now time.Time) string {
 	switch r.PasswordFault(now) {
 	case estate.PasswordExpired:
@@ -161,9 +175,9 @@ func lifeWords(r row, now time.Time) string {
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
 	case r.OutlivesMaxAge():
 		return "The password reaches its maximum age " + relative(*r.Expiry, now) + ", but Oracle does not expire it."
-	case !now.Before(*r.Expiry) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
+	case r.PastExpiry(now) && loginWorks(r) && r.Reason != account.ReasonPasswordTrouble:
 		return "The password passed its expiry date " + relative(*r.Expiry, now) + "."
-	case !now.Before(*r.Expiry):
+	case r.PastExpiry(now):
 		return "The password expired " + relative(*r.Expiry, now) + "."
 	case r.PasswordSet == nil || !r.PasswordSet.Before(*r.Expiry):
 		return "The password expires " + expiryOf(r, now).Word + "."
@@ -181,22 +195,15 @@ func checksOf(r row, now time.Time) *chart {
 		pinAt("Last check", r.LastCheck, now, toneQuiet),
 		pinAt("Next check", r.NextCheck, now, toneOK),
 	}
-	if g := guardRank(r, now); g == guardHolds {
+	if guardRank(r, now) == guardHolds {
 		pins = append(pins, pinAt("Logins resume", r.HeldUntil, now, toneWarning))
 	}
 
-	times := []time.Time{now}
-	for _, p := range pins {
-		if p.At.Known {
-			times = append(times, p.time)
-		}
-	}
-
-	if len(times) == 1 {
+	a, hasDates := axisFor(pins, now)
+	if !hasDates {
 		return nil
 	}
 
-	a := newAxis(times...)
 	c := chart{
 		ID:      "check-points",
 		Pins:    a.placePins(pins),
@@ -205,7 +212,6 @@ func checksOf(r row, now time.Time) *chart {
 		Summary: fmt.Sprintf("Time axis of the checks from %s to %s", hour(a.from), hour(a.to)),
 		Caption: checkWords(r, now),
 	}
-
 	return c.layout()
 }
 

@@ -85,7 +85,10 @@ func observation(name string, value any, now time.Time) fact {
 		if v {
 			f.Text = "yes"
 		}
-		if v == (name != "active" && name != "found") && name != "cannot_expire" {
+
+		// A user should be found and active. The other flags, such as locked, should be off, but cannot_expire may be either.
+		shouldBeSet := name == "active" || name == "found"
+		if v != shouldBeSet && name != "cannot_expire" {
 			f.Tone = toneCritical
 		}
 	case string:

@@ -58,6 +58,7 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 		return nil
 	}
 
+	// A bar's height is a percentage of the highest, and at least 4, so that it stays visible.
 	for i := range h.Weeks {
 		w := &h.Weeks[i]
 		w.From = momentAt(now.Add(time.Duration(i)*aWeek), now)

@@ -15,6 +15,7 @@ func newPanel(title string, facts ...fact) panel {
 	return panel{Title: title, Facts: known}
 }
 
+// credentialFacts returns the Password panel.
 func credentialFacts(r row, now time.Time) panel {
 	if r.Access == account.AccessToken {
 		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
@@ -86,6 +87,7 @@ func checkFacts(r row, now time.Time) panel {
 		fact{Term: "Oracle unreachable", Text: failures, Tone: toneWarning})
 }
 
+// guardFacts returns the panel of the lockout guard.
 func guardFacts(r row, s details, now time.Time) panel {
 	var facts []fact
 	if g := guardOf(r, now); g.Word == guardStops {
@@ -121,15 +123,16 @@ func toneOfCount(n int) tone {
 	return toneQuiet
 }
 
+// rotationFacts returns the Rotation panel.
 func rotationFacts(r row, now time.Time) panel {
 	directory := fact{Term: "Directory", Text: r.Directory, Code: true}
 	if r.Access == account.AccessToken && r.RotationError == "" && !rotating(r) {
 		return newPanel("Rotation", fact{Term: "Next rotation", Text: "none: there is no password"}, directory)
 	}
 
-	t := rotationOf(r, now)
-	next := fact{Term: "Next rotation", At: t.Next}
-	if !t.Next.Known {
+	rotation := rotationOf(r, now)
+	next := fact{Term: "Next rotation", At: rotation.Next}
+	if !rotation.Next.Known {
 		next.Text = "none is scheduled"
 	}
 
@@ -141,7 +144,7 @@ func rotationFacts(r row, now time.Time) panel {
 
 	phase := fact{Term: "Now", Text: phaseWords(r.Phase)}
 	if rotating(r) {
-		phase.Tone = t.Tone
+		phase.Tone = rotation.Tone
 	}
 
 	code, words := estate.ParseRotationError(r.RotationError)

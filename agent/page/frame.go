@@ -21,13 +21,16 @@ type frame struct {
 
 const refreshSeconds = 60
 
+// frame returns the data that every page needs around its content.
 func (p *pages) frame(r *http.Request, refresh bool) frame {
-	up := strings.Count(r.URL.EscapedPath(), "/") - 1
+	// Links are relative, so the root is as many levels up as the page is deep.
+	depth := strings.Count(r.URL.EscapedPath(), "/") - 1
 	root := "./"
-	if up > 0 {
-		root = strings.Repeat("../", up)
+	if depth > 0 {
+		root = strings.Repeat("../", depth)
 	}
 
+	// The link that turns the automatic reload on or off keeps the other parameters.
 	toggled := url.Values{}
 	for key, values := range r.URL.Query() {
 		if key != keyRefresh && len(values) > 0 {

@@ -53,6 +53,7 @@ type mountLine struct {
 // lateLag is how long one of the engine's checks or rotations may be overdue before the page shows a warning.
 const lateLag = 15 * time.Minute
 
+// mountLines returns the view of each mount.
 func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 	var lines []mountLine
 	for _, m := range s.Mounts {
@@ -82,6 +83,7 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 	return lines
 }
 
+// indexOf returns the view of the overview page for a query.
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
 	v := indexView{
@@ -90,39 +92,40 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 		Now:           momentAt(now, now),
 		Notifications: notificationsOf(s.Notifications, now),
 	}
-
 	for _, m := range v.Mounts {
 		if !m.Up {
 			v.Unread = append(v.Unread, m)
 		}
 	}
 
-	directories := 0
-	signers := 0
-	v.Directories, directories = directoriesOf(v.Mounts, now)
-	v.Signers, signers = signersOf(v.Mounts, now)
+	// The problems are collected before the query filters the tables of directories and signers.
+	var troubledDirectories, troubledSigners int
+	v.Directories, troubledDirectories = directoriesOf(v.Mounts, now)
+	v.Signers, troubledSigners = signersOf(v.Mounts, now)
 	v.Troubles, v.More = troublesOf(s, v, all, q, now)
 	v.Directories = slices.DeleteFunc(v.Directories, func(l directoryLine) bool { return !q.matchesDirectory(l) })
 	v.Signers = slices.DeleteFunc(v.Signers, func(l signerLine) bool { return !q.matchesSigner(l) })
-	more := q.at(1)
-	more.Severity = cmp.Or(q.Severity, severityAttention)
-	v.MoreLink = more.link()
+
+	allProblems := q.at(1)
+	allProblems.Severity = cmp.Or(q.Severity, severityAttention)
+	v.MoreLink = allProblems.link()
+
 	v.Notes = notesOf(all, q)
 	v.Tallies = talliesOf(all, q)
+	v.List = listOf(s, all, q, now)
+	v.Next = nextExpiry(all, now)
+	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
 	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
 		v.Expiries = expiriesOf(all, q, now)
 		v.Move = moveOf(v.Mounts, all, q, now)
 	}
 
-	v.List = listOf(s, all, q, now)
-	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
-	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), signers, directories)
+	// The headline gives the all-clear only if neither the mounts nor the notifications have a problem.
+	v.Headline, v.Subline = headline(s, all, countRows(all, needsAttention), troubledSigners, troubledDirectories)
 	v.Headline = strings.TrimSpace(v.Headline + " " + v.Notifications.headline())
 	if v.Headline == "" {
 		v.Headline = allClear(all)
 	}
-
-	v.Next = nextExpiry(all, now)
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
 	}

@@ -55,23 +55,33 @@ type eventLine struct {
 	Roles     string
 }
 
-func integrationOf(r row, p historyResult, now time.Time, f frame) integrationView {
+// integrationOf returns the view of an integration's own page.
+func integrationOf(r row, history historyResult, now time.Time, f frame) integrationView {
 	s := parseDetails(r.Status)
 	v := integrationView{
-		Frame:      f,
-		Line:       lineOf(r, now),
-		Account:    accountOf(r, s, now),
-		Now:        momentAt(now, now),
-		Mount:      mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
-		Life:       lifeOf(r, p.events, now),
-		Checks:     checksOf(r, now),
-		Facts:      []panel{credentialFacts(r, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
-		History:    eventLines(p.events, now),
+		Frame:   f,
+		Line:    lineOf(r, now),
+		Account: accountOf(r, s, now),
+		Now:     momentAt(now, now),
+		Mount:   mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
+		Life:    lifeOf(r, history.events, now),
+		Checks:  checksOf(r, now),
+		Facts: []panel{
+			credentialFacts(r, now),
+			checkFacts(r, now),
+			guardFacts(r, s, now),
+			rotationFacts(r, now),
+			usageFacts(s, now),
+			tokenFacts(r, now),
+		},
+		History:    eventLines(history.events, now),
 		NoPassword: r.Access == account.AccessToken,
 		Read:       r.vault().Read("status/" + r.Name),
 	}
 
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
+
+	// If the engine supports tokens, the page shows the next step of the move to them.
 	if r.Access != "" {
 		step := adviceOf(r, now, len(r.Usage.Readers))
 		step.Action.Plain = step.Action.Plain || r.Action != "" || needsAttention(r) // a repair comes before the move
@@ -84,14 +94,14 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	if c := r.RolesChange; c != nil {
 		v.Roles = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
 	}
-	if p.fault != nil {
-		v.HistoryFault = p.fault.Error()
+	if history.fault != nil {
+		v.HistoryFault = history.fault.Error()
 	}
 	if len(s.Standby) > 0 && string(s.Standby) != "null" {
 		v.Standby = standbyOf(r, s, now)
 	}
 	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.Step.Action.Plain = true
+		v.Step.Action.Plain = true // so does a repair of the standby
 	}
 
 	v.Frame.Title = r.Name + ": " + v.Line.Mark.Word
@@ -159,7 +169,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 	var shown []eventLine
 	for _, e := range events {
 		to := markOf(e.ToState, usualSeverity(e.ToState))
-		o := eventLine{
+		view := eventLine{
 			Seq:       e.Seq,
 			At:        momentOf(&e.Time, now),
 			Kind:      kindWords(e.Kind),
@@ -174,20 +184,20 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 		}
 
 		if e.Result != "" {
-			o.Result = &mark{Word: e.Result, Tone: toneOK}
+			view.Result = &mark{Word: e.Result, Tone: toneOK}
 			if e.Result != string(account.ResultRotated) {
-				o.Result.Tone = toneWarning
+				view.Result.Tone = toneWarning
 			}
-			if toneRank(o.Result.Tone) < toneRank(o.Tone) { // highlight a failed rotation even if the state stayed ok
-				o.Tone = o.Result.Tone
+			if toneRank(view.Result.Tone) < toneRank(view.Tone) { // highlight a failed rotation even if the state stayed ok
+				view.Tone = view.Result.Tone
 			}
 		}
 
-		if e.FromState != "" && !o.SameState {
+		if e.FromState != "" && !view.SameState {
 			from := markOf(e.FromState, usualSeverity(e.FromState))
-			o.From = &from
+			view.From = &from
 		}
-		shown = append(shown, o)
+		shown = append(shown, view)
 	}
 
 	return shown

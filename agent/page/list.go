@@ -52,6 +52,7 @@ type pageLink struct {
 	Here   bool
 }
 
+// listOf returns the view of the list: the page of integrations that q selects, with its filters and its links to other pages.
 func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	chosen := choose(all, q, now)
 	l := list{
@@ -134,6 +135,7 @@ func pageLinks(q query, here, pages int) []pageLink {
 // namedReaders limits how many of the Vault clients that read a password are named in a table row.
 const namedReaders = 3
 
+// headings returns the headings of the list, each with a link that sorts by its column.
 func headings(q query) []heading {
 	type named struct {
 		word string
@@ -149,6 +151,8 @@ func headings(q query) []heading {
 		{"Lockout guard", byGuard},
 		{"Rotation", byRotation},
 	}
+
+	// The view of the move to tokens has other columns after the first three, which cannot be sorted.
 	if q.Step != "" {
 		all = append(all[:3:3], named{"Access", ""}, named{"Password read by", ""}, named{"Next step", ""})
 	}

@@ -69,16 +69,16 @@ const (
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	counts := map[estate.Step]int{}
 	readers := map[readerID]int{}
-	known := 0
+	total := 0
 	passwords := 0
-	read := 0
+	passwordsRead := 0
 	withToken := 0
 	for _, r := range all {
-		if r.Access == "" {
+		if r.Access == "" { // its engine does not support tokens
 			continue
 		}
 
-		known++
+		total++
 		step := stepOf(r, now)
 		counts[step]++
 		if needsWorkingToken(step) || (step == stepRepair && aboutPassword(r.Reason)) {
@@ -94,21 +94,23 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		for _, each := range recent {
 			readers[readerID{each.Name, each.Entity}]++
 		}
-		read += min(len(recent), 1)
+		if len(recent) > 0 {
+			passwordsRead++
+		}
 	}
 
-	if known == 0 {
+	if total == 0 {
 		return nil
 	}
 
 	done := counts[estate.StepDone]
 	m := move{
 		Figures: []figure{
-			{Count: formatInt(withToken), Of: formatInt(known), Word: "integrations have a working token"},
-			{Count: formatInt(read), Of: formatInt(passwords), Word: "passwords are still read"},
-			{Count: formatInt(known - passwords), Of: formatInt(known), Word: "integrations have no password any more"},
+			{Count: formatInt(withToken), Of: formatInt(total), Word: "integrations have a working token"},
+			{Count: formatInt(passwordsRead), Of: formatInt(passwords), Word: "passwords are still read"},
+			{Count: formatInt(total - passwords), Of: formatInt(total), Word: "integrations have no password any more"},
 		},
-		Parts:    partsOf(known, done, withToken-done),
+		Parts:    partsOf(total, done, withToken-done),
 		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
 	}
 
@@ -118,7 +120,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	m.Readers = lines[:shown]
 	m.Folded = lines[shown:]
 	m.More = len(readers) - len(lines)
-	m.setDeadline(mounts, read > 0, done == known, now)
+	m.setDeadline(mounts, passwordsRead > 0, done == total, now)
 	return &m
 }
 
@@ -140,6 +142,7 @@ func partsOf(all, done, both int) []part {
 	return parts
 }
 
+// stepLines returns a line for each step of the move to tokens that has integrations.
 func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
 		stepRepair:         "These integrations have a problem that must be repaired before the move continues.",
@@ -202,7 +205,7 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 }
 
 // setDeadline sets End, EndTone and NoEnd from the earliest deadline for password logins on any mount.
-func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
+func (m *move) setDeadline(mounts []mountLine, passwordsRead, allMoved bool, now time.Time) {
 	var end time.Time
 	for _, each := range mounts {
 		if at := each.mount.PasswordEnd; at != nil && (end.IsZero() || at.Before(end)) {
@@ -234,10 +237,11 @@ func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 		}
 	}
 
+	// The deadline matters less if nobody reads a password, and not at all once every integration has moved.
 	switch {
-	case done:
+	case allMoved:
 		m.EndTone = toneOK
-	case !read && m.EndTone == toneCritical:
+	case !passwordsRead && m.EndTone == toneCritical:
 		m.EndTone = toneWarning
 	}
 }

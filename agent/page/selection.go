@@ -91,7 +91,9 @@ func choose(all []row, q query, now time.Time) selection {
 // matches reports whether r passes the filters and contains all search words.
 func (q query) matches(r row, words []string, now time.Time) bool {
 	switch {
-	case q.State != "" && string(r.State) != q.State, q.Mount != "" && r.mount.Path != q.Mount:
+	case q.State != "" && string(r.State) != q.State:
+		return false
+	case q.Mount != "" && r.mount.Path != q.Mount:
 		return false
 	case q.Severity == severityAttention && !needsAttention(r):
 		return false
@@ -103,8 +105,10 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 		return true
 	}
 
-	fields := []string{r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason), r.Owner, r.Description, r.Directory}
-	fields = append(fields, reasonWord(r.Reason))
+	fields := []string{
+		r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason),
+		r.Owner, r.Description, r.Directory, reasonWord(r.Reason),
+	}
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
@@ -116,7 +120,8 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	}
 
 	text := strings.ToLower(strings.Join(fields, "\n"))
-	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
+	isMissing := func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) }
+	return !slices.ContainsFunc(words, isMissing)
 }
 
 func (q query) matchesSigner(l signerLine) bool {

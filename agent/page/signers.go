@@ -26,13 +26,7 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			continue
 		}
 
-		users := map[string]int{}
-		for _, status := range m.mount.Statuses {
-			if status.Token != nil {
-				users[status.Token.Signer]++
-			}
-		}
-
+		users := m.mount.IntegrationsBySigner()
 		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
 			standing := s.Standing(now)

@@ -33,7 +33,7 @@ func talliesOf(all []row, q query) []tally {
 	}
 
 	var tallies []tally
-	wide := 0.0
+	totalWidth := 0.0
 	for _, kind := range kinds {
 		n := counts[kind.tone]
 		if n == 0 {
@@ -52,13 +52,14 @@ func talliesOf(all []row, q query) []tally {
 			Width: width,
 		})
 
-		wide += width
+		totalWidth += width
 	}
 
+	// The minimum width can take the total over 100 percent, so the widths are scaled to fit.
 	x := 0.0
 	for i := range tallies {
 		tallies[i].X = x
-		tallies[i].Width = tallies[i].Width * 100 / wide
+		tallies[i].Width = tallies[i].Width * 100 / totalWidth
 		x += tallies[i].Width
 	}
 	return tallies

@@ -121,7 +121,7 @@ func expiryOf(r row, now time.Time) expiry {
 		e.Tone = toneCritical
 	case r.OutlivesMaxAge():
 		e.Word = "none; maximum age " + e.Word
-	case e.Days >= 0 && e.Days < 2*365 && e.Days > 1:
+	case e.Days > 1 && e.Days < 2*365:
 		e.Word = "in " + count(e.Days, "day", "days")
 	}
 

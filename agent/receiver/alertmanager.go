@@ -95,8 +95,9 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	for _, m := range messages {
 		before[m.Key] = a.firing[m.Key]
 	}
-
 	a.mu.Unlock()
+
+	// sendWith sanitizes only its own message, which is empty here.
 	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
 		for _, m := range messages {

@@ -67,28 +67,29 @@ func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 		add(strings.TrimPrefix(line, secretPrefix))
 	}
 
-	at, err := url.Parse(address.Reveal())
+	// An address in url is no secret. Of one from url_file, a receiver may quote each part escaped or unescaped.
+	parsed, err := url.Parse(address.Reveal())
 	if err != nil || s.cfg.URL != "" {
 		return secrets
 	}
-	for _, path := range []string{at.Path, at.EscapedPath()} {
+	for _, path := range []string{parsed.Path, parsed.EscapedPath()} {
 		for _, part := range strings.Split(path, "/") {
 			add(part)
 		}
 	}
 
-	for _, values := range at.Query() {
+	for _, values := range parsed.Query() {
 		for _, value := range values {
 			add(value)
 		}
 	}
 
-	for _, pair := range strings.Split(at.RawQuery, "&") {
+	for _, pair := range strings.Split(parsed.RawQuery, "&") {
 		_, value, _ := strings.Cut(pair, "=")
 		add(value)
 	}
 
-	if password, set := at.User.Password(); set {
+	if password, set := parsed.User.Password(); set {
 		add(password)
 	}
 	return secrets

@@ -141,6 +141,7 @@ func newRequest(ctx context.Context, method string, address secret.Value, body i
 	return request, nil
 }
 
+// post sends a payload, and returns an error unless the receiver accepts it. The error quotes neither the address nor the key.
 func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
 	request, err := newRequest(ctx, http.MethodPost, address, bytes.NewReader(p.body))
 	if err != nil {

@@ -64,24 +64,25 @@ type teamsAction struct {
 // encodeTeams returns a message for the trigger "When a Teams webhook request is received". If the message is too large, it first
 // drops group members and then shortens the text.
 func encodeTeams(m Message, _ secret.Value, _ time.Time) (payload, error) {
-	for named, text := MaxMembers, maxText; text > 0; named /= 2 {
-		m.Text = truncate(m.Text, text)
-		body, err := json.Marshal(newTeamsMessage(m, named))
+	for members, textLimit := MaxMembers, maxText; textLimit > 0; members /= 2 {
+		m.Text = truncate(m.Text, textLimit)
+		body, err := json.Marshal(newTeamsMessage(m, members))
 		if err != nil {
 			return payload{}, fmt.Errorf("write the message: %w", err)
 		}
 		if len(body) <= teamsLimit {
 			return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 		}
-		if named == 0 {
-			text /= 2
+		if members == 0 {
+			textLimit /= 2
 		}
 	}
 
 	return payload{}, errors.New("the message is too large for Teams, even without its text")
 }
 
-func newTeamsMessage(m Message, named int) teamsMessage {
+// newTeamsMessage returns the card for m, which names at most maxMembers members of a group.
+func newTeamsMessage(m Message, maxMembers int) teamsMessage {
 	card := teamsCard{
 		Schema:       "http://adaptivecards.io/schemas/adaptive-card.json",
 		Type:         "AdaptiveCard",
@@ -107,7 +108,7 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 		card.Body = append(card.Body, teamsText(teamsRun{Text: command, Font: "Monospace"}))
 	}
 
-	for _, line := range m.memberLines(named) {
+	for _, line := range m.memberLines(maxMembers) {
 		card.Body = append(card.Body, teamsLine(teamsRun{Text: "• " + line}))
 	}
 

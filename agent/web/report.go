@@ -58,6 +58,7 @@ func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
 	_, _ = w.Write(text) // fails only if the client has disconnected
 }
 
+// encode returns the JSON of the report, which has the engine's own fields of each entry and those that the agent derives.
 func encode(snapshot estate.Snapshot) ([]byte, error) {
 	body := reportBody{
 		Schema:        Schema,
@@ -68,61 +69,79 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 	}
 
 	for _, mount := range snapshot.Mounts {
-		m := reportedMount{
-			Mount:       mount.Path,
-			Up:          mount.Up,
-			Fault:       mount.Fault,
-			SweepFault:  mount.SweepFault,
-			Directories: []row{},
-			Signers:     []row{},
-			Revision:    mount.Revision,
-			Version:     mount.Version,
-			Counts:      mount.Counts,
-			Access:      mount.Access,
-			PasswordEnd: mount.PasswordEnd,
+		reported, err := newReportedMount(mount, snapshot.Taken)
+		if err != nil {
+			return nil, err
 		}
-		if mount.Revision != "" {
-			m.Generated = &mount.Generated
-			m.Sweep = &mount.Sweep
-		}
-
-		for _, directory := range mount.Directories {
-			fields, err := newRow(mount.Path, directory.Name, directory.Raw)
-			if err != nil {
-				return nil, err
-			}
-			fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
-			m.Directories = append(m.Directories, fields)
-		}
-
-		severities := mount.SignerSeverities(snapshot.Taken)
-		for _, signer := range mount.Signers {
-			fields, err := newRow(mount.Path, signer.Name, signer.Raw)
-			if err != nil {
-				return nil, err
-			}
-			fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
-			m.Signers = append(m.Signers, fields)
-		}
+		body.Mounts = append(body.Mounts, reported)
 
 		for _, status := range mount.Statuses {
-			fields, err := newRow(mount.Path, status.Name, status.Raw)
+			fields, err := integrationRow(mount.Path, status, snapshot.Taken)
 			if err != nil {
 				return nil, err
-			}
-			if status.Expiry != nil { // the cached number of days may be stale, because the engine resends only statuses that changed
-				fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, snapshot.Taken)))
-			}
-			if status.Held {
-				fields["held"] = json.RawMessage(strconv.FormatBool(status.HeldAt(snapshot.Taken)))
 			}
 			body.Integrations = append(body.Integrations, fields)
 		}
+	}
+	return json.Marshal(body)
+}
 
-		body.Mounts = append(body.Mounts, m)
+// newReportedMount returns a mount with its directories and signers, to each of which it adds the severity.
+func newReportedMount(mount estate.Mount, now time.Time) (reportedMount, error) {
+	m := reportedMount{
+		Mount:       mount.Path,
+		Up:          mount.Up,
+		Fault:       mount.Fault,
+		SweepFault:  mount.SweepFault,
+		Directories: []row{},
+		Signers:     []row{},
+		Revision:    mount.Revision,
+		Version:     mount.Version,
+		Counts:      mount.Counts,
+		Access:      mount.Access,
+		PasswordEnd: mount.PasswordEnd,
+	}
+	if mount.Revision != "" { // the mount has been read
+		m.Generated = &mount.Generated
+		m.Sweep = &mount.Sweep
 	}
 
-	return json.Marshal(body)
+	for _, directory := range mount.Directories {
+		fields, err := newRow(mount.Path, directory.Name, directory.Raw)
+		if err != nil {
+			return reportedMount{}, err
+		}
+		fields["severity"] = json.RawMessage(strconv.Quote(string(directory.Severity())))
+		m.Directories = append(m.Directories, fields)
+	}
+
+	severities := mount.SignerSeverities(now)
+	for _, signer := range mount.Signers {
+		fields, err := newRow(mount.Path, signer.Name, signer.Raw)
+		if err != nil {
+			return reportedMount{}, err
+		}
+		fields["severity"] = json.RawMessage(strconv.Quote(string(severities[signer.Name])))
+		m.Signers = append(m.Signers, fields)
+	}
+	return m, nil
+}
+
+// integrationRow returns the fields of a status. It recomputes those that depend on the time, because the engine resends only statuses
+// that changed.
+func integrationRow(mount string, status estate.Status, now time.Time) (row, error) {
+	fields, err := newRow(mount, status.Name, status.Raw)
+	if err != nil {
+		return nil, err
+	}
+
+	if status.Expiry != nil {
+		fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, now)))
+	}
+	if status.Held {
+		fields["held"] = json.RawMessage(strconv.FormatBool(status.HeldAt(now)))
+	}
+	return fields, nil
 }
 
 // reportedNotifications returns a copy of n whose list is never nil, and whose times have the form of the report's other times.

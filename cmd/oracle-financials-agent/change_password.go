@@ -59,6 +59,7 @@ func changePasswordCommand(s *settings) *cobra.Command {
 	}
 }
 
+// changePassword guides a person at a terminal through the change of one integration's password.
 func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	switch {
 	case len(args) != 1:
@@ -68,6 +69,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 	case !term.IsTerminal(int(s.proc.in.Fd())):
 		return errors.New("nothing was changed, because change-password needs a terminal: docs/runbook/expiry.md has the steps without it")
 	}
+
 	c, ctx, cancel, err := s.connect(cmd.Context(), changePasswordTime)
 	if err != nil {
 		return err
@@ -91,6 +93,7 @@ func (s *settings) changePassword(cmd *cobra.Command, args []string) error {
 		return fmt.Errorf("change-password changes one integration at a time: choose one of %s", t)
 	}
 
+	// If the pod refuses several users, this password may be right.
 	if advice, refused := estate.PodRefusal(t.all.All(), t.selected[0]); refused {
 		c.warn("%s", advice.Message)
 	}

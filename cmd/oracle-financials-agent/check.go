@@ -79,12 +79,14 @@ func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection
 	return named, err
 }
 
+// check checks the selected integrations, and shows their statuses.
 func (c *connection) check(ctx context.Context, selection fleet.Selection) error {
 	selected, err := c.checkTargets(ctx, selection)
 	if err != nil {
 		return err
 	}
 
+	// A check without a result is a fault of the command, unless the integration is critical anyway.
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
 	var unverified []output.Fault
 	for _, answer := range answers {
@@ -103,8 +105,8 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 		}
 	}
 
-	shown := c.estateOfAnswers(answers)
 	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
+	shown := c.estateOfAnswers(answers)
 	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	if selection.OnlyNames() {

@@ -40,8 +40,11 @@ func (s *settings) listNames(cmd *cobra.Command) []string {
 	quiet.timeout = 0
 	quiet.proc.err = io.Discard
 	quiet.mounts = slices.Compact(slices.Sorted(slices.Values(s.mounts))) // cobra parses the flags twice for a completion
+
 	loaded, err := quiet.load()
-	if method := loaded.Vault.Auth.Method; err != nil || (method != config.MethodToken && method != config.MethodTokenFile) {
+	method := loaded.Vault.Auth.Method
+	usesExistingToken := method == config.MethodToken || method == config.MethodTokenFile
+	if err != nil || !usesExistingToken {
 		return nil
 	}
 

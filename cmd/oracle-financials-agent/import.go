@@ -60,7 +60,9 @@ func importCommand(s *settings) *cobra.Command {
   oracle-financials-agent import --kv secret/oracle/test --name 'test-{name}' \
       --set server_url=https://abcd-test.fa.us2.oraclecloud.com`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			if len(args) > 1 || (len(args) == 1) == (kv != "") {
+			fromFile := len(args) == 1
+			fromKV := kv != ""
+			if len(args) > 1 || fromFile == fromKV {
 				return errors.New("import needs either one file or --kv PATH: see oracle-financials-agent import --help")
 			}
 
@@ -73,7 +75,7 @@ func importCommand(s *settings) *cobra.Command {
 			}
 
 			var data []byte
-			if kv == "" {
+			if fromFile {
 				if data, err = s.readFile(cmd.Context(), args[0]); err != nil {
 					return err
 				}
@@ -91,7 +93,7 @@ func importCommand(s *settings) *cobra.Command {
 
 				options.AllowedHosts = importer.AllowedHosts(ctx, c.engine, snapshot.Mounts[0].Path)
 				var source importer.Source
-				if kv == "" {
+				if fromFile {
 					source, err = importer.ReadCSV(bytes.NewReader(data), options)
 				} else {
 					source, err = c.readKV(ctx, kv, options)

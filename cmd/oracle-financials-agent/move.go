@@ -58,6 +58,7 @@ address without the new CA, you also need --ca-fingerprint.
 	return cmd
 }
 
+// move runs the named move, once its target has passed the comparison with --to and --ca-fingerprint and the operator has confirmed it.
 func (c *connection) move(ctx context.Context, name, to string, fingerprints []string) (fleet.Report, error) {
 	if len(c.config.Mounts) != 1 {
 		return fleet.Report{}, errors.New("a move belongs to one mount: name it with --mount")

@@ -51,6 +51,7 @@ The exit code is 0 if every receiver accepted the message, and 3 if one did not.
 	return cmd
 }
 
+// notifyTest sends a test message to the named receivers at the same time, and prints the results.
 func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	format, err := s.format()
 	if err != nil {
@@ -75,15 +76,15 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 
-	tried := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: time.Now()}
-	message := notify.TestMessage(tried.Now)
-	var all sync.WaitGroup
+	deliveries := output.Deliveries{All: make([]output.Delivery, len(chosen)), Now: time.Now()}
+	message := notify.TestMessage(deliveries.Now)
+	var senders sync.WaitGroup
 	for i, to := range chosen {
-		all.Go(func() { tried.All[i] = tryReceiver(ctx, to, message) })
+		senders.Go(func() { deliveries.All[i] = tryReceiver(ctx, to, message) })
 	}
 
-	all.Wait()
-	return finish(s.proc.out, func(w io.Writer) error { return tried.Write(w, format) }, tried.ExitCode())
+	senders.Wait()
+	return finish(s.proc.out, func(w io.Writer) error { return deliveries.Write(w, format) }, deliveries.ExitCode())
 }
 
 // chosenReceivers returns the named receivers, or all of them if names is empty.

@@ -90,6 +90,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	vault := &sessionReader{}
 	vault.session.Store(session)
 
+	// Listen first, so that a wrong address costs no login to Vault.
 	server, err := proxy.Open(ctx, p, vault, log, nil)
 	if err != nil {
 		return err
@@ -101,10 +102,11 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	}
 	defer session.Leave(context.WithoutCancel(ctx))
 
-	first, cancel := context.WithTimeout(ctx, firstReadTime)
+	// Unlike a proxy of the daemon, this one does not start without a credential.
+	firstRead, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
 
-	if err := server.Ready(first); err != nil {
+	if err := server.Ready(firstRead); err != nil {
 		return err
 	}
 
@@ -125,23 +127,23 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 		p.Mount = loaded.Mounts[0]
 	}
 
-	at := slices.IndexFunc(loaded.Proxies, func(known config.Proxy) bool {
-		return known.Name == p.Name && (p.Mount == "" || known.Mount == p.Mount)
+	at := slices.IndexFunc(loaded.Proxies, func(configured config.Proxy) bool {
+		return configured.Name == p.Name && (p.Mount == "" || configured.Mount == p.Mount)
 	})
 	if at < 0 {
 		return p
 	}
 
-	known := loaded.Proxies[at]
+	configured := loaded.Proxies[at]
 	for _, key := range []struct {
 		flag        string
 		value, into *string
 	}{
-		{"listen", &p.Listen, &known.Listen},
-		{"login", (*string)(&p.Login), (*string)(&known.Login)},
-		{"web-config-file", &p.WebConfigFile, &known.WebConfigFile},
-		{"server-ca-cert", &p.ServerCACert, &known.ServerCACert},
-		{"public-url", &p.PublicURL, &known.PublicURL},
+		{"listen", &p.Listen, &configured.Listen},
+		{"login", (*string)(&p.Login), (*string)(&configured.Login)},
+		{"web-config-file", &p.WebConfigFile, &configured.WebConfigFile},
+		{"server-ca-cert", &p.ServerCACert, &configured.ServerCACert},
+		{"public-url", &p.PublicURL, &configured.PublicURL},
 	} {
 		if s.flags.Changed(key.flag) {
 			*key.into = *key.value
@@ -149,9 +151,9 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 	}
 
 	if s.flags.Changed("max-in-flight") {
-		known.MaxInFlight = p.MaxInFlight
+		configured.MaxInFlight = p.MaxInFlight
 	}
-	return known
+	return configured
 }
 
 // openProxies opens the listeners of the configured proxies, and returns one run function per proxy. Vault need not be available yet.

@@ -41,16 +41,18 @@ func run(ctx context.Context, args []string, proc process) int {
 	root.SetIn(proc.in)
 	root.SetOut(proc.out)
 	root.SetErr(proc.err)
+
 	cmd, err := root.ExecuteContextC(ctx)
 	var code exitError
 	switch {
 	case err == nil:
 		return output.ExitOK
-	case errors.As(err, &code):
+	case errors.As(err, &code): // the command has printed its result
 		return int(code)
 	}
 
-	if _, badFormat := s.format(); badFormat != nil || errors.As(err, new(parseError)) { // -output and -owner are parsed as -o with a value
+	// A flag with one dash, such as -output or -owner, is parsed as -o with a value, and so shows as a wrong format.
+	if _, formatErr := s.format(); formatErr != nil || errors.As(err, new(parseError)) {
 		err = cmp.Or(suggestFlag(cmd, args), err)
 	}
 

@@ -51,10 +51,10 @@ func rotateCommand(s *settings) *cobra.Command {
 	var before string
 	rotateSelection := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
 		switch {
-		case c.flags.Changed("before"):
+		case c.flags.Changed("before"): // the operator has chosen the time
 		case len(selection.Names) == 1 && selection.OnlyNames(): // the dry run of a plain rotate NAME, which always rotates
 			before = "now"
-		default:
+		default: // a second run leaves out what the first has rotated
 			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
 		}
 
@@ -74,7 +74,9 @@ func rotateCommand(s *settings) *cobra.Command {
   oracle-financials-agent rotate gl-prod --before now --yes --output json`,
 		Args: selectionArgs(&selection),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) != 1 || !selection.OnlyNames() || s.dryRun || s.flags.Changed("before") {
+			// A plain rotate NAME shows each phase, and then the status. Any other call prints a table of results.
+			isPlain := len(args) == 1 && selection.OnlyNames() && !s.dryRun && !s.flags.Changed("before")
+			if !isPlain {
 				return rotateSelection(cmd, args)
 			}
 
@@ -102,6 +104,7 @@ func rotateCommand(s *settings) *cobra.Command {
 	return cmd
 }
 
+// rotate rotates one integration. It prints each phase, and then the status.
 func (c *connection) rotate(ctx context.Context, args []string) error {
 	names, err := c.names(ctx, args)
 	if err != nil {

@@ -65,35 +65,41 @@ func (s *settings) run(ctx context.Context) error {
 		return err
 	}
 	log := s.logger(loaded)
+
+	// The notifier reads from the daemon, and the daemon passes each reloaded configuration to the notifier.
 	var notifying *notifyingAgent
-	vault := &sessionReader{}
 	checkReceivers := receiverChecker(log)
-	adopted := func(c config.Config) {
+	onReload := func(c config.Config) {
 		notifying.reconfigure(c)
 		checkReceivers(c)
 	}
-	daemon, err := agent.New(agent.Options{Load: s.load, Connect: connector(log, vault), Log: log, Adopted: adopted})
+	vault := &sessionReader{}
+	daemon, err := agent.New(agent.Options{Load: s.load, Connect: connector(log, vault), Log: log, Adopted: onReload})
 	if err != nil {
 		return err
 	}
 	if notifying, err = newNotifyingAgent(daemon, log.Named("notify")); err != nil {
 		return err
 	}
+
 	build := buildVersion()
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
 		metrics.New(notifying, metrics.Version{Version: build.Version, Commit: build.Commit}),
-		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
+		collectors.NewGoCollector(),
+		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
 	handler := web.New(notifying, page.New(notifying, daemon, log), registry, log)
 
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
+	// Open every listener first, to fail before reporting readiness to systemd, and before logging in to Vault.
 	parts := []func(context.Context) error{daemon.Run, notifying.run}
 	if loaded.Serves() {
 		listener, err := web.Listen(ctx, loaded.Listen, loaded.WebConfigFile)
 		if err != nil {
-			return err // fail before reporting readiness to systemd, and before logging in to Vault
+			return err
 		}
 		parts = append(parts, func(ctx context.Context) error {
 			return web.Serve(ctx, listener, loaded.WebConfigFile, handler, log)
@@ -104,15 +110,18 @@ func (s *settings) run(ctx context.Context) error {
 		return err
 	}
 	parts = append(parts, proxies...)
-	log.Info("started", "version", build.Version, "mounts", loaded.Mounts, "interval", loaded.Interval.String(), "receivers", receiverNames(loaded.Receivers))
+
+	log.Info("started", "version", build.Version, "mounts", loaded.Mounts, "interval", loaded.Interval.String(),
+		"receivers", receiverNames(loaded.Receivers))
 	checkReceivers(loaded)
 	go heartbeat.Run(ctx, notifying, receiver.NewClient(), log.Named("heartbeat"))
+
 	manager := systemd{log: log}
 	go manager.watch(ctx, daemon.Healthy)
 	go manager.reloadOn(ctx, hangups(ctx), daemon.Reload)
 	manager.notify(ready)
-	err = runAll(ctx, cancel, parts, func() { manager.notify(stopping) })
-	if err != nil {
+
+	if err := runAll(ctx, cancel, parts, func() { manager.notify(stopping) }); err != nil {
 		return fmt.Errorf("the agent stopped: %w", err)
 	}
 	log.Info("stopped")

@@ -83,10 +83,12 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 	bar := c.progress(0)
 	swept := once.Sweep(bounded, c.engine, c.config.Mounts, options.dryRun, sweepProgress(bar))
 	bar.End()
-	reading, done := context.WithTimeout(ctx, reportTime)
-	defer done()
 
-	mounts := once.Read(reading, c.engine, c.config.Mounts)
+	// The read has a time limit of its own, so that there is a result even if the sweep has used up the command's.
+	readCtx, cancelRead := context.WithTimeout(ctx, reportTime)
+	defer cancelRead()
+	mounts := once.Read(readCtx, c.engine, c.config.Mounts)
+
 	answer := output.Sweep{DryRun: options.dryRun, Estate: c.estateOfMounts(mounts)}
 	if options.failBeforeExpiry {
 		for _, mount := range mounts {
@@ -94,6 +96,7 @@ func (s *settings) sweep(ctx context.Context, options sweepOptions) error {
 		}
 	}
 
+	// A mount that can be neither swept nor read may have the same fault twice, which is shown once.
 	for _, mount := range swept {
 		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)

@@ -27,7 +27,6 @@ The exit code is 0 if the configuration is valid, and 3 if it is not.`,
 			if err == nil {
 				err = errors.Join(loaded.Validate(), loaded.ValidateSigningSecrets(receiver.CheckSigningSecrets))
 			}
-
 			if err != nil {
 				return err
 			}

@@ -88,9 +88,12 @@ func newRoot(ctx context.Context, s streams) *cobra.Command {
 	}
 
 	root.SetFlagErrorFunc(flagError)
+
 	var control client
 	address := cmp.Or(os.Getenv(controlVariable), defaultControl)
 	root.PersistentFlags().StringVar(&control.address, "control", address, "`ADDRESS` of the simulator's control port")
+
+	// A name of two words, such as "user add", becomes a subcommand of the group that its first word names.
 	groups := make(map[string]*cobra.Command)
 	verbs := make(map[string][]string)
 	for _, c := range commands() {

@@ -58,6 +58,7 @@ type serveOptions struct {
 	identityAdmin bool
 }
 
+// serve runs the simulator, and the mail server if there is one, until ctx ends.
 func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	users, err := o.users(s.in)
 	if err != nil {
@@ -108,12 +109,13 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	if inbox != nil {
 		fmt.Fprintf(s.out, "smtp     %s\n", inbox.Addr())
 	}
-
 	fmt.Fprintln(s.out, "serving until interrupted")
-	if inbox != nil { // only now, so that no mail is printed inside the summary
-		defer mailbox.Serve(inbox, mailbox.Options{Receive: func(m mailbox.Message) {
-			fmt.Fprintf(s.out, "\n%s\n%s", strings.Repeat("=", 72), m.Text())
-		}}).Close()
+
+	// The mail server starts only after the summary, so that no mail is printed inside it.
+	if inbox != nil {
+		printMail := func(m mailbox.Message) { fmt.Fprintf(s.out, "\n%s\n%s", strings.Repeat("=", 72), m.Text()) }
+		server := mailbox.Serve(inbox, mailbox.Options{Receive: printMail})
+		defer server.Close()
 	}
 
 	<-ctx.Done()
