@@ -6,6 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
+// Limits of the TTL of a password.
 const (
 	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to cache a credential. A shorter time would only load
 	// Vault, and a longer one would hide a manual rotation for more than an hour.
