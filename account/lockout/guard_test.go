@@ -448,3 +448,16 @@ func TestUnlockAllowsOneLogin(t *testing.T) {
 		t.Error("a login that was never sent uses the unlock up")
 	}
 }
+
+func TestOnlyCountedRefusalLiftsLimitInARow(t *testing.T) {
+	t.Parallel()
+	refused := accounttest.PersonRefused
+	now := accounttest.Start.Add(2 * time.Hour)
+	l := accounttest.See(accounttest.Spent(refused, refused, refused, refused), withLockThreshold(4, 10), now)
+	for counted, want := range map[bool]lockout.Denial{false: lockout.DenyInARow, true: lockout.Allowed} {
+		l.DirectoryCountedRefusal = counted
+		if got := lockout.Allow(l, defaultLimits, lockout.ByPerson, now).Denial; got != want {
+			t.Errorf("counted is %t: got %q, want %q", counted, got, want)
+		}
+	}
+}

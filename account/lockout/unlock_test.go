@@ -166,3 +166,18 @@ func TestAllowAfterLockExpires(t *testing.T) {
 		t.Errorf("lifted at %v, seen locked %v, want neither", after.Lifted, after.SeenLocked)
 	}
 }
+
+func TestNewPasswordWaitsForUnlockDelay(t *testing.T) {
+	t.Parallel()
+	l := accounttest.HeldTwice.PasswordWritten("new", defaultLimits, accounttest.Start)
+	l.Lifted = accounttest.Start
+	end := accounttest.Start.Add(defaultLimits.UnlockDelay)
+	for at, want := range map[time.Time]lockout.Decision{
+		end.Add(-1): {Denial: lockout.DenyUnlocked, Until: end},
+		end:         {By: lockout.ByPerson},
+	} {
+		if got := lockout.Allow(l, defaultLimits, lockout.ByEngine, at); got != want {
+			t.Errorf("at %v: got %+v, want %+v", at, got, want)
+		}
+	}
+}
