@@ -273,8 +273,14 @@ func assertFieldReadBack(m *mounttest.Mount, kind entryKind, name string, sample
 			"If it is not meant to be read, list it with its reason in notReadBack.", name, m.Read(kind.path)[name], sample.read, kind.readable)
 	}
 
-	if kind.statusPath != "" && statusHasText(m, kind.statusPath, name) && !shows(kind.statusPath) {
-		t.Errorf("%s has %s in its schema, but shows %v, want %v: add it to addLabels", kind.statusPath, name, m.Read(kind.statusPath)[name], sample.read)
+	if kind.statusPath == "" {
+		return
+	}
+
+	// The read itself fails if the status shows a field that its schema, statusContent, lacks.
+	shownInStatus := shows(kind.statusPath)
+	if statusHasText(m, kind.statusPath, name) && !shownInStatus {
+		t.Errorf("%s has %s in its schema, but does not show %v: add it to addLabels", kind.statusPath, name, sample.read)
 	}
 }
 

@@ -40,7 +40,8 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 			files:            []string{auth.TokenFile},
 			external:         true,
 			renewedElsewhere: true,
-			hint:             "the agent needs another token in " + auth.TokenFile + ": check that Vault Agent, or the program that writes the file, is running",
+			hint: "the agent needs another token in " + auth.TokenFile +
+				": check that Vault Agent, or the program that writes the file, is running",
 		}, nil
 	case config.MethodAppRole:
 		return method{

@@ -2,6 +2,7 @@ package page
 
 import (
 	"encoding/json"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -197,4 +198,28 @@ func TestHistoryCountsItsEvents(t *testing.T) {
 func TestUsageSaysHowOldItIs(t *testing.T) {
 	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{"usage": fields{"since": pagetest.In(-day24)}})))
 	wantText(t, f.page(t, "/integrations/m/gl"), "not since the engine started as of the last check", "0 readers as of the last check")
+}
+
+// The fields come from the types, so the test covers a new one as soon as it is declared.
+func TestPageShowsEachTextThatLineSharesWithStatus(t *testing.T) {
+	f := fixtureOf(pagetest.Mount(t, "oracle-financials", nil, pagetest.OK("gl-prod")))
+	status := reflect.ValueOf(&f.Mounts[0].Statuses[0]).Elem()
+	want := map[string]string{}
+	for field := range reflect.TypeFor[line]().Fields() {
+		source := status.FieldByName(field.Name)
+		if !source.IsValid() || source.Type() != reflect.TypeFor[string]() {
+			continue
+		}
+		if source.IsZero() {
+			source.SetString("value of " + field.Name)
+		}
+		want[field.Name] = source.String()
+	}
+
+	body := f.get(t, "/integrations/oracle-financials/gl-prod").Body.String()
+	for name, value := range want {
+		if !strings.Contains(body, value) {
+			t.Errorf("the page lacks %s, want %q: copy it in lineOf, and show it in templates/integration.html", name, value)
+		}
+	}
 }

@@ -58,7 +58,7 @@ func TestEveryFieldOfAboutIsSanitized(t *testing.T) {
 		for _, field := range aboutFields() {
 			got := reflect.ValueOf(about).FieldByName(field).String()
 			if want := "\uFFFDvalue-of-" + field + "\uFFFD"; got != want {
-				t.Errorf("About.%s of %s is %+q, want %+q: clean it in About.sanitize", field, where, got, want)
+				t.Errorf("About.%s of %s is %+q, want %+q: clean it in About.sanitized", field, where, got, want)
 			}
 		}
 	}

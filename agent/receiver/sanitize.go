@@ -95,29 +95,31 @@ func (m Message) sanitized() Message {
 	for _, field := range []*string{&m.Namespace, &m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
-	m.About.sanitize()
+	m.About = m.About.sanitized()
 
 	// The members are copied first, because the caller still has the slice.
 	m.Members = slices.Clone(m.Members[:min(len(m.Members), MaxMembers)])
-	for i := range m.Members {
-		m.Members[i].sanitize()
+	for i, member := range m.Members {
+		m.Members[i] = member.sanitized()
 	}
 	m.MemberCount = max(m.MemberCount, len(m.Members))
 	return m
 }
 
-func (m *Member) sanitize() {
+func (m Member) sanitized() Member {
 	m.Name = oneLine(m.Name, maxName)
 	m.State = oneLine(m.State, maxName)
 	m.Reason = oneLine(m.Reason, maxName)
 	m.Action = pasteable(m.Action)
-	m.About.sanitize()
+	m.About = m.About.sanitized()
+	return m
 }
 
-func (a *About) sanitize() {
+func (a About) sanitized() About {
 	a.Username = oneLine(a.Username, maxName)
 	a.Owner = oneLine(a.Owner, maxName)
 	a.Description = oneLine(a.Description, maxDescription)
+	return a
 }
 
 // webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.

@@ -146,14 +146,15 @@ func integrationRow(mount string, status estate.Status, now time.Time) (row, err
 
 // reportedNotifications returns a copy of n whose list is never nil, and whose times have the form of the report's other times.
 func reportedNotifications(n *estate.Notifications) estate.Notifications {
-	reported := estate.Notifications{Receivers: []estate.Receiver{}}
-	if n == nil {
-		return reported
+	var reported estate.Notifications
+	if n != nil {
+		reported = *n
 	}
-	reported.StateFault = n.StateFault
-	for _, receiver := range n.Receivers {
-		receiver.FailingSince = receiver.FailingSince.UTC().Truncate(time.Second)
-		reported.Receivers = append(reported.Receivers, receiver)
+
+	// The copy is never nil, so that it is a list in JSON.
+	reported.Receivers = append([]estate.Receiver{}, reported.Receivers...)
+	for i, receiver := range reported.Receivers {
+		reported.Receivers[i].FailingSince = receiver.FailingSince.UTC().Truncate(time.Second)
 	}
 	return reported
 }
