@@ -12,8 +12,9 @@ import (
 // Thresholds returns the days before an expiry on which reminders are sent, in descending order.
 func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 
-// addExpiry adds the integration's expiry if it is near. It reports whether that is critical.
+// addExpiry records the dates of an integration's password, and adds its expiry if that is near. It reports whether the expiry is critical.
 func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critical bool) {
+	// The message that resolves a problem names these dates, so only an expiry that Oracle will enforce counts.
 	if s.Expiry != nil && !s.OutlivesMaxAge() && !s.ExpiryMisleads(now) {
 		f.Passwords[key] = Password{Set: *cmp.Or(s.PasswordSet, &time.Time{}), Expiry: *s.Expiry}
 	}
@@ -40,11 +41,12 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	if critical {
 		due.Severity = account.SeverityCritical
 	}
+
 	f.Expiries = append(f.Expiries, due)
 	return critical
 }
 
-// addDirectoryExpiry adds the expiry of a directory's own password if it is near.
+// addDirectoryExpiry is like addExpiry, for a directory's own password.
 func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now time.Time) {
 	if d.Expiry != nil {
 		f.Passwords[key] = Password{Set: *cmp.Or(d.PasswordSet, &time.Time{}), Expiry: *d.Expiry}
@@ -71,6 +73,7 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 	if d.ExpiryUrgent(now) {
 		due.Severity = account.SeverityCritical
 	}
+
 	f.Expiries = append(f.Expiries, due)
 }
 
@@ -79,6 +82,8 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false
 	}
+
+	// The thresholds descend, so the last one that is reached is the smallest.
 	for _, threshold := range Thresholds() {
 		if expiry.Sub(now) <= time.Duration(threshold)*account.Day {
 			days = threshold
@@ -92,10 +97,10 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 func expiryAdvice(s estate.Status, now time.Time) (text, action string) {
 	renewal := s.Renewal(now)
 	switch {
-	case s.RotatesInTime(now):
+	case s.RotatesInTime(now): // nobody needs to act yet
 		return "Applications lose access if the next rotation fails. " + renewal.Cause() + " Vault is due to rotate it on " +
 			stamp(*s.NextRotation) + ".", ""
-	case s.Reason == account.ReasonExpiring && s.Message != "":
+	case s.Reason == account.ReasonExpiring && s.Message != "": // the engine already gives the advice
 		return s.Message, s.Action
 	case s.Managed() && s.Severity != account.SeverityOK && s.Action != "": // a rotation might do harm before that repair
 		return s.Message + " " + renewal.Cause(), s.Action

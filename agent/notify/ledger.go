@@ -260,7 +260,7 @@ func (e Entry) markRepeated(i Incident, now time.Time) Entry {
 	e.At = now
 	if e.isGroup() {
 		e.Named = union(e.namedMembers(), keysOf(i.Members))
-	} else {
+	} else { // an outage, or an incident without members
 		e.Named = keysOf(i.Members)
 		e.Affected = affectedBy(i, e)
 	}

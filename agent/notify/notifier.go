@@ -154,13 +154,14 @@ func (n *Notifier) Counts() []Count {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 
-	var all []Count
+	// A receiver that a reload has removed keeps its counts.
 	names := slices.Collect(maps.Keys(n.counts))
 	for _, to := range n.generation.receivers {
 		names = append(names, to.Settings.Name)
 	}
-
 	slices.Sort(names)
+
+	var all []Count
 	for _, name := range slices.Compact(names) {
 		for _, result := range Results() {
 			all = append(all, Count{Receiver: name, Result: result, Count: n.counts[name][result]})
@@ -297,6 +298,7 @@ func (n *Notifier) count(name string, result Result, by int) {
 	n.counts[name][result] += int64(by)
 }
 
+// signal wakes the goroutine that waits on a buffered channel, and never blocks.
 func signal(wake chan<- struct{}) {
 	select {
 	case wake <- struct{}{}:
