@@ -83,7 +83,8 @@
 //	the end of password logins        passwords_ended.go
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
-//	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes
+//	a password's age for the audit    audit_age.go; rotation/store/password_ages.go carries it through writes, and
+//	                                  former_passwords.go keeps it after the password has left
 //	gaps in the audit record          audit_gap.go; rotation/store/audit_gaps.go records them
 //	moving a pod                      rotation/move.go and rotation/store/moves.go
 //	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle

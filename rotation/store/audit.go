@@ -66,20 +66,23 @@ func EntityOf(ctx context.Context, actor string) account.Entity {
 
 // newEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
 func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
-	c, _ := ctx.Value(callerKey{}).(caller)
+	request, _ := ctx.Value(callerKey{}).(caller)
 	event.Time = clock.Now().UTC()
 	event.EntryType = ref.Noun()
 	event.Name = ref.Name
-	event.Actor = cmp.Or(event.Actor, c.actor, account.ActorEngine)
+	event.Actor = cmp.Or(event.Actor, request.actor, account.ActorEngine)
 	event.Entity = EntityOf(ctx, event.Actor)
+
+	// IDs sort by time, and then by the order in which this process made them.
 	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
+
+	// The other fields depend on the kind of entry.
 	if entry, ok := value.(Entry); ok {
 		event.ServerURL = entry.Endpoint().URL
 		if len(entry.Logins()) > 0 {
 			event.Account = cmp.Or(event.Account, entry.Logins()[0].Username)
 		}
 	}
-
 	if entry, ok := value.(*IntegrationEntry); ok {
 		event.CredentialVersion = entry.CredentialVersion
 		event.Before = passwordFacts(s.cache, ref.Name)
@@ -91,7 +94,6 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	if policy, found := s.cache.Policy(ref.Name); found && ref.Kind == KindPolicy {
 		event.Before = policy.AuditFacts(ref.Name)
 	}
-
 	return event
 }
 
@@ -99,32 +101,34 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
 	s := tx.store
 	pending := old.storedHeader().Audit
+	hasEvents := len(events) > 0
+
 	if entry, ok := next.(*IntegrationEntry); ok {
-		former, err := (ageKeeper{s}).carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
+		leaving, err := s.carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
 		if err != nil {
 			return err
 		}
-		if len(events) > 0 {
-			events[0].FormerPasswords = former
+		if hasEvents {
+			events[0].FormerPasswords = leaving
 		}
 	}
 
-	if len(events) > 0 {
+	// The events are stored inside the entry, so that one write stores both. An earlier event stays there until it has a
+	// copy in the audit record.
+	if hasEvents {
 		pending = s.uncopied(ctx, pending)
 	}
-
 	for _, event := range events {
 		pending = append(pending, s.newEvent(ctx, ref, next, event))
 	}
-
 	next.storedHeader().Audit = pending
+
 	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
 		s.auditCopied.Store(false) // a failed write may still have stored the events
 		return err
 	}
-
-	if len(events) > 0 {
-		tx.audit = append(tx.audit, pending...)
+	if hasEvents {
+		tx.audit = append(tx.audit, pending...) // to be copied when the transaction ends
 	}
 	return nil
 }
@@ -140,7 +144,7 @@ func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []acc
 // copyEvents stores each event under its own key.
 func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) error {
 	for _, event := range events {
-		err := (ageKeeper{s}).saveFormerPasswords(ctx, event)
+		err := s.saveFormerPasswords(ctx, event)
 		if err == nil {
 			err = s.disk.write(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
 		}
@@ -164,7 +168,7 @@ func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.Aud
 
 	event := s.newEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
 	if entry, ok := old.(*IntegrationEntry); ok && found {
-		if event.FormerPasswords, err = (ageKeeper{s}).carryAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
+		if event.FormerPasswords, err = s.carryAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
 			return nil, err
 		}
 	}
@@ -182,11 +186,13 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 	}
 	defer unlock()
 
+	// Set the flag before the search, so that a write that fails in the meantime can clear it again.
 	if s.auditCopied.Swap(true) {
 		return nil
 	}
 	defer func() { s.auditCopied.CompareAndSwap(true, err == nil) }()
 
+	// Any entry may hold events, so read them all.
 	keys := []string{configKey}
 	for _, prefix := range []string{integrationPrefix, directoryPrefix, signerPrefix, policyPrefix, movePrefix} {
 		names, err := s.disk.list(ctx, prefix)
@@ -208,7 +214,9 @@ func (s *Store) recoverAudit(ctx context.Context) (err error) {
 		return nil
 	})
 
-	return cmp.Or(err, s.copyEvents(ctx, slices.Concat(missing...)...))
+	// Copy the events that were found, even if some entries could not be read.
+	copyErr := s.copyEvents(ctx, slices.Concat(missing...)...)
+	return cmp.Or(err, copyErr)
 }
 
 func inParallel(n int, do func(i int) error) error {
@@ -237,25 +245,28 @@ type AuditPage struct {
 
 // ReadAudit returns a page of the audit record. Only the active node may call it.
 func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, err error) {
+	// Complete the record first, so that the page lacks no event.
 	if err := cmp.Or(s.saveUnsaved(ctx), s.recoverAudit(ctx)); err != nil {
 		return page, err
 	}
+
+	// Events older than the retention are left out, even if they have not been pruned yet.
 	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
 		return page, err
 	}
-
 	page.CompleteSince = clock.Later(page.CompleteSince, s.auditCutoff())
 	q.From = clock.Later(q.From, s.auditCutoff())
+
 	ids, err := s.auditIDs(ctx, q)
 	if err != nil {
 		return page, err
 	}
-
 	if len(ids) > q.Limit {
 		ids = ids[:q.Limit]
 		page.Next = ids[q.Limit-1]
 	}
 
+	// A damaged event is listed by its ID, and does not fail the page.
 	entries := make([]auditEntry, len(ids))
 	errs := make([]error, len(ids))
 	err = inParallel(len(ids), func(i int) error {
@@ -278,8 +289,10 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 
 // auditIDs returns the sorted IDs of the events that match q. It reads whole days until it has more than q.Limit IDs.
 func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err error) {
+	// An ID begins with the event's day and time, so the bounds can be compared with IDs as text.
+	const last = "~" // sorts after every character of an ID
 	after := max(q.After, q.From.UTC().Format(auditIDLayout))
-	before := "~" // ~ sorts after every ID
+	before := last
 	if !q.To.IsZero() {
 		before = q.To.UTC().Format(auditIDLayout)
 	}
@@ -287,7 +300,8 @@ func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err e
 	days, err := s.disk.list(ctx, auditPrefix)
 	slices.Sort(days)
 	for _, day := range days {
-		if day+"~" < after || day >= before || len(ids) > q.Limit {
+		outOfRange := day+last < after || day >= before
+		if outOfRange || len(ids) > q.Limit {
 			continue
 		}
 
@@ -354,7 +368,7 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 
 	ids, err := s.auditIDs(ctx, AuditQuery{To: clock.Earlier(since, s.auditCutoff()), Limit: math.MaxInt})
 	for _, id := range ids {
-		if err := (ageKeeper{s}).deleteFormerPasswords(ctx, id); err != nil {
+		if err := s.deleteFormerPasswords(ctx, id); err != nil {
 			return err
 		}
 		if err := s.disk.write(ctx, auditPrefix+id, nil); err != nil {

@@ -164,23 +164,25 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 	return &access
 }
 
+// snapshotFor returns the snapshot of one account of an integration, with its policy, its ledger and what its directory
+// permits. The caller must hold c.mu.
 func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
 		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.Violations reports this
 	}
-
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
-	if known, found := c.directories[entry.Directory]; found {
-		integration.DirectoryID = known.Entry.ID
-		integration.DirectoryKind = known.Entry.Kind
-		directory := known.Entry.ToAccount(entry.Directory)
+
+	if cached, found := c.directories[entry.Directory]; found {
+		directory := cached.Entry.ToAccount(entry.Directory)
+		integration.DirectoryID = cached.Entry.ID
+		integration.DirectoryKind = cached.Entry.Kind
 		integration.NotServed = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
 		integration.NotOwnPod = directory.PermitsAddress(entry.ServerURL)
-		integration.DirectoryState = known.Health.StateOf(directory)
+		integration.DirectoryState = cached.Health.StateOf(directory)
 	}
-
 	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
+
 	return account.Snapshot{
 		Integration:    integration,
 		Policy:         policy,

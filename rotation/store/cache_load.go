@@ -30,8 +30,9 @@ func (c *Cache) Load(ctx context.Context) error {
 		return fmt.Errorf("wait until the mount is read from storage: %w", context.Cause(ctx))
 	}
 
+	// A write during the reading makes the result outdated. It is then discarded, and the reading begins again.
 	for range maxLoads {
-		if c.isLoaded() {
+		if c.isLoaded() { // the caller that held c.loading before may have done the work
 			return nil
 		}
 
@@ -42,12 +43,12 @@ func (c *Cache) Load(ctx context.Context) error {
 			continue
 		}
 
-		before, drops := c.beginLoad()
+		writes, drops := c.beginLoad()
 		fresh, err := c.read(ctx)
 		if err != nil {
 			return err
 		}
-		if c.install(fresh, before, drops) {
+		if c.install(fresh, writes, drops) {
 			return nil
 		}
 	}
@@ -243,6 +244,7 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 		workers = maxWorkers
 	}
 
+	// Of n workers, each reads every n-th name. The first error stops them all.
 	group, ctx := errgroup.WithContext(ctx)
 	for first := range workers {
 		group.Go(func() error {
@@ -264,6 +266,8 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	noun, name, _ := strings.Cut(key, "/")
 	damaged := false
+
+	// get decodes the key into target. It logs a damaged entry, and reports it as missing.
 	get := func(what string, target versioned) (bool, error) {
 		found, err := c.disk.get(ctx, key, target)
 		damaged = errors.Is(err, ErrDamaged)
@@ -295,8 +299,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 		if _, err := c.disk.get(ctx, healthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
 			return nil, err
 		}
-
-		if health.DirectoryID != entry.ID {
+		if health.DirectoryID != entry.ID { // left behind by a deleted directory of this name
 			health = healthEntry{}
 		}
 		return setDirectory(name, &CachedDirectory{entry, health.Health}), nil
@@ -312,16 +315,17 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 			return setSigner(name, nil), err
 		}
 		return setSigner(name, &entry), nil
-	case movePrefix:
+	case movePrefix: // moves are not cached
 		return noEdit, nil
 	case ledgerPrefix:
 		entry, found, err := readLedger(ctx, c, key)
-		if !found {
+		if !found { // without the stored entry, only the cache knows which account the key belongs to
 			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), lockout.Ledger{})(c) }, err
 		}
 		return setLedger(entry.Account, entry.Ledger), nil
 	}
 
+	// The only other key is that of the mount's settings.
 	settings := DefaultSettings()
 	_, err := c.disk.get(ctx, configKey, &settings)
 	return setSettings(settings), err

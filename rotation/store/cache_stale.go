@@ -62,32 +62,31 @@ func (c *Cache) markStale(key string) {
 // is invalidated again during the reload stays stale.
 func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
-	before := c.writes
-	noted := maps.Clone(c.stale)
+	writesBefore := c.writes
+	staleBefore := maps.Clone(c.stale)
 	c.mu.RUnlock()
-	edits := make([]cacheEdit, len(noted))
-	err = c.readKeys(ctx, "", sortedKeys(noted), func(i int, edit cacheEdit) { edits[i] = edit })
+
+	// Read without the lock, so that the cache keeps answering.
+	edits := make([]cacheEdit, len(staleBefore))
+	err = c.readKeys(ctx, "", sortedKeys(staleBefore), func(i int, edit cacheEdit) { edits[i] = edit })
 	if err != nil {
 		return false, err
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-
-	if c.writes != before {
+	if c.writes != writesBefore {
 		return false, nil
 	}
 
 	for _, edit := range edits {
 		edit(c)
 	}
-
-	for key, number := range noted {
-		if c.stale[key] == number {
+	for key, invalidation := range staleBefore {
+		if c.stale[key] == invalidation { // another number means that the key was invalidated again
 			delete(c.stale, key)
 		}
 	}
-
 	c.loads++ // makes the engine reschedule all entries
 	return true, nil
 }

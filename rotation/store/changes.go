@@ -15,36 +15,36 @@ import (
 
 // changeEvents returns the audit events for the differences between two versions of an entry. For a new entry, existed is false.
 func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
-	if fields := changedFields(old, next); !existed {
+	fields := changedFields(old, next)
+	if !existed {
 		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: newValues(next, fields)}}
-	} else if len(fields) > 0 {
-		events = append(events, account.AuditEvent{
-			Kind:   account.AuditChange,
-			Fields: fields,
-			Values: newValues(next, fields),
-		})
 	}
 
-	before, _ := old.(*SignerEntry)
-	if after, ok := next.(*SignerEntry); ok {
-		for _, key := range after.Keys {
-			i := slices.IndexFunc(before.Keys, func(k SigningKey) bool { return k.Alias == key.Alias })
-			if i < 0 {
-				events = append(events, account.AuditEvent{
-					Kind:   account.AuditKeyRenewal,
-					Result: account.ResultCreated,
-					Alias:  key.Alias,
-				})
-			} else if key.Phase == account.KeyCurrent && before.Keys[i].Phase != key.Phase {
-				events = append(events, account.AuditEvent{
-					Kind:   account.AuditKeyRenewal,
-					Result: account.ResultActivated,
-					Alias:  key.Alias,
-				})
-			}
+	if len(fields) > 0 {
+		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields, Values: newValues(next, fields)})
+	}
+	if signer, ok := next.(*SignerEntry); ok {
+		oldSigner, _ := old.(*SignerEntry)
+		events = append(events, keyEvents(oldSigner, signer)...)
+	}
+	return events
+}
+
+// keyEvents returns an audit event for each key of a signer that is new, or has become the current one.
+func keyEvents(old, next *SignerEntry) (events []account.AuditEvent) {
+	for _, key := range next.Keys {
+		event := account.AuditEvent{Kind: account.AuditKeyRenewal, Alias: key.Alias}
+		i := slices.IndexFunc(old.Keys, func(k SigningKey) bool { return k.Alias == key.Alias })
+		switch {
+		case i < 0:
+			event.Result = account.ResultCreated
+		case key.Phase == account.KeyCurrent && old.Keys[i].Phase != account.KeyCurrent:
+			event.Result = account.ResultActivated
+		default:
+			continue
 		}
+		events = append(events, event)
 	}
-
 	return events
 }
 
@@ -141,8 +141,9 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 		values[to] = values[from]
 		delete(values, from)
 	}
-	add(json.Marshal(entry))
 
+	// Start from the stored JSON, and give its fields the names that the API uses.
+	add(json.Marshal(entry))
 	switch e := entry.(type) {
 	case *IntegrationEntry:
 		rename("no_auto_rotate", "auto_rotate")
@@ -166,7 +167,8 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 	}
 
 	maps.DeleteFunc(values, func(name string, value json.RawMessage) bool {
-		return slices.Contains(internalFields, name) || slices.Contains([]string{``, `null`, `""`, `[]`}, string(value))
+		empty := slices.Contains([]string{``, `null`, `""`, `[]`}, string(value))
+		return empty || slices.Contains(internalFields, name)
 	})
 	return values
 }

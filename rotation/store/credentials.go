@@ -75,21 +75,25 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	cred.Policy = snapshot.Policy
 	cred.Integration = snapshot.Integration
 	cred.ServerURL = entry.ServerURL
+	cred.Endpoint = s.cache.PodEndpoint(entry)
+	cred.Shared = s.cache.shared(entry.Accounts()...)
+
+	// The ledger is that of the account which a rotation changes.
 	cred.Ledger = snapshot.Ledger
 	if snapshot.Standby != nil {
 		cred.Ledger = snapshot.Standby.Ledger
 	}
 
-	cred.Endpoint = s.cache.PodEndpoint(entry)
-	cred.Shared = s.cache.shared(entry.Accounts()...)
-	cred.SetBy = entry.ServerURL
-	if known, found := s.cache.Snapshot(owner.Name); found {
-		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
+	if cached, found := s.cache.Snapshot(owner.Name); found {
+		cred.ReplacesExpired = cached.ReplacesExpired(time.Now())
 	}
 
-	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set, because this
-	// node does not learn of a proxy's reads from a Vault standby node.
+	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set,
+	// because this node does not learn of a proxy's reads from a Vault standby node.
 	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
+
+	// SetBy names the server that sets the password. A verified rotation proves only that this server's changes reach the pod.
+	cred.SetBy = entry.ServerURL
 	if directory, found := s.cache.Directory(entry.Directory); found {
 		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL
 	}
@@ -97,15 +101,24 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 }
 
 // matches reports whether the entry still agrees with the credential loaded earlier, in all fields that a rotation depends on.
-func (e IntegrationEntry) matches(seen account.Credential) bool {
-	if e.ID != seen.ID || e.Rotation.Revision != seen.Revision || e.ServerURL != seen.ServerURL || e.CACert != seen.Endpoint.CACert ||
-		e.Method() != seen.Method || e.Directory != seen.Integration.Directory || (e.Standby == nil) != (seen.Standby == nil) {
+func (e IntegrationEntry) matches(loaded account.Credential) bool {
+	sameRotation := e.ID == loaded.ID && e.Rotation.Revision == loaded.Revision
+	sameServer := e.ServerURL == loaded.ServerURL && e.CACert == loaded.Endpoint.CACert
+	sameMethod := e.Method() == loaded.Method && e.Directory == loaded.Integration.Directory
+	if !sameRotation || !sameServer || !sameMethod {
 		return false
 	}
-	same := func(e PasswordsEntry, k account.Passwords) bool {
-		return e.Username == k.Username && e.LoginRevision == k.LoginRevision
+
+	sameLogin := func(stored PasswordsEntry, loaded account.Passwords) bool {
+		return stored.Username == loaded.Username && stored.LoginRevision == loaded.LoginRevision
 	}
-	return same(e.PasswordsEntry, seen.Current) && (e.Standby == nil || same(*e.Standby, *seen.Standby))
+	switch {
+	case (e.Standby == nil) != (loaded.Standby == nil):
+		return false
+	case e.Standby != nil && !sameLogin(*e.Standby, *loaded.Standby):
+		return false
+	}
+	return sameLogin(e.PasswordsEntry, loaded.Current)
 }
 
 // withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
@@ -133,24 +146,25 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	return next
 }
 
-// recordStep stores the check record and history event of a rotation step. The parameter "was" is the ledger from before the
-// rotation. It is used to compute the old state, so that temporary states during the rotation do not appear in the history.
+// recordStep stores the check record and history event of a rotation step, which has replaced stored with entry. The argument
+// old is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
 func (s *Store) recordStep(
-	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was lockout.Ledger, step Step,
+	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
 ) error {
-	records := old
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
+	records := old
 	if entry.Standby != nil && entry.Username != stored.Username {
 		records.Record = old.standby()
 		records.checkResults = records.withStandby(old.Record)
 		records.Record.Reported = old.Record.Reported
 	}
 
+	// Judge the old state by the old ledger, so that temporary states during the rotation do not appear in the history.
 	before := s.cache.SnapshotOfCached(name, old)
 	if before.Standby != nil {
-		before.Standby.Ledger = was
+		before.Standby.Ledger = oldLedger
 	} else {
-		before.Ledger = was
+		before.Ledger = oldLedger
 	}
 
 	records.Entry = entry
@@ -164,7 +178,10 @@ func (s *Store) recordStep(
 	after := s.cache.SnapshotOfCached(name, records)
 	after.Record = after.Current()
 	after.Record.Reported = account.StateAfter(before, after, step.At)
-	if step.Done || (step.Failed && stored.Rotation.LastError != entry.Rotation.LastError) {
+
+	// A new password or a new failure gets a history event, even if the state stays the same.
+	newFailure := step.Failed && stored.Rotation.LastError != entry.Rotation.LastError
+	if step.Done || newFailure {
 		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
 	}
 
@@ -175,7 +192,6 @@ func (s *Store) recordStep(
 		Result:  step.result,
 		Account: step.username,
 	}
-
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err != nil {
 		return err
@@ -250,28 +266,29 @@ func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry)
 	return cred
 }
 
-// SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument seen is the
+// SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument loaded is the
 // credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrOvertaken.
-func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credential, step Step) (account.Credential, error) {
-	ref := IntegrationRef(seen.Owner.Name)
+func (s *Store) SaveCredential(ctx context.Context, loaded, next account.Credential, step Step) (account.Credential, error) {
+	ref := IntegrationRef(loaded.Owner.Name)
 	save := s.saveIntegrationCredential
-	if seen.Owner.Kind == account.OwnerDirectory {
-		ref = DirectoryRef(seen.Owner.Name)
+	if loaded.Owner.Kind == account.OwnerDirectory {
+		ref = DirectoryRef(loaded.Owner.Name)
 		save = s.saveDirectoryCredential
 	}
 	if step.Kind == account.EventRotation { // the caller may only be resuming a rotation that somebody else began
-		ctx = WithActor(ctx, step.Actor, seen.Progress.Entity)
+		ctx = WithActor(ctx, step.Actor, loaded.Progress.Entity)
 	}
 
-	next.Revision = seen.Revision + 1
-	step.result, step.username = account.RotationResult(seen, next, step.Side, step.Failed)
+	next.Revision = loaded.Revision + 1
+	step.result, step.username = account.RotationResult(loaded, next, step.Side, step.Failed)
 	if step.result == account.ResultFailed || step.result == account.ResultUnresolved {
 		step.failure = next.LastError
 	}
 
-	saved := seen
+	saved := loaded
 	err := s.Update(ctx, ref, func(tx *Tx) (err error) {
-		if saved, err = save(ctx, tx, seen, next, step); errors.Is(err, ErrOvertaken) {
+		saved, err = save(ctx, tx, loaded, next, step)
+		if errors.Is(err, ErrOvertaken) { // the cache may lack the other writer's change too
 			tx.refresh(ctx, ref)
 		}
 		return err
@@ -279,32 +296,33 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 	return saved, err
 }
 
-func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, next account.Credential, step Step) (account.Credential, error) {
-	name := seen.Owner.Name
-	ref := IntegrationRef(seen.Owner.Name)
+// saveIntegrationCredential implements SaveCredential for an integration.
+func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, loaded, next account.Credential, step Step) (account.Credential, error) {
+	name := loaded.Owner.Name
+	ref := IntegrationRef(name)
 	stored, err := s.Integration(ctx, name)
 	if err != nil {
-		return seen, err
+		return loaded, err
 	}
-	if !stored.matches(seen) {
-		return seen, ErrOvertaken
+	if !stored.matches(loaded) {
+		return loaded, ErrOvertaken
 	}
 
 	entry := stored.withPasswords(next, step.At)
 	before, _ := s.cache.Cached(name)
 	if err := tx.writeAudited(ctx, ref, &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
-		return seen, err
+		return loaded, err
 	}
 
 	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
 	if step.Kind == "" { // an intermediate step does not change the reported state
 		tx.publish(setEntry)
 		saved := s.credentialOf(next.Owner, entry)
-		saved.Ledger = seen.Ledger
+		saved.Ledger = loaded.Ledger // recordStep needs the ledger from before the rotation
 		return saved, nil
 	}
 
-	if err := s.recordStep(ctx, tx, name, before, stored, entry, seen.Ledger, step); err != nil {
+	if err := s.recordStep(ctx, tx, name, before, stored, entry, loaded.Ledger, step); err != nil {
 		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
 		s.vault.Logger().Error("the result of a rotation was stored, but not its record", "integration", name, "error", err)
 		tx.publish(setEntry)
@@ -314,24 +332,29 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 	return s.credentialOf(next.Owner, entry), nil
 }
 
-func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, seen, next account.Credential, step Step) (account.Credential, error) {
-	name := seen.Owner.Name
+// saveDirectoryCredential implements SaveCredential for a directory's own password.
+func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, loaded, next account.Credential, step Step) (account.Credential, error) {
+	name := loaded.Owner.Name
 	stored, found, err := Optional(s.Directory(ctx, name))
 	if err != nil {
-		return seen, err
+		return loaded, err
 	}
-	if !found || stored.ID != seen.ID || stored.Rotation.Revision != seen.Revision || stored.LoginRevision != seen.Current.LoginRevision ||
-		stored.User != seen.Current.Username || stored.URL != seen.ServerURL || stored.CACert != seen.Endpoint.CACert {
-		return seen, ErrOvertaken
+
+	sameRotation := stored.ID == loaded.ID && stored.Rotation.Revision == loaded.Revision
+	sameLogin := stored.User == loaded.Current.Username && stored.LoginRevision == loaded.Current.LoginRevision
+	sameServer := stored.URL == loaded.ServerURL && stored.CACert == loaded.Endpoint.CACert
+	if !found || !sameRotation || !sameLogin || !sameServer {
+		return loaded, ErrOvertaken
 	}
 
 	entry := stored.Clone().withPasswords(next)
 	if err := tx.writeAudited(ctx, DirectoryRef(name), &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
-		return seen, err
+		return loaded, err
 	}
-
 	cached, _ := s.cache.Directory(name)
 	tx.publish(setDirectory(name, &CachedDirectory{entry, cached.Health}))
+
+	// The step's login also shows the directory's health. The passwords are already stored, so a failure is only logged.
 	if v := step.Verification; v != nil {
 		if err := tx.PutHealth(ctx, name, oracle.LookUp{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
 			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)

@@ -223,45 +223,50 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 }
 
 // SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
-func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error {
-	return s.Update(ctx, DirectoryRef(seen.Name), func(tx *Tx) error {
-		known, found := s.cache.Directory(seen.Name)
-		if !found || known.Entry.ID != seen.ID || known.Entry.LoginRevision != seen.LoginRevision {
+func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look oracle.LookUp, now time.Time) error {
+	name := loaded.Name
+	return s.Update(ctx, DirectoryRef(name), func(tx *Tx) error {
+		cached, found := s.cache.Directory(name)
+		if !found || cached.Entry.ID != loaded.ID || cached.Entry.LoginRevision != loaded.LoginRevision {
 			return nil
 		}
-		if look.Login == oracle.LoginAccepted && known.Entry.Kind == oracle.FusionDirectory && !known.Entry.LoggedIn {
-			if err := s.noteDirectoryLogin(ctx, tx, seen); err != nil {
+
+		firstLogin := look.Login == oracle.LoginAccepted && !cached.Entry.LoggedIn
+		if firstLogin && cached.Entry.Kind == oracle.FusionDirectory {
+			if err := s.noteDirectoryLogin(ctx, tx, loaded); err != nil {
 				return err
 			}
 		}
 
-		next, worth := known.Health.After(seen, look, now)
-		if worth {
-			if err := tx.write(ctx, DirectoryRef(seen.Name), healthPrefix+seen.Name, &healthEntry{DirectoryID: seen.ID, Health: next}); err != nil {
-				return err
-			}
-			if next.State != known.Health.State {
-				s.vault.Logger().Info("directory changed state", "directory", seen.Name, "from", string(known.Health.State), "to", string(next.State))
-			}
-		} else {
-			next.LastSuccess = known.Health.LastSuccess // the new time was not stored, so do not cache it either
+		// Most lookups change only the times. Those update the cache, and not storage.
+		next, worthStoring := cached.Health.After(loaded, look, now)
+		if !worthStoring {
+			next.LastSuccess = cached.Health.LastSuccess // the new time was not stored, so do not cache it either
+			tx.publish(setHealth(name, next))
+			return nil
 		}
 
-		tx.publish(setHealth(seen.Name, next))
+		if err := tx.write(ctx, DirectoryRef(name), healthPrefix+name, &healthEntry{DirectoryID: loaded.ID, Health: next}); err != nil {
+			return err
+		}
+		if next.State != cached.Health.State {
+			s.vault.Logger().Info("directory changed state", "directory", name, "from", string(cached.Health.State), "to", string(next.State))
+		}
+		tx.publish(setHealth(name, next))
 		return nil
 	})
 }
 
 // noteDirectoryLogin marks a directory's stored password as verified.
-func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Directory) error {
-	entry, found, err := Optional(s.Directory(ctx, seen.Name))
-	if err != nil || !found || entry.ID != seen.ID || entry.LoginRevision != seen.LoginRevision {
+func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, loaded account.Directory) error {
+	entry, found, err := Optional(s.Directory(ctx, loaded.Name))
+	if err != nil || !found || entry.ID != loaded.ID || entry.LoginRevision != loaded.LoginRevision {
 		return err
 	}
 	entry.LoggedIn = true
 	entry.KnownUser = true
 	entry.Revision++
-	return tx.PutDirectory(ctx, seen.Name, entry)
+	return tx.PutDirectory(ctx, loaded.Name, entry)
 }
 
 // DirectoryStatus returns the status of a directory. Commands in its advice name the given mount.

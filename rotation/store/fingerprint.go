@@ -53,6 +53,7 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 		return key, nil
 	}
 
+	// Only one caller may read at a time, because two could each create a key.
 	select {
 	case f.reading <- struct{}{}:
 		defer func() { <-f.reading }()
@@ -61,7 +62,7 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 	}
 
 	key, drops := f.known()
-	if key != nil {
+	if key != nil { // the previous caller has read it
 		return key, nil
 	}
 
@@ -77,8 +78,7 @@ func (f *fingerprinter) loadSalt(ctx context.Context) (keyedHash, error) {
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-
-	if f.drops == drops {
+	if f.drops == drops { // a key that was invalidated during the read is not cached
 		f.key = loaded.GetHMAC
 	}
 	return loaded.GetHMAC, nil

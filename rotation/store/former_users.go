@@ -44,20 +44,22 @@ func (e IntegrationEntry) Retired() bool { return e.NoPassword && e.LoginRevisio
 
 // WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
+	// List every user whose password applications may have read: the former users, and the accounts of old.
 	users := old.FormerUsers()
+	existed := old.ID != ""
 	retiredMayWork := old.Retired() && !old.Invalidated && !old.Forgotten
-	if old.ID != "" && (!old.NoPassword || retiredMayWork) {
+	if existed && (!old.NoPassword || retiredMayWork) {
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
-
 	if old.Standby != nil {
 		standby := account.FormerUser{Username: old.Standby.Username, Since: now, NeverLoggedIn: !old.Standby.KnownUser}
-		if next.Standby != nil {
+		if next.Standby != nil { // if the standby leaves, it is replaced and not just removed
 			standby.ReplacedOn = old.ServerURL
 		}
 		users = append(users, standby)
 	}
 
+	// Those that next does not use are its former users.
 	next.Former = nil
 	next.RetiredStandby = ""
 	for _, user := range users {
@@ -69,6 +71,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		}
 	}
 
+	// What is known about a retired password applies only while the same account stays without a password.
 	if !next.NoPassword || next.Account() != old.Account() {
 		next.Invalidated = false
 		next.Invalidation = account.Invalidation{}
@@ -109,12 +112,14 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
 	}
 
-	ended := c.podEndedPasswords(name, time.Now())
+	// Describe each target as if it were the integration's only user, so that the directory's permission is judged for it.
+	loginsEnded := c.podEndedPasswords(name, time.Now())
 	for i, target := range targets {
-		targets[i].LoginsEnded = ended
 		asUser := entry
 		asUser.Username = target.Username
 		asUser.Standby = nil
+
+		targets[i].LoginsEnded = loginsEnded
 		targets[i].Integration = c.SnapshotWith(name, asUser).Integration
 		targets[i].Ledger = c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
@@ -149,19 +154,19 @@ func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 	return snapshot.PodEndedPasswords(found, now)
 }
 
-// SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry seen is the one on which the
+// SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry loaded is the one on which the
 // invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrOvertaken.
 func (s *Store) SaveInvalidation(
-	ctx context.Context, name string, seen IntegrationEntry, username string, step account.Invalidation, why account.Failure,
+	ctx context.Context, name string, loaded IntegrationEntry, username string, step account.Invalidation, why account.Failure,
 ) error {
 	event := account.AuditEvent{Kind: account.AuditInvalidation, Account: username, Result: step.Result, Reason: why}
-	return s.editIntegration(ctx, name, seen, func(entry *IntegrationEntry) error {
+	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
 		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOn == "" })
 		switch {
-		case entry.ServerURL == seen.ServerURL && entry.NoPassword && entry.Username == username:
+		case entry.ServerURL == loaded.ServerURL && entry.NoPassword && entry.Username == username:
 			entry.Invalidation = step
 			entry.Forgotten = false
-		case entry.ServerURL == seen.ServerURL && former >= 0:
+		case entry.ServerURL == loaded.ServerURL && former >= 0:
 			entry.Former[former].Invalidation = step
 		case step.Result == account.ResultRequested:
 			return ErrOvertaken
@@ -173,9 +178,9 @@ func (s *Store) SaveInvalidation(
 }
 
 // MarkInvalidated records that all old passwords of an integration are proved to be invalid, unless the entry has changed since.
-func (s *Store) MarkInvalidated(ctx context.Context, name string, seen IntegrationEntry) error {
-	return s.editIntegration(ctx, name, seen, func(entry *IntegrationEntry) error {
-		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), seen.FormerUsernames()) {
+func (s *Store) MarkInvalidated(ctx context.Context, name string, loaded IntegrationEntry) error {
+	return s.editIntegration(ctx, name, loaded, func(entry *IntegrationEntry) error {
+		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), loaded.FormerUsernames()) {
 			return ErrOvertaken
 		}
 		entry.Invalidated = true
@@ -183,9 +188,10 @@ func (s *Store) MarkInvalidated(ctx context.Context, name string, seen Integrati
 	})
 }
 
-// editIntegration applies edit to the stored integration, if that is still the entry with the ID of seen.
+// editIntegration applies edit to the stored integration, if that is still the entry with the ID of loaded. Without events,
+// it records the changed fields in the audit record.
 func (s *Store) editIntegration(
-	ctx context.Context, name string, seen IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
+	ctx context.Context, name string, loaded IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
 ) error {
 	ref := IntegrationRef(name)
 	return s.Update(ctx, ref, func(tx *Tx) error {
@@ -193,12 +199,12 @@ func (s *Store) editIntegration(
 		if err != nil {
 			return err
 		}
-		if stored.ID != seen.ID {
+		if stored.ID != loaded.ID {
 			return ErrOvertaken
 		}
 
 		entry := stored.Clone()
-		entry.Former = entry.FormerUsers()
+		entry.Former = entry.FormerUsers() // includes the RetiredStandby of earlier releases, so edit finds all in one list
 		entry.RetiredStandby = ""
 		entry.Revision++
 		if err := edit(&entry); err != nil {

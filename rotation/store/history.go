@@ -34,17 +34,18 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 	roles, changes := cached.Roles.Observed(snapshot, now)
 	var events []account.Event
 	for i, change := range changes {
-		err := s.copyEvents(ctx, s.newEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
+		audited := s.newEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
 			Kind:         account.AuditRoles,
 			Actor:        account.ActorEngine,
 			Account:      change.Account,
 			RolesAdded:   change.Added,
 			RolesRemoved: change.Removed,
-		}))
-		if err != nil {
+		})
+		if err := s.copyEvents(ctx, audited); err != nil {
 			return cached.Roles, nil
 		}
 
+		// In the history, the change follows the last event and leaves the state as it is.
 		reported := snapshot.Record.Reported
 		events = append(events, account.Event{
 			Seq:               reported.Seq + int64(i) + 1,

@@ -48,15 +48,17 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 		return account.Snapshot{}, StoredLogin{}, err
 	}
 
-	seen, found := s.cache.Cached(name)
-	if !found || seen.Entry.ID != entry.ID || seen.Entry.Revision != entry.Revision {
+	// The results of earlier checks come from the cache, unless that is behind storage.
+	cached, found := s.cache.Cached(name)
+	results := cached.checkResults
+	if !found || cached.Entry.ID != entry.ID || cached.Entry.Revision != entry.Revision {
 		s.reload(ctx, IntegrationRef(name)) // with a stale cache, SaveRecord would discard the check's result
-		if seen.checkResults, err = s.cache.readRecord(ctx, name); err != nil {
+		if results, err = s.cache.readRecord(ctx, name); err != nil {
 			return account.Snapshot{}, StoredLogin{}, err
 		}
 	}
 
-	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: seen.checkResults})
+	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: results})
 	passwords := entry.PasswordsEntry
 	if side == account.SideStandby && entry.Standby != nil {
 		snapshot = *snapshot.Standby
@@ -69,10 +71,10 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	return snapshot, credential, err
 }
 
-// SaveRecord updates and stores an integration's check record. The argument seen is the snapshot from before the check. If the
-// integration's login has changed since then, the result is outdated and nothing is stored.
-func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger lockout.Ledger, change account.Change) error {
-	name := seen.Integration.Name
+// SaveRecord updates and stores an integration's check record. The argument checked is the account's snapshot from before
+// the check, and ledger is its ledger afterwards. If the login has changed since, the result is outdated and nothing is stored.
+func (s *Store) SaveRecord(ctx context.Context, checked account.Snapshot, ledger lockout.Ledger, change account.Change) error {
+	name := checked.Integration.Name
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
@@ -82,30 +84,34 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger lo
 		if !found {
 			return nil
 		}
-		if !change.AcceptedAt.IsZero() {
+
+		accepted := !change.AcceptedAt.IsZero()
+		if accepted {
 			var err error
-			if stored, err = s.noteLogin(ctx, tx, name, seen, stored, change.AcceptedAt); err != nil {
+			if stored, err = s.noteLogin(ctx, tx, name, checked, stored, change.AcceptedAt); err != nil {
 				return err
 			}
 		}
 
+		// Build the integration's state before and after the check. A pair may have swapped since, so the checked account is
+		// found by its login.
 		snapshot := s.cache.SnapshotOfCached(name, stored)
 		before := snapshot
 		after := snapshot
-		switch of := seen.Integration.Subject(); {
-		case snapshot.Integration.Subject() == of:
-			before.Ledger = seen.Ledger
+		switch login := checked.Integration.Subject(); {
+		case snapshot.Integration.Subject() == login:
+			before.Ledger = checked.Ledger
 			after.Ledger = ledger
 			after.Record = change.Decide(after)
-		case snapshot.Standby != nil && snapshot.Standby.Integration.Subject() == of:
-			was := *snapshot.Standby
-			other := *snapshot.Standby
-			was.Ledger = seen.Ledger
-			before.Standby = &was
-			other.Ledger = ledger
-			other.Record = change.Decide(other)
+		case snapshot.Standby != nil && snapshot.Standby.Integration.Subject() == login:
+			before.Standby = new(*snapshot.Standby)
+			before.Standby.Ledger = checked.Ledger
+
+			standby := *snapshot.Standby
+			standby.Ledger = ledger
+			standby.Record = change.Decide(standby)
 			after.Record = after.Current()
-			after.Standby = &other
+			after.Standby = &standby
 		default:
 			return nil // the login changed during the check
 		}
@@ -114,12 +120,12 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger lo
 		if change.Always {
 			after.Record.Reported = after.Record.Reported.Counted(before, change.At)
 		}
-
 		if err := tx.PutRecords(ctx, before, after, change); err != nil {
 			return err
 		}
 
-		if !change.AcceptedAt.IsZero() {
+		// The pod has accepted a password, which changes the status of integrations that report the end of password logins there.
+		if accepted {
 			for _, other := range s.cache.endedAt(stored.Entry.ServerURL) {
 				tx.changed = append(tx.changed, IntegrationRef(other))
 			}
@@ -151,9 +157,9 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 
 // noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
 // PasswordsEntry.Previous only if it was verified.
-func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
-	passwords := stored.Entry.passwordsOf(seen.Integration)
-	if passwords == nil || (passwords.verifiedAlready(at) && !(ageKeeper{s}).lacksDirectoryDate(&stored.Entry, passwords)) {
+func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, checked account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
+	passwords := stored.Entry.passwordsOf(checked.Integration)
+	if passwords == nil || (passwords.verifiedAlready(at) && !s.lacksDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
 	}
 
@@ -162,7 +168,7 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 		return stored, err
 	}
 
-	passwords = entry.passwordsOf(seen.Integration)
+	passwords = entry.passwordsOf(checked.Integration)
 	if passwords == nil {
 		return stored, nil
 	}
@@ -175,12 +181,12 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 }
 
 // passwordsOf returns the passwords of the given account, or nil if its login has changed since the caller loaded it.
-func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry {
+func (e *IntegrationEntry) passwordsOf(checked account.Integration) *PasswordsEntry {
 	switch {
-	case e.ID != seen.ID:
-	case e.LoginRevision == seen.LoginRevision:
+	case e.ID != checked.ID:
+	case e.LoginRevision == checked.LoginRevision:
 		return &e.PasswordsEntry
-	case e.Standby != nil && e.Standby.LoginRevision == seen.LoginRevision:
+	case e.Standby != nil && e.Standby.LoginRevision == checked.LoginRevision:
 		return e.Standby
 	}
 	return nil

@@ -254,28 +254,35 @@ func (e IntegrationEntry) OtherAccount(username string) (PasswordsEntry, bool) {
 	return PasswordsEntry{}, false
 }
 
-// CarryPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed. The caller sets
-// renamed if the text of the user name or URL changed. It sets same if the Oracle account and CA certificate are unchanged. Both are true
-// if the write only spells the same account differently.
-func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
-	if renamed || !same {
+// CarryPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed.
+// The caller sets renamed if the text of the user name or URL changed, and sameAccount if the Oracle account and the CA
+// certificate are unchanged. Both are true if the write only spells the same account differently.
+func CarryPasswords(old, next PasswordsEntry, renamed, sameAccount bool, now time.Time) PasswordsEntry {
+	if renamed || !sameAccount { // no login has been sent in this form yet
 		next.LoggedIn = false
 		next.KnownUser = false
 	}
 
-	if !same {
+	// The passwords of one account must never be tried on another.
+	if !sameAccount {
 		next.Previous = secret.Stored{}
 		next.PreviousSet = time.Time{}
 		next.Candidates = nil
 		next.Own = false
 		return next
 	}
-
 	if next.Password.Equal(old.Password) {
 		return next
 	}
 
-	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool { return c.Password.Equal(next.Password) })
+	// The new password is the operator's, and has not logged in. If it was a candidate, it stops being one.
+	next.LoggedIn = false
+	next.Own = false
+	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool {
+		return c.Password.Equal(next.Password)
+	})
+
+	// The new password may be wrong, so keep the old one if Oracle may still have it.
 	switch {
 	case old.LoggedIn:
 		next.Previous = old.Password
@@ -288,9 +295,6 @@ func CarryPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time)
 			Acknowledged: true,
 		})
 	}
-
-	next.LoggedIn = false
-	next.Own = false
 	return next
 }
 

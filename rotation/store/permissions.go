@@ -18,6 +18,7 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 		return err
 	}
 
+	// The signer and the directory must each permit every user. The error names the field that the operator has to change.
 	directory, hasDirectory := c.Directory(next.Directory)
 	for i, login := range next.Logins() {
 		field := "signer"
@@ -26,13 +27,14 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 			field = "directory"
 			err = directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
 		}
-		if i > 0 {
-			field = login.UserField
+		if err == nil {
+			continue
 		}
 
-		if err != nil {
-			return usererror.New(cmp.Or(usererror.CodeOf(err), usererror.NotPermitted), "%s: %v", field, err)
+		if i > 0 { // the first user is permitted, so the fault is with the standby
+			field = login.UserField
 		}
+		return usererror.New(cmp.Or(usererror.CodeOf(err), usererror.NotPermitted), "%s: %v", field, err)
 	}
 
 	return nil

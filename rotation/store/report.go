@@ -38,22 +38,26 @@ func (c *Cache) Changed(since string) (Listing, error) {
 		return Listing{}, err
 	}
 
-	all := Listing{Full: from < 0, Token: c.epoch + "-" + strconv.FormatInt(c.revision, 10), Deleted: []string{}}
-	if all.Full {
-		all.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
+	listing := Listing{
+		Full:    from < 0, // the token is empty or outdated
+		Token:   c.epoch + "-" + strconv.FormatInt(c.revision, 10),
+		Deleted: []string{},
+	}
+	if listing.Full {
+		listing.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
 	} else {
 		for _, name := range c.since(from) {
-			if _, found := c.integrations[name]; found {
-				all.Names = append(all.Names, name)
+			if _, exists := c.integrations[name]; exists {
+				listing.Names = append(listing.Names, name)
 			} else {
-				all.Deleted = append(all.Deleted, name)
+				listing.Deleted = append(listing.Deleted, name)
 			}
 		}
 	}
 
-	slices.Sort(all.Names)
-	slices.Sort(all.Deleted)
-	return all, nil
+	slices.Sort(listing.Names)
+	slices.Sort(listing.Deleted)
+	return listing, nil
 }
 
 // parseRevision returns the revision in a Listing.Token, or -1 if the token is empty or outdated. The caller must hold c.mu.

@@ -164,32 +164,33 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 
 // violations returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must hold c.mu.
 func violations(c *Cache, name string, entry IntegrationEntry) []string {
-	var found []string
+	var messages []string
 	for _, ref := range entry.References() {
-		if !existsLocked(c, ref) || (ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]) {
-			found = append(found, fmt.Sprintf("The %s %s is damaged or missing, and has to be created again.", ref.Noun(), ref.Name),
+		damagedPolicy := ref.Kind == policyPrefix && c.damagedPolicies[ref.Name]
+		if !existsLocked(c, ref) || damagedPolicy {
+			messages = append(messages,
+				fmt.Sprintf("The %s %s is damaged or missing, and has to be created again.", ref.Noun(), ref.Name),
 				fmt.Sprintf("To remove what is left of the %s first, run `vault delete MOUNT/%s`.", ref.Noun(), ref.Path()))
 		}
 	}
 
-	add := func(err error) {
+	// An entry that an earlier release stored may break rules that a write has to follow.
+	report := func(err error) {
 		if err != nil {
-			found = append(found, fmt.Sprintf("The integration is served, but %v.", err))
+			messages = append(messages, fmt.Sprintf("The integration is served, but %v.", err))
 		}
 	}
 	if entry.ProxyURL != "" {
 		_, err := ParseProxyURL(entry.ProxyURL, entry.ServerURL)
-		add(err)
+		report(err)
 	}
-
 	for _, user := range entry.signedUsers() {
-		add(checkSoleUser(name, c.signedUsers[user]...))
+		report(checkSoleUser(name, c.signedUsers[user]...))
 	}
-
 	if entry.Signer != "" && !entry.StrictAddress {
-		add(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
+		report(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
 	}
-	return found
+	return messages
 }
 
 func refersTo(ref Reference) func(Entry) bool {

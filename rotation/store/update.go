@@ -99,6 +99,7 @@ func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cach
 		return err
 	}
 
+	// Lock each entry that gains a reference until put returns, so that nobody deletes it before the reference is stored.
 	for _, target := range addedReferences(old, value) {
 		unlock, err := tx.store.referenced.Lock(ctx, target)
 		if err != nil {
@@ -110,6 +111,7 @@ func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cach
 		}
 	}
 
+	// The settings and the default policy exist before their first write, so that write is a change and no creation.
 	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
 	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
@@ -173,8 +175,8 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		return err
 	}
 
-	keys := []string{ref.key()}
 	name := ref.Name
+	keys := []string{ref.key()} // the entry itself goes first
 	var edit cacheEdit
 	switch ref.Kind {
 	case KindIntegration:
@@ -193,7 +195,8 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		edit = noEdit
 	}
 
-	deleted, err := tx.store.auditDeletion(ctx, ref)
+	// The entry cannot hold the event of its own deletion, so that is recorded as requested beforehand.
+	deletedEvents, err := tx.store.auditDeletion(ctx, ref)
 	if err != nil {
 		return err
 	}
@@ -203,10 +206,10 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		if err := tx.write(ctx, ref, key, nil); err != nil {
 			return err
 		}
-		tx.audit = deleted
+		tx.audit = deletedEvents // the entry is gone with the first key, even if a later key fails
 	}
-
 	tx.publish(edit)
+
 	if ref.Kind == KindIntegration {
 		tx.store.cache.usage.forget(name)
 		if existed {
@@ -254,10 +257,13 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 		cached.checkResults = checkResults{}
 	}
 
+	// The new events are that of the change, and then one for each change of roles.
 	change.Entity = EntityOf(ctx, change.Actor)
 	events := account.EventsOf(before, after, after.Record.Reported, change)
 	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)
 	after.Record.Reported.Seq += int64(len(roleEvents))
+
+	// The record holds only the recent events. Move the others to the history.
 	recent, older := cached.Recent.Recently(id, append(events, roleEvents...)...)
 	if len(older) > 0 {
 		history, err := s.History(ctx, name)
@@ -284,7 +290,6 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 	if after.Token != nil {
 		entry.Token = new(after.Token.Record)
 	}
-
 	if err := tx.write(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
 		return checkResults{}, err
 	}

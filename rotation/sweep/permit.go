@@ -86,17 +86,16 @@ func (p *permit) Take(ctx context.Context) error {
 
 	limited, cancel := context.WithTimeout(ctx, maxPermitWait)
 	defer cancel()
-
 	select {
 	case <-turn:
 	case <-limited.Done():
 	case <-p.sweeper.ending:
 	}
 
+	// The permit may have come just as the wait ended, so the waiting list decides: a job that is still on it has none.
 	if p.sweeper.cancelWait(turn) {
 		return ErrNoPermit
 	}
-
 	p.sweeper.noteTaken(p)
 	if p.sweeper.stopping() {
 		return ErrNoPermit
@@ -160,17 +159,16 @@ func (s *Sweeper) noteTaken(p *permit) {
 func (s *Sweeper) leave(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-
 	if p.left {
 		return
 	}
-
 	p.left = true
+
 	now := time.Now()
 	if p.took.IsZero() { // the job sent no request, so the host's speed is unknown
 		s.permits.ready--
 		s.permits.storing++
-	} else {
+	} else { // the host counts as slow if its last job was, and the permit goes to the next job
 		delete(s.slow, p.host)
 		if now.Sub(p.took) >= slowJob {
 			s.slow[p.host] = true

@@ -32,15 +32,14 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	if s.current == nil {
 		s.open(now)
 	}
-
 	sweep := s.current
 	if limit == 0 {
 		s.awaitRunning(now)
 	}
 
-	checks := 0
+	added := 0
 	for _, p := range planned {
-		if p.Action == account.ActionSkip {
+		if p.Action == account.ActionSkip { // there is no job to await, so the plan is the result
 			if _, ran := sweep.results[p.Name]; !ran {
 				sweep.results[p.Name] = p
 			}
@@ -49,14 +48,13 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 
 		s.reschedule(p.Name, now)
 		e, known := s.entries[p.Name]
-		full := limit > 0 && checks >= limit
-
-		done := known && !e.queued && !e.running && !e.checkDue(now) // the job ran after the plan was made
-		if !known || full || done {
+		limitReached := limit > 0 && added >= limit
+		ranSincePlan := known && !e.queued && !e.running && !e.checkDue(now)
+		if !known || limitReached || ranSincePlan {
 			continue
 		}
 
-		checks++
+		added++
 		sweep.await(p)
 	}
 

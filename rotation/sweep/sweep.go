@@ -272,9 +272,8 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		return // the entry is rescheduled when its job ends
 	}
 
-	times, found := s.work.TimesOf(name, now)
-	switch {
-	case !found:
+	times, exists := s.work.TimesOf(name, now)
+	if !exists {
 		if known {
 			s.queue.remove(&e.inQueue)
 			s.schedule.remove(&e.inSchedule)
@@ -282,7 +281,9 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
 		}
 		return
-	case !known:
+	}
+
+	if !known {
 		e = newEntry(name)
 		s.entries[name] = e
 	}

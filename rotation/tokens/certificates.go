@@ -30,13 +30,12 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	}
 
 	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
-	done := answer.Outcome == oracle.OK
-	if !done && interrupted(ctx) {
-		return nil
-	}
-
+	imported := answer.Outcome == oracle.OK
 	failure := ""
-	if !done {
+	if !imported {
+		if interrupted(ctx) {
+			return nil // store no attempt, so that the import is repeated without a delay
+		}
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
 		m.vault.Logger().Warn("a certificate could not be imported into the identity domain",
 			"signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
@@ -48,18 +47,20 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
-				s.Keys[i].Imported = done || k.Imported
-				s.Keys[i].ImportTried = now
-				s.Keys[i].Tried = time.Time{}
-				s.Keys[i].DirectoryError = failure
+				k.Imported = k.Imported || imported
+				k.ImportTried = now
+				k.DirectoryError = failure
+				k.Tried = time.Time{} // the domain may trust the key by now, so its next trial need not wait
+				s.Keys[i] = k
 			}
 		}
 		return s, nil
 	})
-	if usererror.Is(err) && done { // the signer was deleted during the import, so do not leave its certificate behind
+
+	// A user error means that the signer was deleted during the import. Do not leave its certificate behind.
+	if imported && usererror.Is(err) {
 		m.removeCertificate(ctx, signer, key)
 	}
-
 	return err
 }
 
@@ -71,15 +72,15 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 	defer cancel()
 
 	var result LeftoverCertificates
-	asks := signer.Signer.Directory != ""
+	canRemove := signer.Signer.Directory != ""
 	for _, key := range signer.Keys {
-		if asks {
+		if canRemove {
 			answer := m.removeCertificate(limited, signer, key)
 			if answer.Outcome == oracle.OK {
 				continue
 			}
 			result.Why = account.AnswerText(answer)
-			asks = answer.Delivery == oracle.Answered // stop if the domain does not answer
+			canRemove = answer.Delivery == oracle.Answered // stop if the domain does not answer
 		}
 		result.Left = append(result.Left, key.Alias)
 	}
@@ -91,34 +92,33 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// withDirectoryToken calls do with the signer's directory and the key's certificate. If do returns false, the directory has no cached
-// token, so withDirectoryToken logs in and calls do again.
+// withDirectoryToken sends a request about the key's certificate through the signer's directory. If send reports that the
+// directory has no cached token, withDirectoryToken logs in and calls send again.
 func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
-	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
+	send func(context.Context, oracle.Directory, oracle.Certificate) (answer oracle.Answer, hasToken bool),
 ) oracle.Answer {
-	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.Certificate}
-	stored, directory, _, err := m.store.LoadDirectory(ctx, signer.Signer.Directory)
+	directory, target, _, err := m.store.LoadDirectory(ctx, signer.Signer.Directory)
 	if err == nil {
-		err = store.CheckSameDomain(signer, stored)
+		err = store.CheckSameDomain(signer, directory)
 	}
-
 	if err != nil {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
 	}
-	if answer, done := do(ctx, directory, certificate); done {
-		return answer
-	}
-	if answer := m.directories.LogIn(ctx, signer.Signer.Directory); answer.Outcome != oracle.OK && answer.Outcome != oracle.NoRows {
+
+	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.Certificate}
+	if answer, hasToken := send(ctx, target, certificate); hasToken {
 		return answer
 	}
 
-	answer, _ := do(ctx, directory, certificate)
+	// LogIn looks up a user. It has got a token even if the domain does not have that user.
+	login := m.directories.LogIn(ctx, signer.Signer.Directory)
+	if login.Outcome != oracle.OK && login.Outcome != oracle.NoRows {
+		return login
+	}
+
+	answer, _ := send(ctx, target, certificate)
 	if answer.Outcome == "" {
-		return oracle.Answer{
-			Outcome:  oracle.Timeout,
-			Delivery: oracle.NotSent,
-			Detail:   "the directory got no token in time",
-		}
+		return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.NotSent, Detail: "the directory got no token in time"}
 	}
 	return answer
 }

@@ -36,39 +36,40 @@ type keyTrial struct {
 func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
 	t.users = append(t.users, username)
 	user := signerUser{t.signer.Signer.ID, username}
-	var refused error
-	keys := slices.Clone(t.keys)
+
+	var firstRefusal error
+	keys := slices.Clone(t.keys) // the loop removes keys from t.keys
 	for i, key := range keys {
 		t.sequence = t.cache.sequence.Add(1)
 		token, err := t.client.token(ctx, t.request(t.signer, key, username))
-		var none NoTokenError
-		switch {
-		case err == nil:
+		if err == nil {
 			t.issued = true
 			t.results[key.Alias] = account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.OK}}
 			t.cache.setResult(user, userResult{issued: time.Now()})
 			return token, nil
-		case !errors.As(err, &none):
-			return token, err
 		}
 
-		t.results[key.Alias] = account.KeyResult{User: username, Refusal: none.Refusal, Answer: none.Answer}
+		var failure NoTokenError
+		if !errors.As(err, &failure) { // the error says nothing about the key or the domain
+			return token, err
+		}
+		t.results[key.Alias] = account.KeyResult{User: username, Refusal: failure.Refusal, Answer: failure.Answer}
+
 		switch {
-		case none.Refusal == oracle.NotRefused:
-			for _, untried := range keys[i+1:] { // the domain is unavailable, so record the same failure for the remaining keys
+		case failure.Refusal == oracle.NotRefused: // the domain is unavailable, so the remaining keys would fail alike
+			for _, untried := range keys[i+1:] {
 				t.results[untried.Alias] = t.results[key.Alias]
 			}
 			return token, err
-		case none.Refusal.MayConcernUser():
+		case failure.Refusal.MayConcernUser(): // the key may still work for another user
 			t.cache.setResult(user, userResult{refused: time.Now()})
-		default:
+		default: // the key would be refused for every user
 			t.keys = slices.DeleteFunc(t.keys, func(k store.SigningKey) bool { return k.Alias == key.Alias })
 		}
-
-		refused = cmp.Or(refused, err)
+		firstRefusal = cmp.Or(firstRefusal, err)
 	}
 
-	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
+	return oracle.UserToken{}, cmp.Or(firstRefusal, ErrSignerChanged) // without a refusal, there was no key to try
 }
 
 // tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a refusal,
@@ -130,20 +131,11 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 		if _, listed := last[username]; listed {
 			return
 		}
-
-		result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
-		switch {
-		case found || stored == nil:
-		case stored.Cause == account.ReasonTokenDenied:
-			result.refused = stored.LastCheck
-		default:
-			result.issued = stored.LastSuccess
-		}
-
 		users = append(users, username)
-		last[username] = result
+		last[username] = t.lastResult(username, stored)
 	}
 
+	// Take the users of the signer's own integrations, and then those of other integrations that it may serve.
 	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
 	for _, name := range append(mount.UsersOfSigner(signerName), others...) {
 		cached, found := mount.Cached(name)
@@ -151,7 +143,7 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 			continue
 		}
 		if cached.Entry.Signer != signerName {
-			cached.Token = nil
+			cached.Token = nil // another signer's record says nothing about this one
 		}
 		add(cached.Entry.Username, cached.Token)
 	}
@@ -163,9 +155,25 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	}
 
 	slices.SortStableFunc(users, func(a, b string) int {
-		return cmp.Or(last[a].refused.Compare(last[b].refused), last[b].issued.Compare(last[a].issued))
+		earlierRefusal := last[a].refused.Compare(last[b].refused)
+		laterToken := last[b].issued.Compare(last[a].issued)
+		return cmp.Or(earlierRefusal, laterToken)
 	})
 	return users
+}
+
+// lastResult returns how the last token request for a user ended. If this process has made none, the result comes from the
+// stored record of the user's token checks, which may be nil.
+func (t *keyTrial) lastResult(username string, stored *account.Record) userResult {
+	result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
+	switch {
+	case found || stored == nil:
+	case stored.Cause == account.ReasonTokenDenied:
+		result.refused = stored.LastCheck
+	default:
+		result.issued = stored.LastSuccess
+	}
+	return result
 }
 
 func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {

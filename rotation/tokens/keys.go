@@ -60,22 +60,21 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 		return store.SigningKey{}, fmt.Errorf("number a certificate: %w", err)
 	}
 
-	ends := now.Add(ttl).UTC().Truncate(time.Second)
+	notAfter := now.Add(ttl).UTC().Truncate(time.Second) // a certificate's times have whole seconds
 	template := &x509.Certificate{
 		SerialNumber:          serial,
 		Subject:               pkix.Name{CommonName: alias},
 		NotBefore:             now.Add(-certificateBackdate),
-		NotAfter:              ends,
+		NotAfter:              notAfter,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		BasicConstraintsValid: true,
 	}
-
 	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("sign a certificate: %w", err)
 	}
 
-	sealed, err := x509.MarshalPKCS8PrivateKey(private)
+	pkcs8, err := x509.MarshalPKCS8PrivateKey(private)
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("store a signing key: %w", err)
 	}
@@ -86,9 +85,9 @@ func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.Signin
 			Alias:    alias,
 			Phase:    account.KeyNext,
 			SHA256:   hex.EncodeToString(sum[:]),
-			NotAfter: ends,
+			NotAfter: notAfter,
 		},
 		Certificate: base64.StdEncoding.EncodeToString(der),
-		Private:     secret.NewStored(base64.StdEncoding.EncodeToString(sealed)),
+		Private:     secret.NewStored(base64.StdEncoding.EncodeToString(pkcs8)),
 	}, nil
 }

@@ -113,6 +113,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 // destroyKeys destroys the retired keys whose tokens have expired, and removes their certificates from the domain through the
 // signer's directory. If the signer has no directory, its status message asks an operator to remove the certificates.
 func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) error {
+	// Destroy the private keys first, so that this does not depend on the domain.
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
@@ -127,8 +128,36 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		return err
 	}
 
-	var gone []string
-	failures := map[string]string{}
+	forgettable, failures := m.removeDestroyed(ctx, name, signer, now)
+	if len(forgettable) == 0 && len(failures) == 0 {
+		return nil
+	}
+
+	saveCtx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool {
+			return k.Destroyed && slices.Contains(forgettable, k.Alias)
+		})
+
+		// A stored failure delays the next attempt, which an interruption must not do.
+		for i, k := range s.Keys {
+			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
+				s.Keys[i].DirectoryError = failure
+				s.Keys[i].ImportTried = now
+			}
+		}
+		return s, nil
+	})
+	return err
+}
+
+// removeDestroyed removes the certificates of destroyed keys from the domain, if the signer has a directory. It returns the
+// aliases of the keys that the signer need not list any more, and by alias the reason for each failed removal.
+func (m *Manager) removeDestroyed(
+	ctx context.Context, name string, signer store.SignerEntry, now time.Time,
+) (forgettable []string, failures map[string]string) {
+	failures = map[string]string{}
 	for _, k := range signer.Keys {
 		if !k.Destroyed {
 			continue
@@ -146,29 +175,10 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		}
 
 		if removed || signer.Signer.MayForget(k.SigningKey, now) {
-			gone = append(gone, k.Alias)
+			forgettable = append(forgettable, k.Alias)
 		}
 	}
-
-	if len(gone)+len(failures) == 0 {
-		return nil
-	}
-
-	saveCtx, cancel := jobs.SaveContext(ctx)
-	defer cancel()
-
-	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
-		for i, k := range s.Keys {
-			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
-				s.Keys[i].DirectoryError = failure
-				s.Keys[i].ImportTried = now
-			}
-		}
-		return s, nil
-	})
-
-	return err
+	return forgettable, failures
 }
 
 // interrupted reports whether a step was canceled, for example by a Vault failover. Such a step is retried without a delay.
@@ -198,6 +208,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 		users = slices.Insert(users, 0, user)
 	}
 
+	// A key can only be tested by requesting somebody's token.
 	if len(users) == 0 {
 		advice := account.NoTrialUser(name) + "; to give an integration this signer, run `vault patch MOUNT/integrations/NAME signer=" + name + "`"
 		return SignerTrial{[]string{advice}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
@@ -208,14 +219,16 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
+	// Delay the retry of an unfinished trial, which would otherwise run in a busy loop.
 	var result SignerTrial
 	var paced PacedError
-	var notBefore time.Time // delays the retry of an unfinished trial, which would otherwise run in a busy loop
-	if err := trial.tryUsers(limited, users); errors.As(err, &paced) {
+	var nextTrial time.Time
+	switch err := trial.tryUsers(limited, users); {
+	case errors.As(err, &paced):
 		result.Warnings = []string{paced.Error()}
-		notBefore = paced.RetryAt.UTC()
-	} else if err != nil {
-		notBefore = clock.Now().Add(time.Minute)
+		nextTrial = paced.RetryAt.UTC()
+	case err != nil:
+		nextTrial = clock.Now().Add(time.Minute)
 	}
 
 	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial says nothing about the domain
@@ -223,7 +236,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	}
 
 	for _, key := range signer.Keys {
-		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.OK {
+		if r, tried := trial.results[key.Alias]; tried && r.Answer.Outcome != oracle.OK {
 			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
 		}
 	}
@@ -231,7 +244,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	m.store.NoteTokenRequests(ctx, name, signer.ToAccount(), trial.results)
 	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 		s = s.AfterTrial(trial.results, clock.Now())
-		s.Health.NextTrial = notBefore
+		s.Health.NextTrial = nextTrial
 		return s, true
 	})
 }

@@ -37,7 +37,6 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.
 			next.Keys = nil
 		}
-
 		if len(next.Keys) == 0 {
 			if next, err = withNewKey(next, name, time.Now()); err != nil {
 				return err

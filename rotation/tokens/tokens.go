@@ -77,17 +77,21 @@ func (m *Manager) userToken(
 		if known := m.tokens.peek(cached); known.serves(atLeast) {
 			return known.token, nil
 		}
+
+		// Without a trusted key a request is pointless, unless the key is untested only because there was no user to test it with.
 		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
 			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
 
-		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast), givesUp)
+		request := m.joinRequest(ctx, name, entry, cached, atLeast)
+		token, err := m.tokens.await(ctx, cached, request, givesUp)
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
 
 		// Start over if the signer was changed while waiting for the token.
-		if signer, err = m.permittedSigner(ctx, name, entry); err == nil && ownerOf(signer, entry) == owner {
+		signer, err = m.permittedSigner(ctx, name, entry)
+		if err == nil && ownerOf(signer, entry) == owner {
 			return token, nil
 		}
 	}
@@ -110,40 +114,39 @@ func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.
 // await waits for a token request to finish, and returns the cached token if it is valid. It gives up shortly before the deadline
 // of ctx, so that there is still time to send the error to the client.
 func (t *userTokens) await(
-	ctx context.Context, cached *cachedToken, flight <-chan singleflight.Result, givesUp func(cachedToken) bool,
+	ctx context.Context, cached *cachedToken, request <-chan singleflight.Result, givesUp func(cachedToken) bool,
 ) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
+
+	// With an old token to fall back on, wait only briefly, and not at all if the rate limit delays the request for longer.
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
-	if known := t.peek(cached); known.token.Left(time.Now()) > refreshWait {
-		if time.Until(known.delayedUntil) > refreshWait {
-			return known.token, nil
+	if old := t.peek(cached); old.token.Left(time.Now()) > refreshWait {
+		if time.Until(old.delayedUntil) > refreshWait {
+			return old.token, nil
 		}
 		limit = refreshWait
 	}
-
 	if deadline, bounded := ctx.Deadline(); bounded {
 		limit = min(limit, max(time.Until(deadline)-replyTime, time.Millisecond))
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+	err := resultOf(ctx, request, func() bool { return givesUp != nil && givesUp(t.peek(cached)) })
 
-	err := resultOf(ctx, flight, func() bool { return givesUp != nil && givesUp(t.peek(cached)) })
-	switch known := t.peek(cached); {
-	case known.valid():
-		return known.token, nil
+	switch latest := t.peek(cached); {
+	case latest.valid(): // the new token, or else the old one
+		return latest.token, nil
 	case err != nil:
-	case time.Since(known.delayedUntil) < minResponseTime:
-		err = known.delayErr
-	default:
-		err = NoTokenError{Answer: oracle.Answer{
-			Outcome:  oracle.Timeout,
-			Delivery: oracle.Unanswered,
-			Detail:   "the identity domain did not answer in time",
-		}}
+		return oracle.UserToken{}, err
+	case time.Since(latest.delayedUntil) < minResponseTime: // the rate limit has used up the time, not the domain
+		return oracle.UserToken{}, latest.delayErr
 	}
-
-	return oracle.UserToken{}, err
+	return oracle.UserToken{}, NoTokenError{Answer: oracle.Answer{
+		Outcome:  oracle.Timeout,
+		Delivery: oracle.Unanswered,
+		Detail:   "the identity domain did not answer in time",
+	}}
 }
 
 // resultOf returns the error of a request, or nil if ctx ends first or givesUp returns true. It calls givesUp twice a second.
@@ -198,23 +201,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	}
 
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
-	trial.client.onDelay = func(until time.Time, err error) {
-		m.tokens.set(cached, func(k *cachedToken) {
-			k.delayedUntil = until
-			k.delayErr = err
-		})
-	}
-
-	left := answerWait
-	trial.client.onSend = func() func() {
-		overdueAt := time.Now().Add(left)
-		m.tokens.set(cached, func(k *cachedToken) { k.overdueAt = overdueAt })
-		return func() {
-			left = time.Until(overdueAt)
-			m.tokens.set(cached, func(k *cachedToken) { k.overdueAt = time.Time{} })
-		}
-	}
-
+	m.tokens.showProgress(&trial.client, cached)
 	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
 	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
@@ -228,6 +215,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 		}
 	})
 
+	// The domain's answers also show the signer's health.
 	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
@@ -253,34 +241,59 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	})
 }
 
+// showProgress makes client note in cached what its request is waiting for, so that readers can decide whether to wait too.
+func (t *userTokens) showProgress(client *pacedClient, cached *cachedToken) {
+	client.onDelay = func(until time.Time, err error) {
+		t.set(cached, func(k *cachedToken) {
+			k.delayedUntil = until
+			k.delayErr = err
+		})
+	}
+
+	// All requests of the client share one answerWait, which runs only while an answer is awaited.
+	left := answerWait
+	client.onSend = func() (onAnswer func()) {
+		overdueAt := time.Now().Add(left)
+		t.set(cached, func(k *cachedToken) { k.overdueAt = overdueAt })
+		return func() {
+			left = time.Until(overdueAt)
+			t.set(cached, func(k *cachedToken) { k.overdueAt = time.Time{} })
+		}
+	}
+}
+
 // saveTrial stores the outcome of trying a signer's keys, if this node may write to storage. The decide callback returns the updated
 // signer. If a token was issued, saveTrial also drops the cached token errors of the signer's users.
 func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
-	asked := trial.signer.Signer
+	tried := trial.signer.Signer
 	if trial.issued {
-		m.tokens.dropFailures(asked.ID)
+		m.tokens.dropFailures(tried.ID)
 	}
-
 	if !m.vault.WriteSafeReplicationState() {
 		return nil
 	}
 
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-
 	_, err := m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, changed := decide(s.ToAccount())
-		if s.Signer.ID != asked.ID || s.Signer.Revision != asked.Revision || !changed {
+		sameSigner := s.Signer.ID == tried.ID && s.Signer.Revision == tried.Revision
+		if !sameSigner || !changed {
 			return s, ErrSignerChanged
 		}
 
-		latest := m.tokens.claimLatest(asked.ID, trial.sequence)
-		atStart, _ := trial.signer.Key(account.KeyCurrent)
-		stored, _ := s.Key(account.KeyCurrent)
-		promotedMeanwhile := stored.Alias != atStart.Alias
-		if current, _ := next.Key(account.KeyCurrent); current.Alias != stored.Alias {
-			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", current.Alias)
-		} else if !latest || promotedMeanwhile { // a newer request has already updated the signer's health
+		// Trials run concurrently, and may end in any order. An outdated one may promote a key, but otherwise must not undo
+		// the health that a newer one has stored.
+		isLatest := m.tokens.claimLatest(tried.ID, trial.sequence)
+		keyAtStart, _ := trial.signer.Key(account.KeyCurrent)
+		storedKey, _ := s.Key(account.KeyCurrent)
+		nextKey, _ := next.Key(account.KeyCurrent)
+		promotes := nextKey.Alias != storedKey.Alias
+		promotedMeanwhile := storedKey.Alias != keyAtStart.Alias
+		switch {
+		case promotes:
+			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", nextKey.Alias)
+		case !isLatest || promotedMeanwhile:
 			next.Health = s.Signer.Health
 		}
 
@@ -289,7 +302,6 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 		}
 		return s.WithState(next), nil
 	})
-
 	return err
 }
 

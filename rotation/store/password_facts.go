@@ -1,0 +1,65 @@
+package store
+
+import (
+	"cmp"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// UserFacts returns what the audit knows about the password of an integration's current user, and then about that of its standby.
+func UserFacts(entry IntegrationEntry, snapshot account.Snapshot) []account.UserFacts {
+	var users []account.UserFacts
+	for _, p := range entry.passwords() {
+		user := entry.snapshotOf(p, &snapshot)
+		rules := cmp.Or(user, &snapshot).Rules()
+		facts := account.UserFacts{
+			Username:            p.Username,
+			MaxAgeSeconds:       int64(rules.MaxAge / time.Second),
+			MaxAgeFromDirectory: rules.FromDirectory,
+		}
+
+		// A user with only tokens has no age, unless a retired password may still be valid.
+		if age := entry.observedAgeOf(p, user); !age.HeldSince.IsZero() {
+			facts.SetTime = age.SetTime()
+			facts.SetSource = age.Source
+			facts.HeldSince = age.HeldSince
+			facts.Withdrawn = age.Withdrawn
+			facts.Unverified = !entry.NoPassword && !p.LoggedIn
+			facts.Retired = entry.NoPassword
+		}
+		users = append(users, facts)
+	}
+	return users
+}
+
+// passwordFacts returns the policy, the users and the password age of a cached integration.
+func passwordFacts(c *Cache, name string) account.PasswordFacts {
+	cached, found := c.Cached(name)
+	if !found {
+		return account.PasswordFacts{}
+	}
+
+	snapshot := c.SnapshotOfCached(name, cached)
+	facts := snapshot.Policy.AuditFacts(cached.Entry.Policy)
+	facts.ServerURL = cached.Entry.ServerURL
+	facts.Users = UserFacts(cached.Entry, snapshot)
+
+	current := facts.Users[0]
+	facts.MaxAgeSeconds = current.MaxAgeSeconds
+	facts.MaxAgeFromDirectory = current.MaxAgeFromDirectory
+	if cached.Entry.NoPassword {
+		return facts
+	}
+
+	// A pair is as old as its older password. If the age of either is only assumed, so is that of the pair.
+	for _, user := range facts.Users {
+		if facts.SetTime.IsZero() || user.SetTime.Before(facts.SetTime) {
+			facts.SetTime = user.SetTime
+		}
+		if facts.SetSource != SetAssumed {
+			facts.SetSource = user.SetSource
+		}
+	}
+	return facts
+}
