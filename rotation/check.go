@@ -92,6 +92,8 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
 	byPassword := !byToken || e.checksPassword(name, options)
 	pair := entry.Standby != nil && options.Side == ""
+
+	// A check of several parts holds one permit for all of them.
 	if options.Permit != nil && (byToken || pair) {
 		if err := options.Permit.Take(ctx); err != nil {
 			return lockout.Decision{Denial: lockout.DenyInFlight, Until: time.Now()}, nil // nothing was asked
@@ -100,12 +102,14 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 
 	if byToken {
-		if !byPassword || e.skipsPassword(name, options.By) { // otherwise the check of the password asks the directory
+		// The token's result can change this answer, so it is asked both before and after that check.
+		tokenOnly := func() bool { return !byPassword || e.skipsPassword(name, options.By) }
+		if tokenOnly() { // otherwise the check of the password asks the directory
 			if err := e.tokenChecker.observe(ctx, name); err != nil {
 				return lockout.Decision{}, err
 			}
 		}
-		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.skipsPassword(name, options.By) {
+		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || tokenOnly() {
 			return lockout.Decision{}, err
 		}
 	}
@@ -115,8 +119,13 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 
 	decision, err := e.checkOne(ctx, name, options)
-	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
-		// options.Side is set when an operator releases a hold. Check the refused token too, because the pod may accept tokens again.
+	if err != nil {
+		return decision, err
+	}
+
+	// options.Side is set when an operator releases a hold. Check a refused token too, because the pod may accept tokens again.
+	s, _ := e.cache.Snapshot(name)
+	if options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
 		err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
@@ -152,15 +161,18 @@ func (e *Engine) checkPair(ctx context.Context, name string, options CheckOption
 	standby := options
 	standby.Side = account.SideStandby
 	own, ownEnded := jobs.WithOwnIndex(ctx)
-	var other error
-	var both sync.WaitGroup
-	both.Go(func() { _, other = e.checkOne(own, name, standby) })
+
+	var standbyErr error
+	var running sync.WaitGroup
+	running.Go(func() { _, standbyErr = e.checkOne(own, name, standby) })
 	decision, err := e.checkOne(ctx, name, options)
-	both.Wait()
+	running.Wait()
 	ownEnded()
-	return decision, errors.Join(err, other)
+
+	return decision, errors.Join(err, standbyErr)
 }
 
+// checkOne checks the password of one account. If Oracle refuses it, checkOne tries the account's candidates.
 func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
@@ -169,16 +181,18 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	if err != nil || decision.Denial == lockout.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
 		return decision, err
 	}
+
 	if options.Permit != nil && options.Permit.Take(limited) != nil { // Check may have returned without taking the permit
 		return decision, nil
 	}
 
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	_, err = e.rotator.TryCandidates(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) })
-	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
-		return decision, err
+	stillRefused := func() bool { return e.hasCandidateToTry(name, options.Side) }
+	_, err = e.rotator.TryCandidates(limited, owner, options.Side, stillRefused)
+	if errors.Is(err, ErrRunning) || errors.Is(err, store.ErrOvertaken) { // somebody else is dealing with the passwords
+		return decision, nil
 	}
-	return decision, nil
+	return decision, err
 }
 
 // hasCandidateToTry reports whether Oracle refused the stored password and a password from an earlier rotation may be valid instead.
@@ -198,13 +212,13 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	defer c.begin(name)()
 
-	verification, seen, err := c.verify(ctx, name, options)
+	verification, checked, err := c.verify(ctx, name, options)
+
 	// If the integration's user has changed, retry with the new user, which c.verify has just cached. Do not retry for an operator,
 	// who asked to check the old user.
 	if errors.Is(err, ErrOtherAccount) && options.By != lockout.ByPerson {
-		verification, seen, err = c.verify(ctx, name, options)
+		verification, checked, err = c.verify(ctx, name, options)
 	}
-
 	if errors.Is(err, errRotating) {
 		return lockout.Decision{Denial: lockout.DenyRotating}, nil
 	}
@@ -213,22 +227,22 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	}
 
 	now := time.Now()
-	spent := verification.Decision.Denial == lockout.Allowed
-	if !spent && !verification.Asked {
+	loginAllowed := verification.Decision.Denial == lockout.Allowed
+	if !loginAllowed && !verification.Asked {
 		return verification.Decision, nil // no request was sent
 	}
 
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err = c.store.SaveRecord(saveCtx, seen, verification.Ledger, account.Change{
+	err = c.store.SaveRecord(saveCtx, checked, verification.Ledger, account.Change{
 		At:         now,
 		Kind:       options.Kind,
 		Actor:      options.Actor,
-		Always:     spent && options.Kind == account.EventRelease,
+		Always:     loginAllowed && options.Kind == account.EventRelease,
 		AcceptedAt: verification.AcceptedAt(),
 		Decide: func(s account.Snapshot) account.Record {
-			if !spent {
+			if !loginAllowed {
 				return account.RecordAfterLookup(s, verification, now)
 			}
 			return account.Checked(s, verification, options.LeastPrivilege, now)
@@ -242,30 +256,32 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 }
 
 // verify logs in for a check. It loads the integration after locking the account, because the integration may change during the wait
-// for the lock.
-func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
+// for the lock. It returns the account's snapshot from that moment as checked.
+func (c *Checker) verify(
+	ctx context.Context, name string, options CheckOptions,
+) (verification account.Verification, checked account.Snapshot, err error) {
 	user, err := c.store.AccountOf(ctx, name, options.Side)
 	if err != nil {
 		return account.Verification{}, account.Snapshot{}, err
 	}
 
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
-		var credential store.StoredLogin
-		var err error
-		seen, credential, err = c.store.LoadIntegration(ctx, name, options.Side)
+		snapshot, credential, err := c.store.LoadIntegration(ctx, name, options.Side)
+		checked = snapshot
 		switch {
 		case err != nil:
-		case seen.Integration.Account() != user:
-			err = ErrOtherAccount
-		case seen.Barred():
-			err = errRotating
+			return Attempt{}, err
+		case snapshot.Integration.Account() != user:
+			return Attempt{}, ErrOtherAccount
+		case snapshot.Barred():
+			return Attempt{}, errRotating
 		}
-		return c.attempt(seen, credential, options), err
+		return c.attempt(snapshot, credential, options), nil
 	})
-
-	return verification, seen, err
+	return verification, checked, err
 }
 
+// attempt builds the login attempt for a check.
 func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, options CheckOptions) Attempt {
 	plans := s.Integration.Plans()
 	if options.LeastPrivilege {

@@ -15,6 +15,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+// A directory logs in to Oracle with a secret of its own, and a wrong secret can lock its account like any other. So a request
+// to a directory takes one of two ways:
+//
+//   - With a cached token, which only an identity domain issues, it carries no secret and is sent at once.
+//   - Otherwise it is a login. The Verifier locks the directory's account, and sends it only if the lockout guard allows.
+//     The directory is loaded again under that lock, because its secret may have changed during the wait.
+//
+// The answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
+// same two ways, and lookup_search.go sends the requests of a round.
+
 // LookUps looks up users in directories.
 type LookUps interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp
@@ -41,11 +51,36 @@ func NewDirectoryClient(s *store.Store, lookUps LookUps, verifier *Verifier,
 	return &DirectoryClient{s, lookUps, verifier, detach, logError}
 }
 
+var (
+	// errAnotherDirectory means that the directory was deleted and created again during a check.
+	errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
+	// errDirectoryRotating cancels a directory's login because an unfinished rotation may have replaced its password.
+	errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
+	// errDirectoryHeld means that the guard denied the directory's own login.
+	errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
+)
+
+// A loadedDirectory is a directory with all that its requests need.
+type loadedDirectory struct {
+	account.Directory
+	target oracle.Directory // the address and the secret
+	policy account.Policy   // limits the directory's own logins
+}
+
+// A timedLookUp is the result of a lookup, with the time of its answer.
+type timedLookUp struct {
+	oracle.LookUp
+	at time.Time
+}
+
+func (l timedLookUp) seen() Seen { return Seen{Status: l.Status, At: l.at} }
+
 // Looker returns a function that looks up the integration's user, or nil if the integration has no directory.
 func (c *DirectoryClient) Looker(i account.Integration) Look {
 	if i.Directory == "" {
 		return nil
 	}
+
 	return func(ctx context.Context) (Seen, bool) {
 		look, err := c.lookUp(ctx, i)
 		if err != nil && !errors.Is(err, errDirectoryHeld) {
@@ -55,174 +90,93 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 	}
 }
 
-// timedLookUp is the result of a look-up, with the time of its answer.
-type timedLookUp struct {
-	oracle.LookUp
-	at time.Time
-}
-
-func (l timedLookUp) seen() Seen { return Seen{l.Status, l.at} }
-
-// errAnotherDirectory means that the directory was deleted and created again during a check.
-var errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
-
-// errDirectoryRotating cancels a directory's login because an unfinished rotation may have replaced the directory's password.
-var errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
-
-// errDirectoryHeld means that the guard denied the directory's own login.
-var errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
-
-// isPermission reports whether err means that the directory is not permitted to manage the user. A retry would not help.
-func isPermission(err error) bool {
-	for _, forbids := range []error{
-		account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed,
-		account.ErrNotOwnPod,
-	} {
-		if errors.Is(err, forbids) {
-			return true
-		}
-	}
-	return false
-}
-
-// lookUp queries the directory about an integration's user. Each call checks that the directory is still permitted to manage the
-// user, because the directory's settings may have changed since the integration was written.
+// lookUp asks an integration's directory about its user, with a token if there is one, and otherwise with a login.
 func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
-	d, target, policy, err := c.permitted(ctx, i)
+	d, err := c.loadPermitted(ctx, i)
 	if err != nil {
 		return timedLookUp{}, err
 	}
-	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
-		at := clock.Now()
-		c.saveHealth(ctx, d, look)
-		c.store.NoteLookup(ctx, i, look.Status)
-		return timedLookUp{look, at}, nil
+
+	look, hasToken := c.lookUps.LookUpByToken(ctx, d.target, i.Username)
+	if !hasToken {
+		return c.lookUpInBackground(ctx, d, i)
 	}
 
-	answered := make(chan answer, 1)
-	noted := make(chan struct{})
+	at := clock.Now()
+	c.saveHealth(ctx, d.Directory, look)
+	c.store.NoteLookup(ctx, i, look.Status)
+	return timedLookUp{look, at}, nil
+}
+
+// lookUpInBackground looks up an integration's user with a login of the directory. If ctx ends first, it returns an error,
+// but a login that has begun runs to its end. A canceled one would count as unanswered, and could put the directory on hold.
+func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirectory, i account.Integration) (timedLookUp, error) {
+	type result struct {
+		look timedLookUp
+		err  error
+	}
+	answered := make(chan result, 1)
+	healthSaved := make(chan struct{})
+
+	// reload runs once the account is locked. It also updates d, so that the health is stored for the secret that was sent.
+	reload := func(loginCtx context.Context) (_ loadedDirectory, err error) {
+		if err := ctx.Err(); err != nil { // the caller has given up, so begin no login
+			return d, err
+		}
+		d, err = c.loadPermitted(loginCtx, i)
+		return d, err
+	}
+
 	own, _ := jobs.WithOwnIndex(ctx)
-
 	go func() {
-		defer close(noted)
-
+		defer close(healthSaved)
 		detached, cancel := c.detach(own)
 		defer cancel()
 
-		look, decision, err := c.verify(detached, d.Account(), lockout.ByEngine, i.Username,
-			func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-				if err := ctx.Err(); err != nil { // the caller has given up
-					return d, target, policy, err
-				}
-				var err error
-				d, target, policy, err = c.permitted(loginCtx, i) // reload: the password may have changed while waiting for the lock
-				return d, target, policy, err
-			})
-		if err == nil && decision.Denial != lockout.Allowed && decision.Denial != lockout.DenyInFlight {
+		look, decision, err := c.lookUpByLogin(detached, d.Account(), lockout.ByEngine, i.Username, reload)
+		held := decision.Denial != lockout.Allowed && decision.Denial != lockout.DenyInFlight
+		if err == nil && held {
 			err = errDirectoryHeld
 		}
-
 		c.store.NoteLookup(detached, i, look.Status)
-		answered <- answer{look, err}
+
+		// Hand over the answer first, so that the caller has it even if storage is slow.
+		answered <- result{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
-			c.saveHealth(detached, d, look.LookUp)
+			c.saveHealth(detached, d.Directory, look.LookUp)
 		}
 	}()
 
+	var r result
 	select {
-	case a := <-answered: // wait until the goroutine has saved the directory's health or ctx ends, then return the answer
-		select {
-		case <-noted:
-		case <-ctx.Done():
-		}
-		return a.look, a.err
+	case r = <-answered:
 	case <-ctx.Done():
 		return timedLookUp{}, fmt.Errorf("wait for the directory: %w", context.Cause(ctx))
 	}
-}
 
-// permitted loads an integration's directory. It returns an error if the directory may not currently manage the integration's user.
-func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
-	d, target, policy, err := c.store.LoadDirectory(ctx, i.Directory)
-	if err != nil {
-		return d, target, policy, fmt.Errorf("load directory %q: %w", i.Directory, err)
+	// While there is time, wait for the health too, so that the caller's next read of the directory shows it.
+	select {
+	case <-healthSaved:
+	case <-ctx.Done():
 	}
-	return d, target, policy, permits(d, i)
+	return r.look, r.err
 }
 
-// permits returns an error if d may not currently manage the integration's user.
-func permits(d account.Directory, i account.Integration) error {
-	switch {
-	case d.ID != i.DirectoryID:
-		return errAnotherDirectory
-	case d.Rotating:
-		return errDirectoryRotating
-	}
-	return d.Serves(i.Name, i.Username, i.ServerURL)
-}
-
-type answer struct {
-	look timedLookUp
-	err  error
-}
-
-// saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
-func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
-	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
-	defer cancel()
-	if err := c.store.SaveHealth(saveCtx, d, look, clock.Now()); err != nil {
-		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
-	}
-}
-
-// LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers the login
-// by looking up a user.
-func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
-	load := func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-		return c.store.LoadDirectory(ctx, name)
-	}
-	d, _, _, err := load(ctx)
-	if err != nil {
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
-	}
-
-	look, decision, err := c.verify(ctx, d.Account(), lockout.ByEngine, d.ProbeUser, load)
-	switch {
-	case err != nil:
-		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: usererror.Cause(err)}
-	case decision.Denial != lockout.Allowed:
-		return oracle.Answer{
-			Outcome:  oracle.UnexpectedContent,
-			Delivery: oracle.NotSent,
-			Detail:   errDirectoryHeld.Error(),
-		}
-	}
-
-	c.saveHealth(ctx, d, look.LookUp)
-	return look.Answer
-}
-
-// Verify tests a directory's secret by looking up a user. It discards the cached token to force a login.
-func (c *DirectoryClient) Verify(
-	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
-) (oracle.LookUp, lockout.Decision, error) {
-	c.lookUps.ForgetToken(target)
-	look, decision, err := c.verify(ctx, d.Account(), lockout.ByPerson, username,
-		func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-			return d, target, policy, ctx.Err()
-		})
-	return look.LookUp, decision, err
-}
-
-// verify looks up a user with one login. It calls load after locking the directory's account.
-func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by lockout.Initiator, username string,
-	load func(context.Context) (account.Directory, oracle.Directory, account.Policy, error),
+// lookUpByLogin looks up a user with one login of a directory, if the lockout guard allows it. It locks directoryAccount,
+// and then calls load for the secret to send. The decision is the guard's.
+func (c *DirectoryClient) lookUpByLogin(
+	ctx context.Context, directoryAccount account.ID, by lockout.Initiator, username string,
+	load func(context.Context) (loadedDirectory, error),
 ) (timedLookUp, lockout.Decision, error) {
 	var look timedLookUp
-	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
-		d, target, policy, err := load(ctx)
-		attempt := directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {
-			look.LookUp = c.lookUps.LookUp(ctx, target, username)
+	verification, err := c.verifier.Verify(ctx, directoryAccount, by, func(ctx context.Context) (Attempt, error) {
+		d, err := load(ctx)
+		if err != nil {
+			return Attempt{}, err
+		}
+
+		attempt := d.attempt(func(ctx context.Context) oracle.Findings {
+			look.LookUp = c.lookUps.LookUp(ctx, d.target, username)
 			look.at = clock.Now()
 			return oracle.Findings{Login: look.Login, Cause: look.Answer}
 		})
@@ -232,18 +186,19 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by lockou
 		case by == lockout.ByPerson:
 			attempt.Kind = confirmedLogin
 		}
-
-		return attempt, err
+		return attempt, nil
 	})
-	if err == nil && verification.Decision.Denial == lockout.Allowed && look.Answer.Outcome == "" {
-		look.Answer = verification.Findings.Cause // the ping failed, so no login was sent
-	}
 
+	// If the login was allowed but has no outcome, the ping before it failed. Report that as the answer.
+	allowed := err == nil && verification.Decision.Denial == lockout.Allowed
+	if allowed && look.Answer.Outcome == "" {
+		look.Answer = verification.Findings.Cause
+	}
 	return look, verification.Decision, err
 }
 
-// directoryAttempt returns the attempt for a directory's own login.
-func directoryAttempt(d account.Directory, target oracle.Directory, policy account.Policy, login func(context.Context) oracle.Findings) Attempt {
+// attempt returns the attempt for the directory's own login, which the function login sends.
+func (d loadedDirectory) attempt(login func(context.Context) oracle.Findings) Attempt {
 	subject := lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
 	if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 		subject = lockout.Subject{}
@@ -253,39 +208,120 @@ func directoryAttempt(d account.Directory, target oracle.Directory, policy accou
 		Kind:        storedLogin,
 		Subject:     subject,
 		Owner:       d.ID,
-		Endpoint:    target.Endpoint,
-		Policy:      policy,
+		Endpoint:    d.target.Endpoint,
+		Policy:      d.policy,
 		Fingerprint: d.Fingerprint,
 		Directory:   d.WatchedBy,
 		Login:       login,
 	}
 }
 
-// checkClient checks the client secret of an identity domain's directory. It first clears the client's failed logins, so that the lockout
-// guard allows the login.
+// LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers
+// the login by looking up a user.
+func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
+	notSent := func(detail string) oracle.Answer {
+		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: detail}
+	}
+
+	d, err := c.load(ctx, name)
+	if err != nil {
+		return notSent(usererror.Cause(err))
+	}
+
+	reload := func(ctx context.Context) (loadedDirectory, error) { return c.load(ctx, name) }
+	look, decision, err := c.lookUpByLogin(ctx, d.Account(), lockout.ByEngine, d.ProbeUser, reload)
+	switch {
+	case err != nil:
+		return notSent(usererror.Cause(err))
+	case decision.Denial != lockout.Allowed:
+		return notSent(errDirectoryHeld.Error())
+	}
+
+	c.saveHealth(ctx, d.Directory, look.LookUp)
+	return look.Answer
+}
+
+// Verify tests a directory's secret for an operator, by looking up a user. It discards the cached token to force a login.
+func (c *DirectoryClient) Verify(
+	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
+) (oracle.LookUp, lockout.Decision, error) {
+	c.lookUps.ForgetToken(target)
+
+	// The secret may not be stored yet, so it is not loaded again.
+	given := func(ctx context.Context) (loadedDirectory, error) {
+		return loadedDirectory{d, target, policy}, ctx.Err()
+	}
+	look, decision, err := c.lookUpByLogin(ctx, d.Account(), lockout.ByPerson, username, given)
+	return look.LookUp, decision, err
+}
+
+// checkClient checks the client secret of an identity domain's directory, and stores the result as its health.
 func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
 
-	d, target, _, err := c.store.LoadDirectory(ctx, name)
+	d, err := c.load(ctx, name)
 	if err != nil {
 		return err
 	}
 
-	unlock, err := c.verifier.LockAccount(ctx, d.Account())
-	if err != nil {
-		return err
-	}
-
-	err = c.verifier.amend(ctx, d.Account(), func(l lockout.Ledger) lockout.Ledger {
+	// Clear the client's failed logins, so that the lockout guard allows this one.
+	err = c.verifier.update(ctx, d.Account(), func(l lockout.Ledger) lockout.Ledger {
 		l.Charges = nil
 		return l
 	})
-	unlock()
-
-	if err == nil {
-		c.lookUps.ForgetToken(target)
-		c.LogIn(ctx, name)
+	if err != nil {
+		return err
 	}
-	return err
+
+	c.lookUps.ForgetToken(d.target)
+	c.LogIn(ctx, name)
+	return nil
+}
+
+// load reads a directory from storage.
+func (c *DirectoryClient) load(ctx context.Context, name string) (loadedDirectory, error) {
+	directory, target, policy, err := c.store.LoadDirectory(ctx, name)
+	return loadedDirectory{directory, target, policy}, err
+}
+
+// loadPermitted reads an integration's directory, and returns an error if that may not manage the integration's user. Every
+// request checks this, because the directory's settings may have changed since the integration was written.
+func (c *DirectoryClient) loadPermitted(ctx context.Context, i account.Integration) (loadedDirectory, error) {
+	d, err := c.load(ctx, i.Directory)
+	if err != nil {
+		return d, fmt.Errorf("load directory %q: %w", i.Directory, err)
+	}
+	return d, d.permits(i)
+}
+
+// permits returns an error if the directory may not currently manage the integration's user.
+func (d loadedDirectory) permits(i account.Integration) error {
+	switch {
+	case d.ID != i.DirectoryID:
+		return errAnotherDirectory
+	case d.Rotating:
+		return errDirectoryRotating
+	}
+	return d.Serves(i.Name, i.Username, i.ServerURL)
+}
+
+// isNotPermitted reports whether err means that the directory is not permitted to manage the user. A retry would not help.
+func isNotPermitted(err error) bool {
+	return errors.Is(err, account.ErrOwnUser) ||
+		errors.Is(err, account.ErrUserNotAllowed) ||
+		errors.Is(err, account.ErrHostNotServed) ||
+		errors.Is(err, account.ErrUserUnaskable) ||
+		errors.Is(err, account.ErrIntegrationNotAllowed) ||
+		errors.Is(err, account.ErrNotOwnPod)
+}
+
+// saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
+func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
+	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
+	defer cancel()
+
+	if err := c.store.SaveHealth(saveCtx, d, look, clock.Now()); err != nil {
+		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
+	}
 }

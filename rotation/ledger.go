@@ -14,9 +14,9 @@ func (v *Verifier) LockAccount(ctx context.Context, user account.ID) (unlock fun
 	return v.locks.Lock(ctx, user)
 }
 
-// open reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
+// openLedger reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
 // every read would reset those timestamps to the current time, which would keep extending a hold on logins.
-func (v *Verifier) open(ctx context.Context, user account.ID) (lockout.Ledger, error) {
+func (v *Verifier) openLedger(ctx context.Context, user account.ID) (lockout.Ledger, error) {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
@@ -33,17 +33,18 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (lockout.Ledger, e
 }
 
 // amend applies a change to the stored ledger. The caller must hold the account's lock.
-func (v *Verifier) amend(ctx context.Context, user account.ID, by func(lockout.Ledger) lockout.Ledger) error {
+func (v *Verifier) amend(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
 	}
-	if err := v.store.StoreLedger(ctx, user, by(ledger)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, change(ledger)); err != nil {
 		return fmt.Errorf("note on the login ledger what was asked: %w", err)
 	}
 	return nil
 }
 
+// update is like amend, but takes the account's lock itself.
 func (v *Verifier) update(ctx context.Context, user account.ID, change func(lockout.Ledger) lockout.Ledger) error {
 	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
@@ -68,24 +69,19 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	}
 
 	now := clock.Now()
-	_, known := ledger.KnowsRejected(fingerprint, policy.Limits, now)
-	if ledger.Empty() && ledger.Observation == nil {
+	_, refusedRecently := ledger.KnowsRejected(fingerprint, policy.Limits, now)
+	if ledger.Empty() && ledger.Observation == nil { // the new password makes nothing in the ledger outdated
 		return true, nil
 	}
 	if err := v.store.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy.Limits, now)); err != nil {
 		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
 	}
-	return !known, nil
+	return !refusedRecently, nil
 }
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	unlock, err := v.LockAccount(ctx, user)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	return v.amend(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.CountReset(policy.Limits, clock.Now()) })
+	return v.update(ctx, user, func(l lockout.Ledger) lockout.Ledger { return l.CountReset(policy.Limits, clock.Now()) })
 }
 
 // Forget deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.

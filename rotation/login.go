@@ -51,15 +51,15 @@ func (v *Verifier) Verify(
 
 	unlock, err := v.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
-		return notNow(), nil
+		return outOfTime(), nil
 	}
 	if err != nil {
 		return account.Verification{}, err
 	}
 	defer unlock()
 
-	if time.Until(deadline) < jobs.SaveTimeout {
-		return notNow(), nil
+	if time.Until(deadline) < jobs.SaveTimeout { // the wait for the lock has left too little time even for storage
+		return outOfTime(), nil
 	}
 
 	a, err := prepare(ctx)
@@ -69,60 +69,67 @@ func (v *Verifier) Verify(
 	return v.attempt(ctx, user, by, a)
 }
 
-// notNow returns the result for an attempt that timed out before it could start.
-func notNow() account.Verification {
+// outOfTime returns the result for an attempt that timed out before it could start.
+func outOfTime() account.Verification {
 	return account.Verification{Decision: lockout.Decision{Denial: lockout.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
+// attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the
+// lookup. The caller must hold the account's lock.
 func (v *Verifier) attempt(ctx context.Context, user account.ID, by lockout.Initiator, a Attempt) (account.Verification, error) {
 	if a.DryRun {
 		return v.decide(ctx, user, by, a)
 	}
 
-	stored, err := v.open(ctx, user)
+	stored, err := v.openLedger(ctx, user)
+	if err != nil {
+		return account.Verification{}, err
+	}
+	ledger := a.applicable(stored)
+	result := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
+
+	// The directory's answer can change the decision either way: it may show an unlock, or that one more refusal would lock
+	// the account. While a login is in flight, the ledger would discard the answer.
+	if a.Look != nil && result.Decision.Denial != lockout.DenyInFlight {
+		if err := a.takePermit(ctx); err != nil {
+			return outOfTime(), nil //nolint:nilerr // nothing was asked
+		}
+		result.Ledger, result.DirectoryAnswered, err = v.firstLook(ctx, user, a, stored)
+		if err != nil {
+			return account.Verification{}, err
+		}
+		result.Asked = true
+		result.Foreign = result.Ledger.ForeignFailures()
+		result.Decision = a.allow(ctx, result.Ledger, by)
+	}
+
+	if result.Decision.Denial != lockout.Allowed {
+		if result.Asked { // a login would have stored the directory's answer with its charge
+			return result, v.saveObservation(ctx, user, result.Ledger)
+		}
+		return result, nil
+	}
+
+	statusBefore, hasStatusBefore := result.Ledger.Evidence()
+	err = v.login(ctx, user, a, &result)
+	if errors.Is(err, sweep.ErrNoPermit) {
+		return outOfTime(), nil
+	}
 	if err != nil {
 		return account.Verification{}, err
 	}
 
-	ledger := a.applicable(stored)
-	verification := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
-	if verification.Decision.Denial != lockout.DenyInFlight && a.Look != nil {
-		if err := a.takePermit(ctx); err != nil {
-			return notNow(), nil //nolint:nilerr // nothing was asked
-		}
-		if verification.Ledger, verification.DirectoryAnswered, err = v.firstLook(ctx, user, a, stored); err != nil {
-			return account.Verification{}, err
-		}
-		verification.Asked = true
-		verification.Foreign = verification.Ledger.ForeignFailures()
-		verification.Decision = a.allow(ctx, verification.Ledger, by)
-	}
-
-	switch {
-	case verification.Decision.Denial == lockout.Allowed: // no need to store the directory's answer here: v.login stores it below
-	case verification.Asked:
-		return verification, v.saveObservation(ctx, user, verification.Ledger)
-	default:
-		return verification, nil
-	}
-
-	before, fresh := verification.Ledger.Evidence()
-	if err := v.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
-		return notNow(), nil
-	} else if err != nil {
-		return account.Verification{}, err
-	}
-
-	if verification.DirectoryAnswered && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.NeedsSecondLookup() {
-		v.secondLook(ctx, user, a, &verification, func(l lockout.Ledger, after oracle.UserStatus) lockout.Ledger {
-			if !fresh {
+	// Comparing the user's status before and after the login shows whether the directory counts this user's logins.
+	bothAnswered := result.DirectoryAnswered && result.Findings.Cause.Delivery == oracle.Answered
+	if bothAnswered && result.Ledger.NeedsSecondLookup() {
+		v.secondLook(ctx, user, a, &result, func(l lockout.Ledger, statusAfter oracle.UserStatus) lockout.Ledger {
+			if !hasStatusBefore {
 				return l
 			}
-			return l.AfterLogin(before, after, verification.Findings.Login)
+			return l.AfterLogin(statusBefore, statusAfter, result.Findings.Login)
 		})
 	}
-	return verification, nil
+	return result, nil
 }
 
 // decide returns the lockout guard's decision on an attempt, from the directory's last answer. It sends and stores nothing.
@@ -141,7 +148,7 @@ var errAnotherLogin = errors.New("another process is logging in as this user: tr
 // change sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
 // verified the old password and still holds the account's lock.
 func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := v.open(ctx, user)
+	stored, err := v.openLedger(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -156,33 +163,42 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 // the attempt's kind rules out the password.
 func (a Attempt) allow(ctx context.Context, ledger lockout.Ledger, by lockout.Initiator) lockout.Decision {
 	now := clock.Now()
+
+	// First the rules about this password, which depend on the kind of the attempt.
 	rules := a.Kind.rules()
-	switch until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy.Limits, now); {
-	case known && rules.skipRejected:
-		return lockout.Decision{Denial: lockout.DenyRejected, Until: until}
-	case known && rules.skipUnable && !a.DryRun && ledger.PredictsRefusal(): // a dry run cannot ask the directory whether that still holds
+	refusedUntil, refusedRecently := ledger.KnowsRejected(a.Fingerprint, a.Policy.Limits, now)
+	replacedAt, replaced := ledger.ReplacedOn(a.Fingerprint)
+	refusalExpected := !a.DryRun && ledger.PredictsRefusal() // a dry run cannot ask the directory whether that still holds
+	switch {
+	case rules.skipRejected && refusedRecently:
+		return lockout.Decision{Denial: lockout.DenyRejected, Until: refusedUntil}
+	case rules.skipUnable && refusedRecently && refusalExpected:
 		return lockout.Decision{Denial: lockout.DenyUnable}
 	case rules.skipJustReplaced && ledger.JustReplaced(a.Fingerprint, now):
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now.Add(time.Second)}
+	case rules.skipReplaced && replaced:
+		return lockout.Decision{Denial: lockout.DenyReplaced, Since: replacedAt}
 	}
 
-	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && rules.skipReplaced {
-		return lockout.Decision{Denial: lockout.DenyReplaced, Since: at}
-	}
+	// Then the guard's rules about the account.
 	if a.Owner != "" {
 		ledger = ledger.HeldFor(a.Owner)
 	}
-
 	decision := lockout.Allow(ledger, a.Policy.Limits, by, now)
+
+	// A login that the deadline cuts off would count as unanswered.
 	deadline, _ := ctx.Deadline()
-	if decision.Denial == lockout.Allowed && deadline.Sub(now) < min(a.Endpoint.Timeout, minLoginTime) {
+	tooLate := deadline.Sub(now) < min(a.Endpoint.Timeout, minLoginTime)
+	if decision.Denial == lockout.Allowed && tooLate {
 		return lockout.Decision{Denial: lockout.DenyInFlight, Until: now}
 	}
 	return decision
 }
 
-// login records the attempt in the ledger, sends the login, and then records the result.
+// login records the attempt in the ledger, sends the login, and then records the result. It takes the ledger and the guard's
+// decision from verification, and puts the findings and the new ledger there.
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
+	// Store the charge first, so that the login counts even if this process dies before the answer.
 	deadline, _ := ctx.Deadline()
 	charge := lockout.Charge{
 		ID:       rand.Text(),
@@ -196,13 +212,16 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
-	if err := a.beforeSend(ctx); err != nil {
+	if err := a.beforeSend(ctx); err != nil { // nothing was sent, so refund the charge
 		_, storeErr := v.storeOutcome(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(storeErr, err)
 	}
 
-	findings, pinged := v.ask(ctx, a, verification.Decision.Ping)
-	if a.Permit != nil && a.Look == nil && findings.Login == oracle.LoginAccepted {
+	findings, pinged := v.send(ctx, a, verification.Decision.Ping)
+
+	// Without a directory, no request follows an accepted login. Another job can have the permit while this one stores.
+	wasLastRequest := a.Look == nil && findings.Login == oracle.LoginAccepted
+	if a.Permit != nil && wasLastRequest {
 		a.Permit.Leave()
 	}
 
@@ -229,8 +248,8 @@ func (a Attempt) takePermit(ctx context.Context) error {
 	return a.Permit.Take(ctx)
 }
 
-// ask logs in, after a ping if requested. The ping may use half of the remaining time.
-func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
+// send logs in, after a ping if requested. The ping may use half of the remaining time. If it gets no answer, no login is sent.
+func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
 	if ping {
 		deadline, _ := ctx.Deadline()
 		half, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
@@ -258,12 +277,17 @@ func (v *Verifier) storeOutcome(
 
 	now := clock.Now()
 	ledger := lockout.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
+
+	// If the charge is gone, another process has cleared it, and may since have verified a newer password.
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c lockout.Charge) bool { return c.ID == charge.ID })
+	rules := a.Kind.rules()
 	switch {
 	case f.Login == oracle.LoginRefused:
-		ledger = ledger.Rejected(a.Fingerprint, now).WithUnlockDelay(stored, a.Policy.Limits, a.Kind.rules().released, now)
+		ledger = ledger.Rejected(a.Fingerprint, now)
+		ledger = ledger.WithUnlockDelay(stored, a.Policy.Limits, rules.released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.VerifiedBy(a.Fingerprint, a.Kind.rules().rotated, now).WithPasswordDate(stored.ObservedBy(a.Directory))
+		ledger = ledger.VerifiedBy(a.Fingerprint, rules.rotated, now)
+		ledger = ledger.WithPasswordDate(stored.ObservedBy(a.Directory))
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
@@ -283,7 +307,7 @@ func (v *Verifier) VerifyToken(
 	}
 	defer unlock()
 
-	ledger, err := v.open(ctx, user)
+	ledger, err := v.openLedger(ctx, user)
 	if err != nil {
 		return oracle.Findings{}, lockout.Decision{}, err
 	}
@@ -305,6 +329,7 @@ func (v *Verifier) VerifyToken(
 		return oracle.Findings{}, decision, nil
 	}
 
+	// As for a password, store the charge before the request, and its outcome afterwards.
 	deadline, _ := ctx.Deadline()
 	charge := lockout.Charge{
 		ID:       rand.Text(),
@@ -322,6 +347,8 @@ func (v *Verifier) VerifyToken(
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger { return l.WithTokenOutcome(charge, findings.Login, clock.Now()) })
+	err = v.amend(saveCtx, user, func(l lockout.Ledger) lockout.Ledger {
+		return l.WithTokenOutcome(charge, findings.Login, clock.Now())
+	})
 	return findings, lockout.Decision{}, err
 }

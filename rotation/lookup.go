@@ -30,7 +30,7 @@ type Seen struct {
 
 // lookOnly queries the directory and stores the answer. The caller must hold the account's lock.
 func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := v.open(ctx, user)
+	stored, err := v.openLedger(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -68,10 +68,10 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 // secondLook queries the directory after a login, to learn how the login affected the user's status and failure count. A failed
 // query does not affect the login's result.
 func (v *Verifier) secondLook(
-	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
+	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, compare func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) {
 	a.Kind = noPassword // the login has already recorded the password change in the ledger
-	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
+	after, _, err := v.look(ctx, user, a, verification.Ledger, compare)
 	if err == nil && v.saveObservation(ctx, user, after) == nil {
 		verification.Ledger = after
 	}
@@ -85,37 +85,36 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 }
 
 // look queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
-// as outdated. The optional saw callback records whether the preceding login changed the user's status in the directory.
+// as outdated. The optional compare callback records whether the preceding login changed the user's status in the directory.
 func (v *Verifier) look(
-	ctx context.Context, user account.ID, a Attempt, seen lockout.Ledger, saw func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
+	ctx context.Context, user account.ID, a Attempt, before lockout.Ledger, compare func(lockout.Ledger, oracle.UserStatus) lockout.Ledger,
 ) (ledger lockout.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
+	answer, answered := a.Look(limited)
 
-	found, answered := a.Look(limited)
+	// Another process may have changed the ledger during the query.
 	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
-		return seen, false, fmt.Errorf("read the login ledger: %w", err)
+		return before, false, fmt.Errorf("read the login ledger: %w", err)
 	}
-
 	ledger = a.applicable(stored)
-	if answered {
-		if saw != nil {
-			ledger = saw(ledger, found.Status)
-		}
-		ledger = ledger.Observed(lockout.Observation{
-			Directory:         a.Directory,
-			IntegrationID:     a.IntegrationID,
-			CredentialVersion: a.CredentialVersion,
-			Observed:          found.At,
-			LedgerRevision:    seen.Revision,
-			Status:            found.Status,
-		}, a.Policy.Limits, found.At)
-	} else {
-		ledger = ledger.LookupFailed()
+	if !answered {
+		return ledger.LookupFailed(), false, nil
 	}
 
-	return ledger, answered, nil
+	if compare != nil {
+		ledger = compare(ledger, answer.Status)
+	}
+	observation := lockout.Observation{
+		Directory:         a.Directory,
+		IntegrationID:     a.IntegrationID,
+		CredentialVersion: a.CredentialVersion,
+		Observed:          answer.At,
+		LedgerRevision:    before.Revision, // if the ledger has changed since, the answer counts as outdated
+		Status:            answer.Status,
+	}
+	return ledger.Observed(observation, a.Policy.Limits, answer.At), true, nil
 }
 
 // applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password

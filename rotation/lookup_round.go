@@ -82,23 +82,25 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 // check was due when the round began may need a lookup by then.
 func (r *round) batches(names []string) iter.Seq[batch] {
 	return func(yield func(batch) bool) {
-		open := map[string]batch{}
+		// Fill one batch for each directory, and yield it when the next name does not fit.
+		unsent := map[string]batch{}
 		for _, name := range names {
 			for _, s := range r.accountsOf(name, cmp.Or(r.started, time.Now())) {
 				i := s.Integration
-				b := open[i.Directory]
+				b := unsent[i.Directory]
 				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), i.Username)) {
 					if !yield(b) {
 						return
 					}
 					b = nil
 				}
-				open[i.Directory] = append(b, i)
+				unsent[i.Directory] = append(b, i)
 			}
 		}
 
-		for _, directory := range slices.Sorted(maps.Keys(open)) {
-			if !yield(open[directory]) {
+		// Yield the batches that are not full.
+		for _, directory := range slices.Sorted(maps.Keys(unsent)) {
+			if !yield(unsent[directory]) {
 				return
 			}
 		}
@@ -185,7 +187,9 @@ func (r *round) lookUp(ctx context.Context, b batch) oracle.Search {
 		}
 		r.engine.store.NoteLookup(ctx, i, status)
 
-		accounts := r.accountsOf(i.Name, since) // a check or write may have ended during the search
+		// Read the account again, because a check or write may have ended during the search. A check covers both accounts of
+		// a pair, and its requests count towards the domain's limit too.
+		accounts := r.accountsOf(i.Name, since)
 		for _, s := range accounts {
 			if s.Integration.Account() == i.Account() && r.checkIfChanged(ctx, s, status) {
 				r.pace.makeRoom(ctx, checkRequests*len(accounts))

@@ -58,6 +58,8 @@ func (e *Engine) watchDomains(ctx context.Context) {
 	watches := map[string]*domainWatch{}
 	for atStart := true; ; atStart = false {
 		domains := e.domains()
+
+		// Stop the watches of domains that are gone. The others read lookup_period again.
 		for url, w := range watches {
 			if domains[url] {
 				signal(w.rescheduled)
@@ -67,17 +69,21 @@ func (e *Engine) watchDomains(ctx context.Context) {
 			}
 		}
 
+		// Start a watch for each new domain.
 		for url := range domains {
-			if watches[url] == nil {
-				own, stop := context.WithCancel(ctx)
-				w := e.newDomainWatch(url, stop)
-				watches[url] = w
-				var first []string
-				if atStart {
-					first = w.integrations()
-				}
-				running.Go(func() { w.run(own, first) })
+			if watches[url] != nil {
+				continue
 			}
+
+			own, stop := context.WithCancel(ctx)
+			w := e.newDomainWatch(url, stop)
+			watches[url] = w
+
+			var first []string
+			if atStart { // only what was stored before the start can come from a restored snapshot
+				first = w.integrations()
+			}
+			running.Go(func() { w.run(own, first) })
 		}
 
 		select {
@@ -117,6 +123,7 @@ func (w *domainWatch) run(ctx context.Context, first []string) {
 	last := w.round(ctx, first, started)
 	silentSince := last.saveHealth(ctx, nil)
 
+	// The first round is repeated for the integrations that got no answer, with a growing delay and whatever the period.
 	unanswered := last.unanswered
 	retryDelay := firstLookupRetry
 	retry := time.After(retryDelay)

@@ -106,7 +106,8 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 		}
 
 		recovered := wasSilent && result.look.Answered()
-		if (recovered || r.ended.Sub(since) >= maxSilence) && ctx.Err() == nil {
+		silentTooLong := r.ended.Sub(since) >= maxSilence
+		if (recovered || silentTooLong) && ctx.Err() == nil {
 			r.engine.directories.saveHealth(ctx, result.directory, result.look)
 		}
 	}
@@ -118,43 +119,48 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 func (c *DirectoryClient) pollByToken(ctx context.Context, b batch) (search oracle.Search, hasToken bool) {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	d, target, _, err := c.permitted(ctx, b[0])
-	if err != nil || slices.ContainsFunc(b, func(i account.Integration) bool { return permits(d, i) != nil }) {
-		return search, true
+
+	d, err := c.loadPermitted(ctx, b[0])
+	if err != nil || slices.ContainsFunc(b, func(i account.Integration) bool { return d.permits(i) != nil }) {
+		return search, true // a login would not help
 	}
 
-	search, hasToken = c.lookUps.SearchByToken(ctx, singleRequest(target), b.usernames())
+	search, hasToken = c.lookUps.SearchByToken(ctx, singleRequest(d.target), b.usernames())
 	if hasToken {
-		c.notePoll(ctx, d, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
+		c.notePoll(ctx, d.Directory, oracle.LookUp{Login: oracle.LoginUnproved, Answer: search.Answer})
 	}
 	return search, hasToken
 }
 
-// pollByLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard. A login without
-// an answer is not counted. Rounds are so frequent that a short outage would otherwise hold the directory, and thereby stop rotations.
+// pollByLogin gets a token for a round by looking up one user, with one login of the directory under the lockout guard.
 func (c *DirectoryClient) pollByLogin(ctx context.Context, i account.Integration) (look oracle.LookUp) {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
-	d, _, _, err := c.permitted(ctx, i)
+
+	d, err := c.loadPermitted(ctx, i)
 	if err != nil {
 		return look
 	}
 
-	_, err = c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (Attempt, error) {
-		current, target, policy, err := c.permitted(ctx, i) // the secret may have changed while waiting for the lock
-		d = current
-		return directoryAttempt(d, target, policy, func(ctx context.Context) oracle.Findings {
-			limited, cancel := context.WithTimeout(ctx, lookupTimeout)
-			defer cancel()
-			look = c.lookUps.LookUp(limited, singleRequest(target), i.Username)
-			if look.Login == oracle.LoginUnanswered {
-				look.Login = oracle.LoginUnproved
-			}
-			return oracle.Findings{Login: look.Login, Cause: look.Answer}
-		}), err
+	login := func(ctx context.Context) oracle.Findings {
+		limited, cancel := context.WithTimeout(ctx, lookupTimeout)
+		defer cancel()
+		look = c.lookUps.LookUp(limited, singleRequest(d.target), i.Username)
+
+		// A login without an answer is not counted. Rounds are so frequent that a short outage would otherwise hold the
+		// directory, and thereby stop rotations.
+		if look.Login == oracle.LoginUnanswered {
+			look.Login = oracle.LoginUnproved
+		}
+		return oracle.Findings{Login: look.Login, Cause: look.Answer}
+	}
+
+	_, err = c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (_ Attempt, err error) {
+		d, err = c.loadPermitted(ctx, i) // the secret may have changed while waiting for the lock
+		return d.attempt(login), err
 	})
 	if err == nil {
-		c.notePoll(ctx, d, look)
+		c.notePoll(ctx, d.Directory, look)
 	}
 	return look
 }

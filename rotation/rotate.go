@@ -238,7 +238,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	}
 
 	setting, err := r.set(ctx, sent)
-	if err != nil && isPermission(err) {
+	if err != nil && isNotPermitted(err) {
 		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {

@@ -40,12 +40,12 @@ func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcom
 	of := cred.Integration
 	of.Username = cred.Rotating().Username
 	if cred.Method == account.MethodDirectory {
-		d, target, policy, err := r.directories.permitted(ctx, of)
+		d, err := r.directories.loadPermitted(ctx, of)
 		if err != nil {
 			return lookUpFailed(of, err), nil
 		}
 		user = d.Account()
-		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy, Directory: d.WatchedBy}
+		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, Directory: d.WatchedBy}
 	}
 
 	if !oracle.HostAllowed(a.Endpoint.AllowedHosts, a.Endpoint.ServerURL) {

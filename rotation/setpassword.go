@@ -65,7 +65,7 @@ func found(look timedLookUp) (Seen, Outcome, error) {
 
 // directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectorySilent otherwise.
 func directoryError(err error) account.Failure {
-	if isPermission(err) {
+	if isNotPermitted(err) {
 		return account.DirectoryForbids
 	}
 	return account.DirectorySilent
@@ -157,49 +157,42 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	return setting, nil // return Oracle's answer even if the ledger could not be updated
 }
 
-// permittedToSet is like permitted, but also returns an error if the directory sets no passwords at the integration's address.
-func (c *DirectoryClient) permittedToSet(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
-	d, target, policy, err := c.permitted(ctx, i)
-	return d, target, policy, cmp.Or(err, d.PermitsAddress(i.ServerURL))
+// loadPermittedToSet is like loadPermitted, but also returns an error if the directory sets no passwords at the integration's address.
+func (c *DirectoryClient) loadPermittedToSet(ctx context.Context, i account.Integration) (loadedDirectory, error) {
+	d, err := c.loadPermitted(ctx, i)
+	return d, cmp.Or(err, d.PermitsAddress(i.ServerURL))
 }
 
 // setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
-func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
-	d, target, policy, err := c.permittedToSet(ctx, i)
+func (c *DirectoryClient) setPassword(
+	ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value,
+) (oracle.Setting, error) {
+	d, err := c.loadPermittedToSet(ctx, i)
 	if err != nil {
 		return oracle.Setting{Result: oracle.SetNotDone}, err
 	}
-	if setting, done := setter.SetPasswordByToken(ctx, target, userID, i.Username, password); done {
+
+	if setting, hasToken := setter.SetPasswordByToken(ctx, d.target, userID, i.Username, password); hasToken {
 		if setting.Result == oracle.SetDenied {
-			c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+			c.saveHealth(ctx, d.Directory, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		}
 		return setting, nil
 	}
 
+	// Without a token the request is a login of the directory, so it needs the lockout guard's permission.
 	setting := oracle.Setting{Result: oracle.SetNotDone}
-	verification, err := c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (Attempt, error) {
-		if d, target, policy, err = c.permittedToSet(ctx, i); err != nil { // reload: the password may have changed while waiting for the lock
-			return Attempt{}, err
-		}
-
-		return Attempt{
-			Subject:     lockout.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision},
-			Owner:       d.ID,
-			Endpoint:    target.Endpoint,
-			Policy:      policy,
-			Kind:        storedLogin,
-			Fingerprint: d.Fingerprint,
-			Directory:   d.WatchedBy,
-			Login: func(ctx context.Context) oracle.Findings {
-				setting = setter.SetPassword(ctx, target, userID, i.Username, password)
-				return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
-			},
-		}, nil
+	send := func(ctx context.Context) oracle.Findings {
+		setting = setter.SetPassword(ctx, d.target, userID, i.Username, password)
+		return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
+	}
+	verification, err := c.verifier.Verify(ctx, d.Account(), lockout.ByEngine, func(ctx context.Context) (_ Attempt, err error) {
+		d, err = c.loadPermittedToSet(ctx, i) // the secret may have changed while waiting for the lock
+		return d.attempt(send), err
 	})
 
 	switch {
 	case setting.Answer.Outcome != "": // the request was attempted, so return its result even if the ledger update failed
-		c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+		c.saveHealth(ctx, d.Directory, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:
 		return setting, err

@@ -34,6 +34,7 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 		plans = append(plans, snapshot.Integration.ExcessPlans()...)
 	}
 
+	// Refused tokens and refused passwords share one limit, so the engine leaves the remaining attempts to the password.
 	verified := unasked(errTokenYields)
 	if options.By == lockout.ByPerson || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, name, plans)
@@ -48,24 +49,33 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 		Kind:  options.Kind,
 		Actor: options.Actor,
 		Decide: func(s account.Snapshot) account.Record {
-			switch {
-			case verified.held:
-				return account.TokenHeld(s)
-			case verified.err != nil: // no request was sent, so the old results stay
-				var paced tokens.PacedError
-				errors.As(verified.err, &paced)
-				record := s.TokenRecord()
-				record.RetryAt = paced.RetryAt
-				return record
-			}
-
-			record := account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
-			_, fresh := s.Ledger.Evidence()
-			record.AtDomain = verified.atDomain
-			record.DirectorySilent = s.Integration.Directory != "" && s.Integration.NoPassword && !fresh
-			return record
+			return recordAfterTokenCheck(s, verified, options.LeastPrivilege, time.Now())
 		},
 	})
+}
+
+// recordAfterTokenCheck returns the token's record with the result of a check.
+func recordAfterTokenCheck(s account.Snapshot, verified tokenVerification, leastPrivilege bool, now time.Time) account.Record {
+	if verified.held {
+		return account.TokenHeld(s)
+	}
+
+	// If no request was sent, the old results stay. Only the rate limit gives a time for the retry.
+	if verified.err != nil {
+		var paced tokens.PacedError
+		errors.As(verified.err, &paced)
+		record := s.TokenRecord()
+		record.RetryAt = paced.RetryAt
+		return record
+	}
+
+	record := account.TokenChecked(s, verified.findings, verified.refusal, leastPrivilege, now)
+	record.AtDomain = verified.atDomain
+
+	// Without a password there is no other check that could report a silent directory.
+	_, directoryAnswered := s.Ledger.Evidence()
+	record.DirectorySilent = s.Integration.Directory != "" && s.Integration.NoPassword && !directoryAnswered
+	return record
 }
 
 // observe asks the integration's directory about the user, who may be locked although a cached token still works.
@@ -98,10 +108,13 @@ func (e *Engine) ReadToken(ctx context.Context, name string, entry store.Integra
 		return token, err
 	}
 
-	last, at := e.tokens.LastRequest(entry)
-	denied := cached.Token.Cause == account.ReasonTokenDenied
+	// The reader gets token and err in any case. The rest only updates the record, if a request since the last check
+	// contradicts it.
+	last, requestedAt := e.tokens.LastRequest(entry)
 	refused := last.Refusal != oracle.NotRefused
-	if refused == denied || !at.After(cached.Token.LastCheck) || !e.vault.WriteSafeReplicationState() {
+	recordedAsRefused := cached.Token.Cause == account.ReasonTokenDenied
+	outdated := refused != recordedAsRefused && requestedAt.After(cached.Token.LastCheck)
+	if !outdated || !e.vault.WriteSafeReplicationState() {
 		return token, err
 	}
 
@@ -183,15 +196,18 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	}
 
 	c.tokens.ForgetToken(entry, token)
-	if !cached.Token.Equal(token.Token) || cached.Token.IsZero() {
+	wasCached := !cached.Token.IsZero() && cached.Token.Equal(token.Token)
+	if !wasCached {
 		return verified
 	}
+
 	if token, err = c.tokens.UserToken(limited, name, entry, 0); err != nil {
 		return withoutToken(err)
 	}
 	return c.surveyByToken(ctx, name, entry, token, plans)
 }
 
+// withoutToken returns the result of a check that got no token.
 func withoutToken(err error) tokenVerification {
 	var none tokens.NoTokenError
 	if errors.As(err, &none) {
@@ -204,6 +220,7 @@ func withoutToken(err error) tokenVerification {
 	return unasked(err)
 }
 
+// surveyByToken probes the modules with a token, if the lockout guard allows it.
 func (c *tokenChecker) surveyByToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, plans []oracle.Plan,
 ) tokenVerification {
