@@ -51,7 +51,7 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	}
 
 	action, due := e.directoryDue(name, time.Now())
-	if due.IsZero() || due.After(time.Now()) {
+	if !isDue(due, time.Now()) {
 		return result
 	}
 
@@ -64,13 +64,14 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
+
 	var err error
 	switch s := snapshot(); {
 	case action == account.ActionCheck:
 		err = e.directories.checkClient(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
-	case s.Refusal().Charged:
+	case s.Refusal().Charged: // Oracle may have applied an earlier rotation late
 		_, err = e.rotator.TryCandidates(ctx, owner, account.SideCurrent, func() bool { return snapshot().Refusal().Charged })
 	default:
 		_, err = e.rotator.Rotate(ctx, owner, options)

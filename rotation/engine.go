@@ -74,13 +74,13 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 	if jitter == nil {
 		jitter = randomJitter
 	}
-
 	if client == nil {
 		own := oracle.NewClient()
 		client = own
 		e.close = own.Close
 	}
 
+	// The store reports each changed entry, so that its work is scheduled again.
 	sweeper := sweep.NewSweeper(e)
 	e.store = store.New(vault, storage, func(ref store.Reference) {
 		sweeper.Reschedule(ref.Label())
@@ -88,15 +88,17 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 			signal(e.directoriesChanged)
 		}
 	})
-
 	e.sweeper = sweeper
 	e.cache = e.store.Cache()
+
+	// Each part is built from those before it.
 	e.verifier = NewVerifier(client, e.store)
 	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
 	e.checker = NewChecker(e.store, e.verifier, client, e.directories)
 	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.cache, jitter})
+
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
 	writer := &Writer{services: shared, tokenChecker: e.tokenChecker}
@@ -123,24 +125,26 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 	}
 
 	e.jobs.Loop(ctx, e.store.StartCaching, func(running, work context.Context) {
-		if e.loadForSweep(running) {
-			var reloading sync.WaitGroup
-			reloading.Go(func() {
-				for e.store.WaitForInvalidation(running) {
-					e.loadForSweep(running)
-					signal(e.directoriesChanged)
-				}
-			})
-
-			reloading.Go(func() { e.store.RereadFailedWrites(running) })
-			reloading.Go(func() { e.store.ProbeStorage(running) })
-			reloading.Go(func() { e.pruneAudit(running) })
-			reloading.Go(func() { e.watchDomains(running) })
-			e.sweeper.Run(running, work)
-			reloading.Wait()
+		if !e.loadForSweep(running) {
+			return
 		}
-	})
 
+		// These loops run beside the scheduler, and end with it.
+		var loops sync.WaitGroup
+		loops.Go(func() {
+			for e.store.WaitForInvalidation(running) {
+				e.loadForSweep(running)
+				signal(e.directoriesChanged)
+			}
+		})
+		loops.Go(func() { e.store.RereadFailedWrites(running) })
+		loops.Go(func() { e.store.ProbeStorage(running) })
+		loops.Go(func() { e.pruneAudit(running) })
+		loops.Go(func() { e.watchDomains(running) })
+
+		e.sweeper.Run(running, work)
+		loops.Wait()
+	})
 	return nil
 }
 
@@ -199,8 +203,9 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	err := e.jobs.Go(func() {
 		detached, cancel := e.jobs.RotationContext(own)
 		defer cancel()
+
 		outcome, err := work(detached)
-		if err != nil && !usererror.Is(err) {
+		if err != nil && !usererror.Is(err) { // the caller may have stopped waiting, and would never see the error
 			e.vault.Logger().Error("a rotation or check could not go on", "error", err)
 		}
 		done <- ended{outcome, err}

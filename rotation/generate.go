@@ -98,17 +98,17 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential, wide bool) 
 		return password, err
 	}
 
-	before, failed := r.ledger(ctx, cred)
-	if failed != nil || before.PasswordRules() == nil {
+	before, otherErr := r.loadLedger(ctx, cred)
+	if otherErr != nil || before.PasswordRules() == nil {
 		return password, err
 	}
 
-	seen, outcome, failed := r.find(ctx, cred)
-	if failed != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, seen.Status) {
+	user, outcome, otherErr := r.lookUpUser(ctx, cred)
+	if otherErr != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, user.Status) {
 		return password, err
 	}
 
-	cred.PasswordRules = account.PasswordRules(seen.Status)
+	cred.PasswordRules = account.PasswordRules(user.Status)
 	return r.source.Draw(ctx, cred, username, wide)
 }
 

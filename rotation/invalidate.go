@@ -61,19 +61,19 @@ func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o Invalid
 	entry, _ := e.cache.EntryOf(name)
 	policy, _ := e.cache.Policy(entry.Policy)
 	for _, target := range e.resetTargets(name, entry, o) {
-		of := target.Integration
-		if of.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlready {
+		integration := target.Integration
+		if integration.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlready {
 			continue
 		}
 
 		look := Attempt{
-			IntegrationID:     of.ID,
-			CredentialVersion: of.CredentialVersion,
+			IntegrationID:     integration.ID,
+			CredentialVersion: integration.CredentialVersion,
 			Policy:            policy,
-			Directory:         of.DirectoryID,
-			Look:              e.directories.Looker(of),
+			Directory:         integration.DirectoryID,
+			Look:              e.directories.Looker(integration),
 		}
-		if err := e.verifier.Observe(ctx, of.Account(), look); err != nil {
+		if err := e.verifier.Observe(ctx, integration.Account(), look); err != nil {
 			return err
 		}
 	}
@@ -121,12 +121,12 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 			running.Go(func() { resets[i], errs[i] = e.invalidateUser(own, name, planned.Username, o) })
 		}
 	}
-
 	running.Wait()
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
 
+	// An integration with only tokens counts as invalidated once all of its users are.
 	if stored, _ := e.cache.EntryOf(name); entry.NoPassword && !stored.Invalidated && account.AllInvalidated(resets) {
 		err = e.store.MarkInvalidated(ctx, name, entry)
 	}
@@ -136,8 +136,8 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 // invalidateUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
 // has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
 func (e *Engine) invalidateUser(ctx context.Context, name, username string, o InvalidateOptions) (account.Reset, error) {
-	seen, _ := e.cache.EntryOf(name)
-	unlock, err := e.verifier.LockAccount(ctx, account.IDOf(username, seen.ServerURL))
+	cached, _ := e.cache.EntryOf(name)
+	unlock, err := e.verifier.LockAccount(ctx, account.IDOf(username, cached.ServerURL))
 	if err != nil {
 		return account.Reset{}, err
 	}
@@ -148,15 +148,17 @@ func (e *Engine) invalidateUser(ctx context.Context, name, username string, o In
 		return account.Reset{}, err
 	}
 
+	// Plan again, because the user may have been replaced, released or reset in the meantime.
 	targets := e.resetTargets(name, entry, o)
 	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOn == "" })
-	if i < 0 || entry.ServerURL != seen.ServerURL {
+	if i < 0 || entry.ServerURL != cached.ServerURL {
 		return account.Reset{}, store.ErrOvertaken
 	}
 	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetPlanned {
 		return reset, nil
 	}
 
+	// Record the request first, so that the audit record has it even if this process dies during the reset.
 	step := account.Invalidation{Time: clock.Now().UTC(), Result: account.ResultRequested}
 	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
 		return account.Reset{}, err
@@ -184,30 +186,36 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 		return account.Reset{}, account.NoFailure, store.ErrOvertaken
 	}
 
+	// Borrow the steps of a rotation, with a credential that has the target as its only user. It is never stored.
 	cred.Current = account.Passwords{Username: target.Username}
 	cred.Standby = nil
 	cred.Integration = target.Integration
-	seen, outcome, err := e.rotator.find(ctx, cred)
+
+	user, outcome, err := e.rotator.lookUpUser(ctx, cred)
 	if err != nil || outcome.Error != account.NoFailure {
 		return failedReset(target, outcome), outcome.Error, err
 	}
 
-	password, outcome := e.rotator.setUnknown(ctx, cred, seen.Status)
+	// After a lost answer the password may be set, so continue: the login can still prove it.
+	password, outcome := e.rotator.setRandomPassword(ctx, cred, user.Status)
 	if outcome.Error != account.NoFailure && outcome.Error != account.AnswerLost {
 		return failedReset(target, outcome), outcome.Error, nil
 	}
 
-	switch blocked := account.ProofBlocked(target.Ledger, seen.Status); {
+	// The reset stays unproved if no login can or may be sent.
+	switch blocked := account.ProofBlocked(target.Ledger, user.Status); {
 	case target.LoginsEnded && outcome.Error == account.AnswerLost:
 		return target.Unverified("the directory's answer was lost (" + outcome.Detail + ")"), outcome.Error, nil
 	case target.LoginsEnded:
 		return target.Untestable(), account.NoFailure, nil
 	case blocked != "":
 		return target.Unverified(blocked), account.LoginHeldBack, nil
-	case !jobs.Sleep(ctx, account.PropagationDelay):
-		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
 	}
 
+	// There is only one login, so give the pod time to accept the password.
+	if !jobs.Sleep(ctx, account.PropagationDelay) {
+		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
+	}
 	verification, err := e.rotator.prove(ctx, cred, password)
 	if err != nil || verification.Accepted() {
 		return target.Proved(verification), account.NoFailure, err
@@ -221,8 +229,8 @@ func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
 	return reset
 }
 
-// setUnknown sets a random password through the directory. The outcome is AnswerLost if the password may have been set.
-func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
+// setRandomPassword sets a random password through the directory. The outcome is AnswerLost if the password may have been set.
+func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
 	cred.PasswordRules = account.PasswordRules(status)
 	password, err := r.source.Draw(ctx, cred, cred.Current.Username, true) // no application gets this password
 	if err != nil {
@@ -237,7 +245,7 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, statu
 		return password, Outcome{Error: account.NotDone, Detail: usererror.Cause(err)}
 	}
 
-	failures := map[oracle.SetResult]account.Failure{
+	failures := map[oracle.SetResult]account.Failure{ // SetAccepted has none
 		oracle.SetPolicy:  account.PolicyRefused,
 		oracle.SetDenied:  account.DirectoryRefused,
 		oracle.SetNotDone: account.NotDone,

@@ -126,6 +126,8 @@ func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Refer
 	return w.writeMoved(ctx, move, ref, Write{DryRun: true})
 }
 
+// writeMoved writes the new address to one integration or directory, and verifies it there. A dry run sends no login, so it
+// checks instead that the lockout guard would allow those that the write needs.
 func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, req Write) error {
 	req.Name = ref.Name
 	req.Verify = true

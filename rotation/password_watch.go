@@ -59,7 +59,10 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 	}
 
 	state := snapshot.PasswordState(time.Now())
-	if state == account.PasswordUsable && report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failed) {
+
+	// If a check has succeeded with the client's password since its login failed, the password was not at fault.
+	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failed)
+	if state == account.PasswordUsable && acceptedSince {
 		state = account.PasswordVerified
 	}
 
@@ -83,26 +86,28 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 			return Outcome{}, err
 		}
 
-		open := func() (account.Snapshot, bool) {
+		// stillRelevant reports whether the report concerns the stored password, and no check has succeeded since.
+		stillRelevant := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
 			// After a restore, a client may report a later version. Oracle counts those logins too.
 			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failed)
 		}
 
 		// Record before waiting for another client's check, because a client reports its test only once.
-		if s, ok := open(); ok {
+		if s, ok := stillRelevant(); ok {
 			if err := e.recordReport(detached, s, report); err != nil || report.Cleared {
 				return Outcome{}, err
 			}
 		}
 
+		// Many clients report the same failure. They wait for one check, whose result answers the others too.
 		unlock, err := e.locks.Lock(ctx, "recheck/"+name)
 		if err != nil {
 			return Outcome{}, ErrRunning
 		}
 		defer unlock()
 
-		if s, ok := open(); ok && s.MayRecheck(time.Now()) {
+		if s, ok := stillRelevant(); ok && s.MayRecheck(time.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{
 				By:    lockout.ByEngine,
 				Kind:  account.EventCheck,

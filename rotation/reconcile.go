@@ -2,7 +2,6 @@ package rotation
 
 import (
 	"context"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -27,46 +26,52 @@ type Reconciled struct {
 // Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
 func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
 	var result Reconciled
-	outcome, err := r.with(ctx, owner, o.Side, func(cred account.Credential) (Outcome, error) {
-		now := clock.Now()
-		if at := cred.Progress.SettlesAt(); cred.Progress.InPhase() == account.PhaseSent && now.Before(at) {
-			result.Decision = lockout.Decision{Denial: lockout.DenyRotating, Until: at}
-			return Outcome{}, nil
-		}
-
-		password := cred.PasswordFor(o)
-		if password.IsZero() {
-			result.Missing = true
-			return Outcome{}, nil
-		}
-
-		passwords := *cred.Side(o.Side)
-		p := verification{
-			kind:      reconcileKind(cred, o, password),
-			passwords: passwords,
-			password:  password,
-			by:        lockout.ByPerson,
-		}
-		if password.Equal(passwords.Stored) {
-			p.subject = cred.Subject(passwords)
-		}
-
-		result.Writable = o.Statement == account.Adopt && !password.Equal(passwords.Stored) && cred.Progress.InPhase() == account.PhaseIdle
-		verified, err := r.verify(ctx, cred, p)
-		result.Decision = verified.Decision
-		result.Findings = verified.Findings
-
-		if err != nil || !verified.Accepted() {
-			return Outcome{}, err
-		}
-
-		result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
+	outcome, err := r.withCredential(ctx, owner, o.Side, func(cred account.Credential) (_ Outcome, err error) {
+		result, err = r.reconcile(ctx, cred, o)
 		return Outcome{}, err
 	})
 	if outcome.Denial != lockout.Allowed { // the wait for the account's lock timed out
 		result.Decision = lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}
 	}
+	return result, err
+}
 
+// reconcile implements Reconcile. The caller must hold the account's lock.
+func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o account.ReconcileOptions) (Reconciled, error) {
+	// While a change request may still arrive, no login can show which password will be valid.
+	phase := cred.Progress.InPhase()
+	if at := cred.Progress.SettlesAt(); phase == account.PhaseSent && clock.Now().Before(at) {
+		return Reconciled{Decision: lockout.Decision{Denial: lockout.DenyRotating, Until: at}}, nil
+	}
+
+	password := cred.PasswordFor(o)
+	if password.IsZero() {
+		return Reconciled{Missing: true}, nil
+	}
+
+	passwords := *cred.Side(o.Side)
+	isStored := password.Equal(passwords.Stored)
+	test := passwordTest{
+		kind:      reconcileKind(cred, o, password),
+		passwords: passwords,
+		password:  password,
+		by:        lockout.ByPerson,
+	}
+	if isStored {
+		test.subject = cred.Subject(passwords)
+	}
+
+	verified, err := r.verify(ctx, cred, test)
+	result := Reconciled{
+		Writable: o.Statement == account.Adopt && !isStored && phase == account.PhaseIdle,
+		Decision: verified.Decision,
+		Findings: verified.Findings,
+	}
+	if err != nil || !verified.Accepted() {
+		return result, err
+	}
+
+	result.Date, err = r.saveReconciled(ctx, cred, o, password, &verified)
 	return result, err
 }
 
@@ -94,40 +99,45 @@ func reconcileKind(cred account.Credential, o account.ReconcileOptions, password
 func (r *Rotator) saveReconciled(
 	ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification,
 ) (remark account.DateRemark, err error) {
+	passwordChanges := !password.Equal(cred.Side(o.Side).Stored)
 	step := store.Step{
 		Kind:         account.EventReconcile,
 		Actor:        o.Actor,
+		At:           clock.Now(),
 		Side:         o.Side,
 		Verification: result,
-		Done:         !password.Equal(cred.Side(o.Side).Stored),
+		Done:         passwordChanges,
 	}
 
-	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
-	newOne := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.Rotating().Stored))
-	next := cred
-	step.At = clock.Now()
-	if inRotation && newOne {
-		changed := step.Done
-		next, step = r.completed(cred, password, step)
-		step.Done = step.Done && changed
-	} else {
-		var set time.Time
-		set, remark = cred.DateOf(o, password, step.At)
-		own := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
-		next = cred.Stated(o.Side, password, own, set, result.Began, step.At)
-		if cred.Rotating() == cred.Side(o.Side) {
-			next.Retry = account.Retry{}
-			next.LastError = account.NoFailure
-			next.LastErrorDetail = ""
-		}
+	phase := cred.Progress.InPhase()
+	isRotatingAccount := cred.Rotating() == cred.Side(o.Side)
+	changeWasSent := isRotatingAccount && phase != account.PhaseIdle && phase != account.PhasePrepared
 
-		if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
-			next.Side(o.Side).SetByUs = false
-		}
-		if inRotation {
-			next.LastError = account.StoppedByPerson
-			next.LastErrorDetail = ""
-		}
+	// Once the rotation's new password is served, it is the stored one.
+	isNewPassword := password.Equal(cred.Progress.Password) || (cred.Progress.Served && password.Equal(cred.Rotating().Stored))
+	if changeWasSent && isNewPassword {
+		next, step := r.completed(cred, password, step)
+		step.Done = step.Done && passwordChanges
+		_, err = r.save(ctx, cred, next, step)
+		return remark, err
+	}
+
+	// Any other password is stored on the operator's word, and ends a rotation of this account.
+	setAt, remark := cred.DateOf(o, password, step.At)
+	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
+	next := cred.Stated(o.Side, password, generated, setAt, result.Began, step.At)
+	if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
+		next.Side(o.Side).SetByUs = false
+	}
+
+	// The account works, so earlier failures no longer delay its next rotation.
+	if isRotatingAccount {
+		next.Retry = account.Retry{}
+		next.LastError = account.NoFailure
+		next.LastErrorDetail = ""
+	}
+	if changeWasSent {
+		next.LastError = account.StoppedByPerson
 	}
 
 	_, err = r.save(ctx, cred, next, step)

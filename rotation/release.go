@@ -37,9 +37,11 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 
 	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
 	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+		// The directories go first, because the checks of the integrations ask them.
 		if err := e.releaseDirectories(ctx, serverURL, o); err != nil {
 			return Outcome{}, err
 		}
+
 		var group errgroup.Group
 		group.SetLimit(e.Limits().PerHost)
 		for _, name := range names {
@@ -49,6 +51,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		return Outcome{}, group.Wait()
 	})
 
+	// The work may have failed or may still be running, so report what the cache shows at this moment.
 	released = []string{}
 	held = []string{}
 	for _, name := range names {
@@ -73,67 +76,78 @@ func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	return held
 }
 
+// releaseIntegration tries to release the hold on each of an integration's accounts.
 func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseOptions) error {
 	for _, s := range e.heldAccounts(name) {
-		err := ctx.Err()
-		if err == nil && o.CountReset {
-			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
+		if err := e.releaseAccount(ctx, name, s, o); err != nil && !errors.Is(err, ErrRunning) {
+			return err
 		}
+	}
+	return nil
+}
 
-		options := CheckOptions{
-			By:    lockout.ByPerson,
-			Kind:  account.EventRelease,
-			Actor: o.Actor,
-			Side:  account.SideCurrent,
-		}
-		if s.Integration.Rotation.Standby {
-			options.Side = account.SideStandby
-		}
-
-		if err == nil && s.Barred() {
-			_, err = e.rotator.Resume(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name}, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-		} else if err == nil {
-			_, err = e.CheckBoth(ctx, name, options)
-		}
-
-		if err != nil && !errors.Is(err, ErrRunning) {
+// releaseAccount sends one login for the account s of the named integration.
+func (e *Engine) releaseAccount(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if o.CountReset {
+		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	// While a rotation of the account is unfinished, only that rotation may log in.
+	if s.Barred() {
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+		_, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
+		return err
+	}
+
+	side := account.SideCurrent
+	if s.Integration.Rotation.Standby {
+		side = account.SideStandby
+	}
+	_, err := e.CheckBoth(ctx, name, CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: side})
+	return err
 }
 
 // releaseDirectories tries to release the holds on a pod's fusion directories, by logging in with each held directory.
 func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o ReleaseOptions) error {
 	for _, name := range e.cache.DirectoryNames() {
-		known, _ := e.cache.Directory(name)
-		s := e.cache.DirectorySnapshot(name, known)
-		if known.Entry.URL != serverURL || known.Entry.Kind != oracle.FusionDirectory || !s.NeedsRelease(time.Now()) {
+		cached, _ := e.cache.Directory(name)
+		s := e.cache.DirectorySnapshot(name, cached)
+		onThisPod := cached.Entry.Kind == oracle.FusionDirectory && cached.Entry.URL == serverURL
+		if !onThisPod || !s.NeedsRelease(time.Now()) {
 			continue
 		}
 
-		var err error
-		if o.CountReset {
-			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
+		if err := e.releaseDirectory(ctx, name, s, o); err != nil && !errors.Is(err, ErrRunning) {
+			return err
 		}
+	}
+	return nil
+}
 
-		if owner := (account.Owner{Kind: account.OwnerDirectory, Name: name}); err == nil && s.Barred() {
-			_, err = e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
-		} else if err == nil {
-			_, err = e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{
-				Statement: account.UseCurrent,
-				Side:      account.SideCurrent,
-				Actor:     o.Actor,
-			})
-		}
-
-		if err != nil && !errors.Is(err, ErrRunning) {
+// releaseDirectory sends one login for the named fusion directory, whose own account is s.
+func (e *Engine) releaseDirectory(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
+	if o.CountReset {
+		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {
 			return err
 		}
 	}
 
-	return nil
+	// While a rotation of the account is unfinished, only that rotation may log in.
+	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+	if s.Barred() {
+		_, err := e.rotator.Resume(ctx, owner, RotateOptions{By: lockout.ByPerson, Actor: o.Actor})
+		return err
+	}
+
+	// Choosing the stored password logs in with it, and counts as a release.
+	useStored := account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent, Actor: o.Actor}
+	_, err := e.rotator.Reconcile(ctx, owner, useStored)
+	return err
 }
 
 // ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts
@@ -156,10 +170,13 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 		owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(decision, account.SideCurrent))
 	}
-	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil || look.Login != oracle.LoginRefused {
+
+	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil {
 		return err
 	}
-
+	if look.Login != oracle.LoginRefused {
+		return nil
+	}
 	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): "+
 		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", look.Answer.HTTPStatus, name)
 }

@@ -16,6 +16,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+// A rotation runs down this file: Rotate, prepare, send and sendOnce. Oracle's answer then decides:
+//
+//	the password is set   verifyNew (rotate_verify.go) logs in with it, and promote makes it current
+//	it is not set         notSet tries another password, or gives up
+//	no answer             recordLostAnswer; settle.go later finds out which password is valid
+//
+// The package comment of account lists the phases that are stored on the way.
+
 // maxDrawn limits the passwords generated in one rotation. If Oracle's rules refuse three, more are unlikely to pass.
 const maxDrawn = 3
 
@@ -30,7 +38,7 @@ type RotateOptions struct {
 // Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
 // is resumed later. An error means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
-	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		if o.Permitted != nil {
 			if err := o.Permitted(cred); err != nil {
 				return Outcome{}, err
@@ -49,14 +57,15 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 
 // mayBegin returns an outcome with an error if no rotation may begin now. The caller must hold the account's lock.
 func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
-	ledger, err := r.ledger(ctx, cred)
+	ledger, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
 	return Outcome{Error: cred.MayBegin(ledger, by, clock.Now())}, nil
 }
 
-func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (lockout.Ledger, error) {
+// loadLedger reads the ledger of the account that the rotation changes.
+func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lockout.Ledger, error) {
 	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.Rotating()))
 	if err != nil {
 		return lockout.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
@@ -64,61 +73,68 @@ func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (lockout.
 	return ledger.ObservedBy(cred.Watcher()), nil
 }
 
-// prepare stores the new password and then sends it. If an earlier change request was never answered, prepare reuses that
-// request's password, to limit the number of passwords that may be valid.
+// prepare stores the new password and then sends it. The argument drawn counts the passwords that Oracle's rules have
+// refused in this rotation.
 func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, drawn int) (Outcome, error) {
 	now := clock.Now()
+	isRetry := drawn > 0
+
+	// If an earlier change request was never answered, reuse its password, to limit the number of passwords that may be valid.
 	var password secret.Value
-	if candidates := cred.Rotating().Resendable(now); drawn == 0 && len(candidates) > 0 {
+	if candidates := cred.Rotating().Resendable(now); !isRetry && len(candidates) > 0 {
 		password = candidates[len(candidates)-1].Password
 	} else {
-		fresh, err := r.draw(ctx, cred, drawn > 0)
+		wideAlphabet := isRetry
+		generated, err := r.draw(ctx, cred, wideAlphabet)
 		if err != nil {
-			return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
+			return r.abandon(ctx, cred, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)})
 		}
-		password = fresh
+		password = generated
 	}
 
-	begun := now
+	// A retry is still the same rotation, with the same start and the same requester.
+	began := now
 	entity := store.EntityOf(ctx, o.Actor)
-	if drawn > 0 {
-		begun = cred.Progress.Began
+	if isRetry {
+		began = cred.Progress.Began
 		entity = cred.Progress.Entity
 	}
 
-	next := cred.Prepared(password, drawn+1, o.By, o.Actor, begun)
+	next := cred.Prepared(password, drawn+1, o.By, o.Actor, began)
 	next.Progress.Entity = entity
-	next, err := r.save(ctx, cred, next, store.Step{})
+	prepared, err := r.save(ctx, cred, next, store.Step{})
 	if err != nil {
 		return Outcome{}, err
 	}
-	return r.send(ctx, next)
+	return r.send(ctx, prepared)
 }
 
-// send looks up the user and asks Oracle once to set the new password. It stores the phase "sent" before that request, so that after
-// a crash the engine knows that the password may have changed.
+// send looks up the user, checks that the password may be replaced now, and then sends the prepared one. Until that last
+// step nothing has changed in Oracle, so a failure simply abandons the rotation.
 func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, error) {
-	before, err := r.ledger(ctx, cred)
+	ledgerBefore, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
-
-	seen, outcome, err := r.find(ctx, cred)
+	user, outcome, err := r.lookUpUser(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
-	if outcome.Error != account.NoFailure { // nothing was sent
-		return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
-	}
-	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
-		return Outcome{}, err
-	}
-	if blocksLogins(seen.Status) && cred.Progress.By != lockout.ByPerson { // no login would be able to verify the new password
-		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.LoginHeldBack}, nil)
+	if outcome.Error != account.NoFailure {
+		return r.abandon(ctx, cred, outcome)
 	}
 
+	// No login could verify the new password of a locked or inactive user. So only an operator may replace its password.
+	if err := r.recordLockState(ctx, cred, ledgerBefore, user); err != nil {
+		return Outcome{}, err
+	}
+	if blocksLogins(user.Status) && cred.Progress.By != lockout.ByPerson {
+		return r.abandon(ctx, cred, Outcome{Error: account.LoginHeldBack})
+	}
+
+	// A directory can replace a password without knowing it, so the lookup has not tested the stored one.
 	if cred.Method == account.MethodDirectory {
-		outcome, result, err := r.checkBeforeSend(ctx, cred, seen.Status)
+		outcome, result, err := r.checkBeforeSend(ctx, cred, user.Status)
 		if err != nil {
 			return Outcome{}, err
 		}
@@ -127,16 +143,18 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		}
 	}
 
-	cred, err = r.regenerateIfRulesChanged(ctx, cred, before, seen.Status)
+	// The lookup may show other password rules than those for which the password was generated.
+	cred, err = r.regenerateIfRulesChanged(ctx, cred, ledgerBefore, user.Status)
 	if err != nil {
-		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil)
+		return r.abandon(ctx, cred, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)})
 	}
 
-	if cred.Method == account.MethodSelf { // r.find has just logged in with the stored password, so mark it as verified
+	// A user that changes its own password has just logged in with the stored one for the lookup, which verifies it.
+	if cred.Method == account.MethodSelf {
 		cred = cred.Cloned()
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
 	}
-	return r.sendOnce(ctx, cred, seen.Status)
+	return r.sendOnce(ctx, cred, user.Status)
 }
 
 // checkBeforeSend returns a failure if a directory must not replace the password now. An operator may replace any password. But until a
@@ -171,14 +189,15 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 		return Outcome{}, nil, err
 	}
 
+	// Until a login verifies a first rotation, applications keep reading the replaced password. So that rotation tests first
+	// that a login is possible, whatever the directory shows.
 	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
-	// Until a login verifies a first rotation, applications keep reading the replaced password. So test first that a login is possible.
-	testsPod := cred.Awaited() && !s.PasswordUnusable(clock.Now())
-	if found && !testsPod && s.OwnsPassword(status, fingerprint, clock.Now()) {
+	mustLogIn := cred.Awaited() && !s.PasswordUnusable(clock.Now())
+	if found && !mustLogIn && s.OwnsPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}
 
-	result, err := r.verify(ctx, cred, verification{
+	result, err := r.verify(ctx, cred, passwordTest{
 		kind:      rotationLogin,
 		passwords: passwords,
 		password:  passwords.Stored,
@@ -192,14 +211,14 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	case result.Refused():
 		return Outcome{Error: account.NotOwnPassword}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
-		return Outcome{
-			Error:  account.LoginHeldBack,
-			Denial: result.Decision.Denial,
-			Until:  result.Decision.Until,
-		}, nil, nil
+		return heldBack(result.Decision), nil, nil
 	}
-
 	return Outcome{Error: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
+}
+
+// heldBack returns the outcome of a rotation that needs a login which the lockout guard has denied.
+func heldBack(decision lockout.Decision) Outcome {
+	return Outcome{Error: account.LoginHeldBack, Denial: decision.Denial, Until: decision.Until}
 }
 
 // blocksLogins reports whether the user is locked or inactive.
@@ -209,8 +228,8 @@ func blocksLogins(status oracle.UserStatus) bool {
 
 // recordLockState records in the ledger whether the directory reported the user as locked or inactive. The engine can then wait for the
 // policy's UnlockDelay after an unlock, even if the next lookup fails. The argument before is the ledger prior to the lookup.
-func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before lockout.Ledger, seen Seen) error {
-	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
+func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before lockout.Ledger, user Seen) error {
+	if !blocksLogins(user.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
 	}
 
@@ -219,26 +238,30 @@ func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, 
 			Directory:         cred.Watcher(),
 			IntegrationID:     cred.ID,
 			CredentialVersion: cred.Integration.CredentialVersion,
-			Observed:          seen.At,
+			Observed:          user.At,
 			LedgerRevision:    before.Revision,
-			Status:            seen.Status,
-		}, cred.Policy.Limits, seen.At)
+			Status:            user.Status,
+		}, cred.Policy.Limits, user.At)
 	})
 }
 
+// sendOnce asks Oracle once to set the new password, and continues the rotation according to the answer.
 func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, error) {
+	// Store the phase first, so that after a crash the engine knows that the password may have changed.
 	sent, err := r.save(ctx, cred, cred.Sent(status, clock.Now().Add(account.SetTime)), store.Step{})
 	if err != nil {
 		return Outcome{}, err
 	}
+	sentAt := clock.Now()
 
-	stored := clock.Now()
-	if sent.Announce && sent.Progress.Sends == 1 && !jobs.Sleep(ctx, account.RotationNotice) {
+	// Give proxies time to see the phase before their password ends.
+	isFirstRequest := sent.Progress.Sends == 1
+	if sent.Announce && isFirstRequest && !jobs.Sleep(ctx, account.RotationNotice) {
 		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: "the engine stopped before it sent the password"})
 	}
 
 	setting, err := r.set(ctx, sent)
-	if err != nil && isNotPermitted(err) {
+	if isNotPermitted(err) {
 		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: usererror.Cause(err)})
 	}
 	if err != nil {
@@ -248,7 +271,9 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {
 	case oracle.SetAccepted:
-		return r.verifyNew(ctx, sent, stored)
+		return r.verifyNew(ctx, sent, sentAt)
+	case oracle.SetUnknown:
+		return r.recordLostAnswer(ctx, sent, setting, outcome.Detail)
 	case oracle.SetPolicy:
 		outcome.Error = account.PolicyRefused
 	case oracle.SetDenied:
@@ -261,10 +286,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 		if setting.Answer.Delivery == oracle.NotSent {
 			outcome.Error = account.DirectorySilent
 		}
-	case oracle.SetUnknown:
-		return r.unanswered(ctx, sent, setting, outcome.Detail)
 	}
-
 	return r.notSet(ctx, sent, outcome)
 }
 
@@ -272,41 +294,45 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 // may have set the password, so notSet logs in to find out.
 func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.Sends > 1 {
-		return r.byLogin(ctx, cred)
+		return r.settleByLogin(ctx, cred)
 	}
+
 	cred.Progress.Sends = 0 // Oracle never set the new password, so do not keep it as possibly valid
 	if outcome.Error == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
 		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
 	}
-	return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
+	return r.abandon(ctx, cred, outcome)
 }
 
-// unanswered records that it is unknown whether a request set the password. The rotation resumes once Oracle has had time to
+// recordLostAnswer records that it is unknown whether a request set the password. The rotation resumes once Oracle has had time to
 // process the request.
-func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
+func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
-	err := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
+	// The directory's last report may be outdated. If the request got no answer at all, the next login begins with a ping.
+	ledgerErr := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l lockout.Ledger) lockout.Ledger {
 		l.Ping = l.Ping || setting.Answer.Delivery == oracle.Unanswered
 		return l.PasswordSet()
 	})
-	now := clock.Now()
+
+	// The request has ended, so the wait for Oracle counts from now. Store that even if the ledger could not be updated.
 	next := cred
-	next.Progress.Deadline = clock.Earlier(cred.Progress.Deadline, now)
+	next.Progress.Deadline = clock.Earlier(cred.Progress.Deadline, clock.Now())
 	next.Progress.Lost = true
 	next.LastError = account.AnswerLost
 	next.LastErrorDetail = detail
 	next, saveErr := r.save(ctx, cred, next, store.Step{})
-	if err = errors.Join(err, saveErr); err != nil {
+	if err := errors.Join(ledgerErr, saveErr); err != nil {
 		return Outcome{}, err
 	}
 
 	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
-func (r *Rotator) step(cred account.Credential, result *account.Verification, failed bool) store.Step {
+// rotationStep returns a step that the history records as an event of the rotation. The result is nil if it sent no login.
+func (r *Rotator) rotationStep(cred account.Credential, result *account.Verification, failed bool) store.Step {
 	actor := cred.Progress.Actor
 	if actor == "" {
 		actor = account.ActorEngine
@@ -323,7 +349,7 @@ func (r *Rotator) step(cred account.Credential, result *account.Verification, fa
 
 // promote completes a rotation by making the new password current, in a single storage write.
 func (r *Rotator) promote(ctx context.Context, cred account.Credential, password secret.Value, result *account.Verification) (Outcome, error) {
-	step := r.step(cred, result, false)
+	step := r.rotationStep(cred, result, false)
 	step.At = clock.Now()
 	next, step := r.completed(cred, password, step)
 	_, err := r.save(ctx, cred, next, step)
@@ -336,7 +362,8 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 func (r *Rotator) completed(cred account.Credential, password secret.Value, step store.Step) (account.Credential, store.Step) {
 	if cred.Standby != nil {
 		s, _ := r.store.Cache().Snapshot(cred.Owner.Name)
-		overruled := cred.Progress.By == lockout.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified && len(s.StandbyLacks()) > 0
+		justRequested := cred.Progress.By == lockout.ByPerson && cred.Progress.InPhase() != account.PhaseUnverified
+		overruled := justRequested && len(s.StandbyLacks()) > 0
 		if !overruled && len(s.LostBySwap(step.Verification.Findings.Modules)) > 0 {
 			step.Side = account.SideStandby
 			step.Done = false
@@ -349,19 +376,27 @@ func (r *Rotator) completed(cred account.Credential, password secret.Value, step
 	return cred.Promoted(password, step.Verification.Began, step.At), step
 }
 
-// fail stores a rotation's failure and the time of its retry.
+// abandon ends a rotation as failed, without changing the stored password.
+func (r *Rotator) abandon(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+	return r.fail(ctx, cred, cred.Abandoned(), outcome, nil)
+}
+
+// fail stores next in place of cred, with a rotation's failure and the time of its retry. The result is that of the login
+// which showed the failure, or nil.
 func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
 	next = next.Failed(outcome.Error, outcome.Detail, r.source.Jitter(), now)
-	step := r.step(cred, result, true)
+	step := r.rotationStep(cred, result, true)
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)
 	return outcome, err
 }
 
 // refusedSince reports whether Oracle refused password at or after since, and has accepted no login afterwards.
-func (r *Rotator) refusedSince(ctx context.Context, cred account.Credential, k account.Passwords, password secret.Value, since time.Time) (bool, error) {
-	user := cred.Account(k)
+func (r *Rotator) refusedSince(
+	ctx context.Context, cred account.Credential, passwords account.Passwords, password secret.Value, since time.Time,
+) (bool, error) {
+	user := cred.Account(passwords)
 	fingerprint, err := r.store.Fingerprint(ctx, user, password)
 	if err != nil {
 		return false, err

@@ -30,19 +30,20 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	if _, err := r.source.Draw(ctx, cred, cred.Rotating().Username, false); err != nil {
 		return Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}, nil
 	}
-	return r.planFind(ctx, cred)
+	return r.planLookUp(ctx, cred)
 }
 
-// planFind is the dry run of find. It tests whether the directory, or the user itself, may log in for the look-up.
-func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcome, error) {
+// planLookUp is the dry run of lookUpUser. It tests whether the directory, or the user itself, may log in for the look-up.
+func (r *Rotator) planLookUp(ctx context.Context, cred account.Credential) (Outcome, error) {
+	integration := rotatingUser(cred)
+
+	// The login is the user's own, unless a directory sets the password.
 	user := cred.Account(*cred.Rotating())
 	a := Attempt{Kind: storedLogin, Endpoint: cred.Endpoint, Policy: cred.Policy}
-	of := cred.Integration
-	of.Username = cred.Rotating().Username
 	if cred.Method == account.MethodDirectory {
-		d, err := r.directories.loadPermitted(ctx, of)
+		d, err := r.directories.loadPermitted(ctx, integration)
 		if err != nil {
-			return lookUpFailed(of, err), nil
+			return lookUpFailed(integration, err), nil
 		}
 		user = d.Account()
 		a = Attempt{Kind: storedLogin, Owner: d.ID, Endpoint: d.target.Endpoint, Policy: d.policy, Directory: d.WatchedBy}
@@ -54,11 +55,13 @@ func (r *Rotator) planFind(ctx context.Context, cred account.Credential) (Outcom
 
 	verification, err := r.verifier.decide(ctx, user, lockout.ByEngine, a)
 	switch decision := verification.Decision; {
-	case err != nil || decision.Denial == lockout.Allowed || decision.Denial == lockout.DenyInFlight:
+	case err != nil:
 		return Outcome{}, err
+	case decision.Denial == lockout.Allowed, decision.Denial == lockout.DenyInFlight: // a login in flight ends by itself
+		return Outcome{}, nil
 	case cred.Method == account.MethodDirectory:
-		return lookUpFailed(of, errDirectoryHeld), nil
+		return lookUpFailed(integration, errDirectoryHeld), nil
 	default:
-		return Outcome{Error: account.LoginHeldBack, Denial: decision.Denial, Until: decision.Until}, nil
+		return heldBack(decision), nil
 	}
 }

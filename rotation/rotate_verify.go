@@ -11,25 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// verifyNew logs in with the new password after Oracle has confirmed the change. It decides whether to wait first, and whether the login
-// counts against the engine's or the operator's login budget.
-func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored time.Time) (Outcome, error) {
-	by := lockout.BySettling
-	if cred.Progress.By == lockout.ByPerson {
-		by = lockout.ByPerson
-	}
+// verifyNew logs in with the new password after Oracle has confirmed the change, at once or after a wait.
+func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, sentAt time.Time) (Outcome, error) {
+	test := firstTest(cred, clock.Now())
+	test.sentAt = sentAt
 
-	// After failed logins, a login that comes too early could lock the account, or leave no budget for a second one.
-	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
-	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == lockout.ByPerson && noFailures}
-	if cred.Policy.OperatorLoginBudget == 1 && lockout.Allow(cred.Ledger, cred.Policy.Limits, lockout.BySettling, clock.Now()).Denial == lockout.Allowed {
-		// Use the engine's login budget, because the operator may need their only login for a repair.
-		p.by = lockout.BySettling
-		p.twice = false
-	}
-
-	if cred.Standby != nil || p.twice {
-		return r.verifySet(ctx, cred, p)
+	// Log in at once if a pair's other account is being served, or if a refusal would be retried after the wait anyway.
+	if cred.Standby != nil || test.retryRefusal {
+		return r.verifySet(ctx, cred, test)
 	}
 
 	// A refusal now would stop the proxies of a single account for UnlockDelay, so give the pod time to accept the password.
@@ -39,27 +28,45 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 			return Outcome{}, err
 		}
 	}
-
 	if !jobs.Sleep(ctx, account.PropagationDelay) {
 		return r.stillUnverified(ctx, cred, Outcome{})
 	}
-	return r.verifySet(ctx, cred, p)
+	return r.verifySet(ctx, cred, test)
 }
 
-// verifyNow tests a password that was just set. If p.twice is set and the guard allows it, a refusal is retried after
+// firstTest decides whose login budget the first login with a new password uses, and whether a refusal is retried.
+func firstTest(cred account.Credential, now time.Time) passwordTest {
+	if cred.Progress.By != lockout.ByPerson {
+		return passwordTest{by: lockout.BySettling}
+	}
+
+	// An operator with only one login may need it for a repair, so use the engine's budget if that has room.
+	engineMayLogIn := lockout.Allow(cred.Ledger, cred.Policy.Limits, lockout.BySettling, now).Denial == lockout.Allowed
+	if cred.Policy.OperatorLoginBudget == 1 && engineMayLogIn {
+		return passwordTest{by: lockout.BySettling}
+	}
+
+	// If somebody is waiting for the password, try it at once and retry a refusal. But after failed logins, a login that comes
+	// too early could lock the account, or leave no budget for a second one.
+	noFailures := len(cred.Ledger.Charges) == 0 && cred.Ledger.ReaderFailures == 0
+	return passwordTest{by: lockout.ByPerson, retryRefusal: cred.Awaited() && noFailures}
+}
+
+// verifyNow tests a password that was just set. If test.retryRefusal is set and the guard allows it, a refusal is retried after
 // account.PropagationDelay.
-func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
-	result, err := r.verify(ctx, cred, p)
-	if err != nil || !p.twice || !result.Refused() {
+func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
+	result, err := r.verify(ctx, cred, test)
+	if err != nil || !test.retryRefusal || !result.Refused() {
 		return result, err
 	}
 
-	p.by = lockout.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
-	if lockout.Allow(result.Ledger, cred.Policy.Limits, p.by, clock.Now()).Denial != lockout.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
+	test.by = lockout.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
+	decision := lockout.Allow(result.Ledger, cred.Policy.Limits, test.by, clock.Now())
+	if decision.Denial != lockout.Allowed || !jobs.Sleep(ctx, account.PropagationDelay) {
 		return result, nil
 	}
 
-	again, err := r.verify(ctx, cred, p)
+	again, err := r.verify(ctx, cred, test)
 	if err == nil && again.Decision.Denial != lockout.Allowed { // the guard denied the retry after a new directory lookup
 		return result, nil
 	}
@@ -67,49 +74,49 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 }
 
 // verifySet logs in with the new password, which Oracle has confirmed as set, and stores the result.
-func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
+func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test passwordTest) (Outcome, error) {
 	passwords := *cred.Rotating()
-	p.kind = rotationProof
-	p.passwords = passwords
-	p.password = cred.Progress.Password
-	if p.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
-		p.password = passwords.Stored
+	test.kind = rotationProof
+	test.passwords = passwords
+	test.password = cred.Progress.Password
+	if test.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
+		test.password = passwords.Stored
 	}
 
 	// Oracle may keep refusing logins for UnlockDelay after an unlock. A second refusal that soon after the first therefore does not
 	// prove the password wrong.
-	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
+	refusedBefore := cred.Progress.Refusals > 0
+	tooEarlyToTell := refusedBefore && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
+
 	// If the new password is already served to applications, count its second refusal like that of any stored password.
-	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
-		p.subject = cred.Subject(passwords)
+	if cred.Progress.Served && refusedBefore && !tooEarlyToTell {
+		test.subject = cred.Subject(passwords)
 	}
 
-	result, err := r.verifyNow(ctx, cred, p)
+	result, err := r.verifyNow(ctx, cred, test)
 	if err != nil {
 		return Outcome{}, err
 	}
 
 	now := clock.Now()
-	outcome := Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}
+	outcome := Outcome{Error: account.NotProved, Denial: result.Decision.Denial, Until: result.Decision.Until}
 	switch {
 	case result.Accepted():
-		return r.promote(ctx, cred, p.password, &result)
-	case result.Refused():
-		outcome.Error = account.NotProved
-		if early {
-			return r.stillUnverified(ctx, cred, outcome)
-		}
-		if cred.Progress.Refusals > 0 {
-			return r.fail(ctx, cred, cred.Abandoned(), outcome, &result)
-		}
-		step := r.step(cred, nil, true)
-		step.At = now
-		_, err := r.save(ctx, cred, cred.Unverified(true, now), step)
-		return outcome, err
+		return r.promote(ctx, cred, test.password, &result)
+	case !result.Refused(): // the guard denied the login, or its answer proves nothing
+		outcome.Detail = account.CauseText(result.Findings)
+		return r.stillUnverified(ctx, cred, outcome)
+	case tooEarlyToTell:
+		return r.stillUnverified(ctx, cred, outcome)
+	case refusedBefore: // the second refusal is final
+		return r.fail(ctx, cred, cred.Abandoned(), outcome, &result)
 	}
 
-	outcome.Detail = account.CauseText(result.Findings)
-	return r.stillUnverified(ctx, cred, outcome)
+	// After the first refusal the rotation stays open, and tries once more after UnlockDelay.
+	step := r.rotationStep(cred, nil, true)
+	step.At = now
+	_, err = r.save(ctx, cred, cred.Unverified(true, now), step)
+	return outcome, err
 }
 
 // stillUnverified records that Oracle confirmed the change, but that no login has verified it yet.
@@ -117,9 +124,11 @@ func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, 
 	outcome.Error = account.NotProved
 	now := clock.Now()
 	next := cred.Unverified(false, now).Waits(r.source.Jitter(), now)
+
+	// Only a change of the phase or of the served password is an event. Another fruitless attempt is none.
 	step := store.Step{}
 	if cred.Progress.InPhase() != account.PhaseUnverified || next.Progress.Served != cred.Progress.Served {
-		step = r.step(cred, nil, false)
+		step = r.rotationStep(cred, nil, false)
 	}
 	step.At = now
 	_, err := r.save(ctx, cred, next, step)

@@ -74,28 +74,22 @@ func (r *Rotator) Running(owner account.Owner) bool {
 	return r.running[owner]
 }
 
-// with loads the credential of an integration or directory and passes it to work. While work runs, other rotations of that entry
-// fail with ErrRunning, and other logins to the account selected by side have to wait.
-func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error)) (Outcome, error) {
-	r.mu.Lock()
-	if r.running[owner] {
-		r.mu.Unlock()
-		return Outcome{}, ErrRunning
-	}
-
-	r.running[owner] = true
-	r.mu.Unlock()
-	defer func() {
-		r.mu.Lock()
-		defer r.mu.Unlock()
-		delete(r.running, owner)
-	}()
-
-	cred, err := r.store.LoadCredential(ctx, owner)
+// withCredential loads the credential of an integration or directory and passes it to work. While work runs, other rotations
+// of that entry fail with ErrRunning, and other logins to the account selected by side have to wait.
+func (r *Rotator) withCredential(
+	ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error),
+) (Outcome, error) {
+	end, err := r.begin(owner)
 	if err != nil {
-		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
+		return Outcome{}, err
 	}
+	defer end()
 
+	// The first load only shows which account to lock.
+	cred, err := r.load(ctx, owner)
+	if err != nil {
+		return Outcome{}, err
+	}
 	user := cred.Account(*cred.Side(side))
 	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
@@ -106,97 +100,139 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	}
 	defer unlock()
 
-	cred, err = r.store.LoadCredential(ctx, owner) // reload: the credential may have changed while waiting for the lock
+	// The credential may have changed during the wait for the lock.
+	cred, err = r.load(ctx, owner)
 	if err != nil {
-		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
+		return Outcome{}, err
 	}
 	if cred.Account(*cred.Side(side)) != user {
 		return Outcome{}, ErrOtherAccount
 	}
 
-	if now := clock.Now(); cred.HasFutureTimestamps(now) {
-		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.Step{}); err != nil {
-			return Outcome{}, err
-		}
-	}
-
-	if cred.Progress.Propagating() { // a rotation was interrupted while applications read its password, so make that the stored one
-		next := cred.Unverified(false, clock.Now())
-		next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
-		if cred, err = r.save(ctx, cred, next, r.step(cred, nil, false)); err != nil {
-			return Outcome{}, err
-		}
+	cred, err = r.repair(ctx, cred)
+	if err != nil {
+		return Outcome{}, err
 	}
 	return work(cred)
 }
 
-// save stores next in place of seen, the credential as last loaded, and returns the stored credential. It works even if ctx has ended.
-func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error) {
+// begin marks a rotation as running until end is called. It returns ErrRunning if the owner already has one.
+func (r *Rotator) begin(owner account.Owner) (end func(), err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.running[owner] {
+		return nil, ErrRunning
+	}
+
+	r.running[owner] = true
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		delete(r.running, owner)
+	}, nil
+}
+
+// load reads the credential of an integration or directory from storage.
+func (r *Rotator) load(ctx context.Context, owner account.Owner) (account.Credential, error) {
+	cred, err := r.store.LoadCredential(ctx, owner)
+	if err != nil {
+		return account.Credential{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
+	}
+	return cred, nil
+}
+
+// repair corrects what a wrong clock or an interrupted process has left in a credential, and stores each correction.
+func (r *Rotator) repair(ctx context.Context, cred account.Credential) (_ account.Credential, err error) {
+	if now := clock.Now(); cred.HasFutureTimestamps(now) {
+		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.Step{}); err != nil {
+			return cred, err
+		}
+	}
+	if !cred.Progress.Propagating() {
+		return cred, nil
+	}
+
+	// A rotation was interrupted while applications read its password, so make that the stored one.
+	next := cred.Unverified(false, clock.Now())
+	next.Progress.Wait = account.Retry{} // no login has failed, so the next one needs no backoff
+	return r.save(ctx, cred, next, r.rotationStep(cred, nil, false))
+}
+
+// rotatingUser returns the integration with the name of the user that a rotation changes, which in a pair is the standby.
+func rotatingUser(cred account.Credential) account.Integration {
+	integration := cred.Integration
+	integration.Username = cred.Rotating().Username
+	return integration
+}
+
+// save stores next in place of loaded, and returns the stored credential. It works even if ctx has ended.
+func (r *Rotator) save(ctx context.Context, loaded, next account.Credential, step store.Step) (account.Credential, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	if step.At.IsZero() {
 		step.At = clock.Now()
 	}
-	stored, err := r.store.SaveCredential(saveCtx, seen, next, step)
+	stored, err := r.store.SaveCredential(saveCtx, loaded, next, step)
 	if err != nil {
-		return stored, fmt.Errorf("store a step of the rotation of %s %q: %w", seen.Owner.Kind, seen.Owner.Name, err)
+		return stored, fmt.Errorf("store a step of the rotation of %s %q: %w", loaded.Owner.Kind, loaded.Owner.Name, err)
 	}
 	return stored, nil
 }
 
-// A verification holds the parameters of one login during a rotation.
-type verification struct {
-	kind      AttemptKind
-	passwords account.Passwords
-	password  secret.Value
-	by        lockout.Initiator
-	subject   lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
-	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
-	twice     bool            // if Oracle refuses the login, retry once after account.PropagationDelay
+// A passwordTest holds the parameters of one login during a rotation.
+type passwordTest struct {
+	kind         AttemptKind
+	passwords    account.Passwords
+	password     secret.Value
+	by           lockout.Initiator
+	subject      lockout.Subject // the stored credential against which a refusal is recorded, or zero for none
+	sentAt       time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
+	retryRefusal bool            // if Oracle refuses the login, retry once after account.PropagationDelay
 }
 
 // verify sends one login if the lockout guard allows it. The caller must hold the account's lock.
-func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
+func (r *Rotator) verify(ctx context.Context, cred account.Credential, test passwordTest) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
-	user := cred.Account(p.passwords)
-	fingerprint, err := r.store.Fingerprint(limited, user, p.password)
+	user := cred.Account(test.passwords)
+	fingerprint, err := r.store.Fingerprint(limited, user, test.password)
 	if err != nil {
 		return account.Verification{}, err
 	}
 
 	a := Attempt{
-		Subject:           p.subject,
+		Subject:           test.subject,
 		IntegrationID:     cred.ID,
 		CredentialVersion: cred.Integration.CredentialVersion,
 		Endpoint:          cred.Endpoint,
-		Kind:              p.kind,
+		Kind:              test.kind,
 		Fingerprint:       fingerprint,
 		Policy:            cred.Policy,
-		Stored:            p.stored,
+		Directory:         cred.Watcher(),
+		Stored:            test.sentAt,
 		BeforeSend:        func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
-			return r.login(ctx, cred, oracle.Login{Username: p.passwords.Username, Password: p.password})
+			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})
 		},
 	}
 
-	a.Directory = cred.Watcher()
+	// Only an integration's user is looked up around the login.
 	if cred.Owner.Kind == account.OwnerIntegration {
-		of := cred.Integration
-		of.Username = p.passwords.Username
-		a.Look = r.directories.Looker(of)
+		integration := cred.Integration
+		integration.Username = test.passwords.Username
+		a.Look = r.directories.Looker(integration)
 	}
-	return r.verifier.attempt(limited, user, p.by, a)
+	return r.verifier.attempt(limited, user, test.by, a)
 }
 
 // checkNotOvertaken returns ErrOvertaken if another process has continued the rotation.
 func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential) error {
-	now, err := r.store.LoadCredential(ctx, cred.Owner)
+	stored, err := r.load(ctx, cred.Owner)
 	if err != nil {
-		return fmt.Errorf("load the passwords of %s %q: %w", cred.Owner.Kind, cred.Owner.Name, err)
+		return err
 	}
-	if now.ID != cred.ID || now.Revision != cred.Revision {
+	if stored.ID != cred.ID || stored.Revision != cred.Revision {
 		return store.ErrOvertaken
 	}
 	return nil

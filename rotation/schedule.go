@@ -21,6 +21,9 @@ const (
 	stateSaveTimeout = 10 * time.Second
 )
 
+// isDue reports whether the time for some work has come. A zero time means that there is no such work.
+func isDue(at, now time.Time) bool { return !at.IsZero() && !at.After(now) }
+
 // Do implements sweep.Work. It runs the check or rotation that is due, or else stores a state change such as an expiry.
 func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
@@ -31,6 +34,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 		return result
 	}
 
+	// The scheduler knows every entry by one label. That of an integration is its name.
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
 		return e.sweepDirectory(ctx, ref.Name, result, permit)
@@ -48,7 +52,7 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	now := time.Now()
 	var err error
 	switch action, due := snapshot.Due(now); {
-	case due.IsZero() || due.After(now):
+	case !isDue(due, now):
 		err = e.saveReportedState(ctx, name, now)
 	case action == account.ActionRotate:
 		result, err = e.sweepRotation(ctx, result, permit)
@@ -110,10 +114,12 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 		return sweep.Times{}, false
 	}
 
+	// Wake when time alone changes the state, or at once if a change or a read of the password is not stored yet.
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
-	if reported.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
-		wake = now // a state change or password read has not been stored yet, so store it now
+	stateChanged := reported.Seq != snapshot.Current().Reported.Seq
+	if stateChanged || e.cache.HasUnsavedRead(name) {
+		wake = now
 		if e.busy(name) {
 			wake = now.Add(stateSaveDelay)
 		}
@@ -135,6 +141,7 @@ func (e *Engine) Limits() sweep.Limits {
 	return sweep.Limits{Total: config.MaxChecks, PerHost: config.MaxChecksPerHost, Automated: !config.DisableSweep}
 }
 
+// sweepCheck runs an integration's scheduled check.
 func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
 		By:        lockout.ByEngine,
@@ -144,6 +151,7 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 		Permit:    permit,
 	})
 
+	// Without a login it still counts as a check if the directory was asked.
 	after, found := e.cache.Snapshot(result.Name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != lockout.DenyInFlight
 	if decision.Denial != lockout.Allowed && !askedDirectory {
@@ -153,18 +161,23 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 	return e.withState(result), err
 }
 
+// withState adds the integration's state to a result and, after a check, its reason.
 func (e *Engine) withState(result sweep.Result) sweep.Result {
-	if after, found := e.cache.Snapshot(result.Name); found {
-		_, verdict := account.StateAt(after, time.Now())
-		result.State = verdict.State
-		if result.Action == account.ActionCheck {
-			result.Reason = string(verdict.Reason)
-			if r := after.Current(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
-				result.Reason = string(r.Cause) // the state is from an earlier check
-			}
-		}
+	after, found := e.cache.Snapshot(result.Name)
+	if !found {
+		return result
 	}
 
+	_, verdict := account.StateAt(after, time.Now())
+	result.State = verdict.State
+	if result.Action != account.ActionCheck {
+		return result
+	}
+
+	result.Reason = string(verdict.Reason)
+	if r := after.Current(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
+		result.Reason = string(r.Cause) // the state is from an earlier check
+	}
 	return result
 }
 
@@ -237,7 +250,7 @@ func (e *Engine) stillDue(cred account.Credential) error {
 	if !found {
 		return errNotDue
 	}
-	if action, at := snapshot.Due(now); action != account.ActionRotate || at.IsZero() || at.After(now) {
+	if action, at := snapshot.Due(now); action != account.ActionRotate || !isDue(at, now) {
 		return errNotDue
 	}
 	return nil
@@ -272,45 +285,25 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 
 // MarkStateChanges adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
 func (e *Engine) MarkStateChanges(now time.Time) {
-	var moved []string
+	var changed []string
 	for _, name := range e.due(now) {
 		k, found := e.cache.Cached(name)
 		if !found {
 			continue // not an integration, or just deleted
 		}
 		if reported, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); reported.Seq != k.Record.Reported.Seq {
-			moved = append(moved, name)
+			changed = append(changed, name)
 		}
 	}
 
-	e.cache.MarkChanged(moved)
+	e.cache.MarkChanged(changed)
 }
 
 // Plan returns the due work, the longest overdue first.
 func (e *Engine) Plan(now time.Time) []sweep.Result {
 	var plan []sweep.Result
-	for _, name := range slices.Sorted(slices.Values(e.due(now))) {
-		ref := store.ParseLabel(name)
-		if ref.Kind == store.KindDirectory {
-			if action, due := e.directoryDue(ref.Name, now); !due.IsZero() && !due.After(now) {
-				plan = append(plan, sweep.Result{Name: name, Action: action, DueSince: due})
-			}
-			continue
-		}
-
-		if ref.Kind == store.KindSigner {
-			if times, found := e.signerTimes(ref.Name, now); found && !times.Due.After(now) && !times.Due.IsZero() {
-				plan = append(plan, sweep.Result{Name: name, Action: account.ActionCheck, DueSince: times.Due})
-			}
-			continue
-		}
-
-		snapshot, found := e.cache.Snapshot(name)
-		if !found {
-			continue
-		}
-
-		if result, due := Plan(snapshot, now); due {
+	for _, label := range slices.Sorted(slices.Values(e.due(now))) {
+		if result, due := e.planEntry(label, now); due {
 			plan = append(plan, result)
 		}
 	}
@@ -319,16 +312,37 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 	return plan
 }
 
+// planEntry returns the work for the directory, signer or integration with this label, and reports whether it is due.
+func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, due bool) {
+	ref := store.ParseLabel(label)
+	if ref.Kind == store.KindDirectory {
+		action, at := e.directoryDue(ref.Name, now)
+		return sweep.Result{Name: label, Action: action, DueSince: at}, isDue(at, now)
+	}
+	if ref.Kind == store.KindSigner {
+		times, found := e.signerTimes(ref.Name, now)
+		return sweep.Result{Name: label, Action: account.ActionCheck, DueSince: times.Due}, found && isDue(times.Due, now)
+	}
+
+	snapshot, found := e.cache.Snapshot(label)
+	if !found {
+		return sweep.Result{}, false
+	}
+	return Plan(snapshot, now)
+}
+
 // Plan returns the action that a sweep would take for an integration, and whether it is due.
 func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
+	// The slot is when the schedule wants the work, and at is when pauses and holds let it run. Work whose slot has come but
+	// that cannot run is listed as skipped, with the reason.
 	action, at := s.Due(now)
 	slot := s.NextSlot(now)
 	if action == account.ActionRotate {
 		slot = at
 	}
 
-	runs := !at.IsZero() && !at.After(now)
-	if (slot.IsZero() || slot.After(now)) && !runs {
+	runs := isDue(at, now)
+	if !runs && !isDue(slot, now) {
 		return sweep.Result{}, false
 	}
 

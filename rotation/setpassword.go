@@ -20,35 +20,35 @@ type Setter interface {
 	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.Setting, bool)
 }
 
-// find looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
+// lookUpUser looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
 // lookup itself, which also verifies its current password.
-func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+func (r *Rotator) lookUpUser(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
 	if cred.Method == account.MethodSelf {
-		return r.findSelf(ctx, cred)
+		return r.lookUpSelf(ctx, cred)
 	}
 
-	of := cred.Integration
-	of.Username = cred.Rotating().Username
-	look, err := r.directories.lookUp(ctx, of)
+	integration := rotatingUser(cred)
+	look, err := r.directories.lookUp(ctx, integration)
 	switch {
 	case err != nil:
-		return Seen{}, lookUpFailed(of, err), nil
+		return Seen{}, lookUpFailed(integration, err), nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 
-	return found(look)
+	return userOrFailure(look)
 }
 
 // lookUpFailed returns the outcome of a rotation whose look-up could not be sent.
-func lookUpFailed(of account.Integration, err error) Outcome {
-	if errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected {
+func lookUpFailed(integration account.Integration, err error) Outcome {
+	if errors.Is(err, errDirectoryHeld) && integration.DirectoryState == account.DirectoryRejected {
 		return Outcome{Error: account.DirectoryRefused}
 	}
 	return Outcome{Error: directoryError(err), Detail: usererror.Cause(err), Err: err}
 }
 
-func found(look timedLookUp) (Seen, Outcome, error) {
+// userOrFailure returns the user that a lookup has found, or else the outcome that ends the rotation.
+func userOrFailure(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
 		return Seen{}, Outcome{
@@ -71,7 +71,9 @@ func directoryError(err error) account.Failure {
 	return account.DirectorySilent
 }
 
-func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+// lookUpSelf looks up a user with its own stored password. That is a login, so the lockout guard has to allow it. The caller
+// must hold the account's lock.
+func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 
@@ -102,11 +104,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	case err != nil:
 		return Seen{}, Outcome{}, err
 	case verification.Decision.Denial != lockout.Allowed:
-		return Seen{}, Outcome{
-			Error:  account.LoginHeldBack,
-			Denial: verification.Decision.Denial,
-			Until:  verification.Decision.Until,
-		}, nil
+		return Seen{}, heldBack(verification.Decision), nil
 	case look.Login == oracle.LoginRefused:
 		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
@@ -115,7 +113,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 		look.Answer = verification.Findings.Cause
 	}
 
-	return found(look)
+	return userOrFailure(look)
 }
 
 // set sends the new password once. The result is oracle.SetUnknown if it is unclear whether Oracle applied the change.
@@ -125,11 +123,10 @@ func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Sett
 	if cred.Method == account.MethodSelf {
 		return r.setSelf(limited, cred)
 	}
-	of := cred.Integration
-	of.Username = cred.Rotating().Username
-	return r.directories.setPassword(limited, r.setter, of, cred.Progress.UserID, cred.Progress.Password)
+	return r.directories.setPassword(limited, r.setter, rotatingUser(cred), cred.Progress.UserID, cred.Progress.Password)
 }
 
+// setSelf sends the request in which a user changes its own password. An error means that the password was not changed.
 func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)

@@ -14,38 +14,50 @@ import (
 
 // Resume continues an unfinished rotation, which another process may have started.
 func (r *Rotator) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
-	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) { return r.resume(ctx, cred, o) })
+	return r.withCredential(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
+		return r.resume(ctx, cred, o)
+	})
 }
 
+// resume takes the next step of a rotation, according to its stored phase.
 func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateOptions) (Outcome, error) {
 	now := clock.Now()
-	switch cred.Progress.InPhase() {
+	switch phase := cred.Progress.InPhase(); phase {
 	case account.PhaseIdle:
-		return Outcome{}, nil
 	case account.PhasePrepared:
 		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
-		if at := cred.Progress.SettlesAt(); now.Before(at) {
-			return Outcome{Error: account.AnswerLost, Until: at}, nil // another process may still be sending the password change
+		if at := cred.Progress.SettlesAt(); now.Before(at) { // another process may still be sending the password change
+			return Outcome{Error: account.AnswerLost, Until: at}, nil
 		}
-		if cred.Progress.InPhase() == account.PhaseSent {
+		if phase == account.PhaseSent {
 			return r.settle(ctx, cred)
 		}
-		return r.settleBy(ctx, cred, o.By)
+		return r.tryPasswords(ctx, cred, o.By)
 	case account.PhaseUnverified:
-		if o.By != lockout.ByPerson && cred.Progress.RetryMayLock(cred.Ledger) {
-			return Outcome{Error: account.NotProved, Denial: lockout.DenyWaits}, nil
-		}
-		if at := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay); cred.Progress.Refusals > 0 && o.By != lockout.ByPerson && now.Before(at) {
-			return Outcome{Error: account.NotProved, Denial: lockout.DenyRotating, Until: at}, nil
-		}
-		return r.verifySet(ctx, cred, verification{by: settling(o.By)})
+		return r.resumeUnverified(ctx, cred, o.By, now)
 	}
-
 	return Outcome{}, nil
 }
 
-func settling(by lockout.Initiator) lockout.Initiator {
+// resumeUnverified logs in again with a password that Oracle has confirmed as set. After a refusal the engine holds back,
+// but an operator does not have to.
+func (r *Rotator) resumeUnverified(ctx context.Context, cred account.Credential, by lockout.Initiator, now time.Time) (Outcome, error) {
+	if by != lockout.ByPerson {
+		if cred.Progress.RetryMayLock(cred.Ledger) {
+			return Outcome{Error: account.NotProved, Denial: lockout.DenyWaits}, nil
+		}
+
+		retryAt := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)
+		if cred.Progress.Refusals > 0 && now.Before(retryAt) {
+			return Outcome{Error: account.NotProved, Denial: lockout.DenyRotating, Until: retryAt}, nil
+		}
+	}
+	return r.verifySet(ctx, cred, passwordTest{by: settlingInitiator(by)})
+}
+
+// settlingInitiator returns the initiator of a login that finishes a rotation. The engine may send those during a hold.
+func settlingInitiator(by lockout.Initiator) lockout.Initiator {
 	if by == lockout.ByPerson {
 		return lockout.ByPerson
 	}
@@ -54,7 +66,7 @@ func settling(by lockout.Initiator) lockout.Initiator {
 
 // resumePrepared sends a password that was stored but never sent, if the rotation is still allowed.
 func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, now time.Time) (Outcome, error) {
-	ledger, err := r.ledger(ctx, cred)
+	ledger, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
@@ -67,9 +79,8 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	if cred.Progress.By != lockout.ByPerson && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
-
 	if why != account.NoFailure {
-		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: why}, nil)
+		return r.abandon(ctx, cred, Outcome{Error: why})
 	}
 	return r.send(ctx, cred)
 }
@@ -78,142 +89,135 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
 	cred.Progress.Lost = true // the phase is still "sent", so Oracle's answer was never stored
 	if cred.Method != account.MethodDirectory {
-		return r.byLogin(ctx, cred)
+		return r.settleByLogin(ctx, cred)
 	}
 
-	before, err := r.ledger(ctx, cred)
+	// Ask the directory first, which costs the user no login.
+	before, err := r.loadLedger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
-
-	seen, outcome, err := r.find(ctx, cred)
+	user, outcome, err := r.lookUpUser(ctx, cred)
 	switch {
 	case err != nil:
 		return Outcome{}, err
 	case outcome.Error != account.NoFailure: // the lookup failed, so only a login can show which password is valid
-		return r.byLogin(ctx, cred)
+		return r.settleByLogin(ctx, cred)
 	}
-
-	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
+	if err := r.recordLockState(ctx, cred, before, user); err != nil {
 		return Outcome{}, err
 	}
 
-	switch {
-	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1 && !cred.Progress.Stale(clock.Now()):
-		return r.sendOnce(ctx, cred, seen.Status)
-	case !cred.Progress.SetBefore.IsZero() && seen.Status.PasswordSet.Equal(cred.Progress.SetBefore):
-		return r.fail(ctx, cred, cred.Abandoned(), Outcome{Error: account.NotApplied}, nil)
-	}
-	return r.byLogin(ctx, cred)
-}
-
-func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
-	return r.settleBy(ctx, cred, lockout.BySettling)
-}
-
-// settleBy finds out which password is valid by logging in with the new password and then with the old password. It skips a password that
-// Oracle has already refused during this rotation.
-func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
-	user := cred.Account(*cred.Rotating())
-	if err := r.verifier.amend(ctx, user, lockout.Ledger.ChangesRefunded); err != nil {
-		return Outcome{}, err
+	// Through a fusion directory, send the same password once more: if Oracle confirms that, it is the valid one.
+	progress := cred.Progress
+	if cred.Integration.DirectoryKind == oracle.FusionDirectory && progress.Sends == 1 && !progress.Stale(clock.Now()) {
+		return r.sendOnce(ctx, cred, user.Status)
 	}
 
+	// An unchanged date proves that the password was not set. A new date proves nothing, because anybody may have set one.
+	if !progress.SetBefore.IsZero() && user.Status.PasswordSet.Equal(progress.SetBefore) {
+		return r.abandon(ctx, cred, Outcome{Error: account.NotApplied})
+	}
+	return r.settleByLogin(ctx, cred)
+}
+
+// settleByLogin finds out which password is valid, on the engine's login budget.
+func (r *Rotator) settleByLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
+	return r.tryPasswords(ctx, cred, lockout.BySettling)
+}
+
+// tryPasswords finds out which password is valid by logging in with the new password and then with the old one. It skips a
+// password that Oracle has already refused during this rotation.
+func (r *Rotator) tryPasswords(ctx context.Context, cred account.Credential, by lockout.Initiator) (Outcome, error) {
+	// A user's own change request that got no answer must not use up the budget for these logins.
 	passwords := *cred.Rotating()
-	tried := false
+	if err := r.verifier.amend(ctx, cred.Account(passwords), lockout.Ledger.ChangesRefunded); err != nil {
+		return Outcome{}, err
+	}
+
+	sentLogin := false
 	for _, password := range []secret.Value{cred.Progress.Password, passwords.Stored} {
-		refused, err := r.refusedSince(ctx, cred, passwords, password, cred.Progress.Began)
+		alreadyRefused, err := r.refusedSince(ctx, cred, passwords, password, cred.Progress.Began)
 		if err != nil {
 			return Outcome{}, err
 		}
-		if refused {
+		if alreadyRefused {
 			continue
 		}
 
-		outcome, next, err := r.tryOne(ctx, cred, password, settling(by))
-		if err != nil || !next {
-			return outcome, err
+		test := passwordTest{kind: rotationLogin, passwords: passwords, password: password, by: settlingInitiator(by)}
+		if password.Equal(passwords.Stored) {
+			test.subject = cred.Subject(passwords)
+		}
+		result, err := r.verify(ctx, cred, test)
+		if err != nil {
+			return Outcome{}, err
+		}
+		if !result.Refused() {
+			return r.saveSettlingResult(ctx, cred, test, result)
 		}
 
-		tried = true
+		sentLogin = true
 		if by == lockout.ByPerson { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
 
-	if !tried {
-		if err := r.look(ctx, cred); err != nil { // the directory may show that the account was unlocked
+	// Oracle has refused both passwords.
+	if !sentLogin {
+		if err := r.observe(ctx, cred); err != nil { // the directory may show that the account was unlocked
 			return Outcome{}, err
 		}
 	}
-	return r.unresolved(ctx, cred, Outcome{Error: account.OutcomeUnknown})
+	return r.markUnresolved(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 }
 
-// look queries the directory about the rotating account, without logging in as that account.
-func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
+// saveSettlingResult stores what an attempt of tryPasswords has shown, other than a refusal.
+func (r *Rotator) saveSettlingResult(
+	ctx context.Context, cred account.Credential, test passwordTest, result account.Verification,
+) (Outcome, error) {
+	isOldPassword := test.password.Equal(test.passwords.Stored)
+	switch {
+	case result.Accepted() && isOldPassword:
+		next := cred.Abandoned()
+		*next.Rotating() = next.Rotating().Verified(result.Began)
+		next.Rotating().LoginRevision = next.NextLoginRevision() // a new revision invalidates earlier check results
+		return r.fail(ctx, cred, next, Outcome{Error: account.NotApplied}, &result)
+	case result.Accepted():
+		return r.promote(ctx, cred, test.password, &result)
+	}
+
+	// The guard denied the login, or its answer proves nothing. Try again later, unless only an operator can allow another.
+	outcome := Outcome{Error: account.OutcomeUnknown}
+	nextLogin := result.Decision
+	if result.Decision.Denial != lockout.Allowed {
+		outcome.Denial = result.Decision.Denial
+		outcome.Until = result.Decision.Until
+	} else {
+		outcome.Detail = account.AnswerText(result.Findings.Cause)
+		nextLogin = lockout.Allow(result.Ledger, cred.Policy.Limits, test.by, clock.Now())
+	}
+
+	if nextLogin.Denial.NeedsPerson() {
+		return r.markUnresolved(ctx, cred, outcome)
+	}
+	return r.postpone(ctx, cred, outcome)
+}
+
+// observe queries the directory about the rotating account, without logging in as that account.
+func (r *Rotator) observe(ctx context.Context, cred account.Credential) error {
 	if cred.Owner.Kind != account.OwnerIntegration || cred.Integration.Directory == "" {
 		return nil
 	}
 
-	of := cred.Integration
-	of.Username = cred.Rotating().Username
+	integration := rotatingUser(cred)
 	return r.verifier.lookOnly(ctx, cred.Account(*cred.Rotating()), Attempt{
 		IntegrationID:     cred.ID,
-		CredentialVersion: of.CredentialVersion,
+		CredentialVersion: integration.CredentialVersion,
 		Policy:            cred.Policy,
-		Directory:         of.DirectoryID,
-		Look:              r.directories.Looker(of),
+		Directory:         integration.DirectoryID,
+		Look:              r.directories.Looker(integration),
 	})
-}
-
-// tryOne logs in once with a password that may be valid. If Oracle refuses it, next is true and the caller should try the next password.
-func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by lockout.Initiator) (outcome Outcome, next bool, err error) {
-	passwords := *cred.Rotating()
-	p := verification{kind: rotationLogin, passwords: passwords, password: password, by: by}
-	stored := password.Equal(passwords.Stored)
-	if stored {
-		p.subject = cred.Subject(passwords)
-	}
-
-	result, err := r.verify(ctx, cred, p)
-	if err != nil {
-		return Outcome{}, false, err
-	}
-
-	if denial := result.Decision.Denial; denial != lockout.Allowed {
-		outcome = Outcome{Error: account.OutcomeUnknown, Denial: denial, Until: result.Decision.Until}
-		if denial.NeedsPerson() {
-			outcome, err = r.unresolved(ctx, cred, outcome)
-			return outcome, false, err
-		}
-		outcome, err = r.postpone(ctx, cred, outcome)
-		return outcome, false, err
-	}
-
-	switch result.Findings.Login {
-	case oracle.LoginAccepted:
-		if !stored {
-			outcome, err = r.promote(ctx, cred, password, &result)
-			return outcome, false, err
-		}
-		done := cred.Abandoned()
-		*done.Rotating() = done.Rotating().Verified(result.Began)
-		done.Rotating().LoginRevision = done.NextLoginRevision() // a new revision invalidates earlier check results
-		outcome, err = r.fail(ctx, cred, done, Outcome{Error: account.NotApplied}, &result)
-		return outcome, false, err
-	case oracle.LoginRefused:
-		return Outcome{}, true, nil
-	case oracle.LoginUnanswered, oracle.LoginUnproved:
-	}
-
-	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerText(result.Findings.Cause)}
-	if lockout.Allow(result.Ledger, cred.Policy.Limits, by, clock.Now()).Denial.NeedsPerson() {
-		outcome, err = r.unresolved(ctx, cred, outcome)
-		return outcome, false, err
-	}
-
-	outcome, err = r.postpone(ctx, cred, outcome)
-	return outcome, false, err
 }
 
 // postpone schedules another attempt to find out which password is valid.
@@ -229,8 +233,8 @@ func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome
 	return outcome, err
 }
 
-// unresolved marks the rotation as needing an operator to say which password is valid. All passwords stay stored.
-func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+// markUnresolved marks the rotation as needing an operator to say which password is valid. All passwords stay stored.
+func (r *Rotator) markUnresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.InPhase() == account.PhaseUnresolved {
 		return r.postpone(ctx, cred, outcome)
 	}
@@ -238,7 +242,7 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 	next.Progress.Phase = account.PhaseUnresolved
 	next.LastError = outcome.Error
 	next.LastErrorDetail = outcome.Detail
-	_, err := r.save(ctx, cred, next, r.step(cred, nil, true))
+	_, err := r.save(ctx, cred, next, r.rotationStep(cred, nil, true))
 	return outcome, err
 }
 
@@ -246,14 +250,15 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 // and stays within the engine's login budget. After locking the account, it calls stillRefused to confirm that the stored password
 // still fails, because an operator may have corrected it in the meantime.
 func (r *Rotator) TryCandidates(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
-	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
+	return r.withCredential(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)
 		if cred.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
 			return Outcome{}, nil
 		}
+
 		for _, candidate := range passwords.Others() {
-			outcome, next, err := r.tryCandidate(ctx, cred, side, candidate)
-			if err != nil || !next {
+			outcome, refused, err := r.tryCandidate(ctx, cred, side, candidate)
+			if err != nil || !refused {
 				return outcome, err
 			}
 		}
@@ -261,17 +266,19 @@ func (r *Rotator) TryCandidates(ctx context.Context, owner account.Owner, side a
 	})
 }
 
+// tryCandidate logs in with a candidate, and makes it the stored password if Oracle accepts it. If Oracle refuses it, or has
+// done so before, the caller should try the next one.
 func (r *Rotator) tryCandidate(
 	ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate,
-) (outcome Outcome, next bool, err error) {
+) (outcome Outcome, refused bool, err error) {
 	passwords := *cred.Side(side)
-	refused, err := r.refusedSince(ctx, cred, passwords, candidate.Password, time.Time{})
+	refused, err = r.refusedSince(ctx, cred, passwords, candidate.Password, time.Time{})
 	if err != nil || refused {
 		return Outcome{}, refused, err
 	}
 
-	p := verification{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
-	result, err := r.verify(ctx, cred, p)
+	test := passwordTest{kind: rotationLogin, passwords: passwords, password: candidate.Password, by: lockout.BySettling}
+	result, err := r.verify(ctx, cred, test)
 	if err != nil || result.Decision.Denial != lockout.Allowed {
 		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
 	}
@@ -281,12 +288,15 @@ func (r *Rotator) tryCandidate(
 	case oracle.LoginAccepted:
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
-	case oracle.LoginUnanswered, oracle.LoginUnproved:
+	case oracle.LoginUnanswered, oracle.LoginUnproved: // the answer proves nothing, so try again later
 		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.Step{})
 		return Outcome{}, false, err
 	}
 
-	_, err = r.save(ctx, cred, cred.Stated(side, candidate.Password, candidate.Own, clock.Earlier(candidate.Deadline, now), result.Began, now), store.Step{
+	// Oracle has applied the candidate's request after all. That completes its rotation, dated by the request's deadline.
+	setAt := clock.Earlier(candidate.Deadline, now)
+	next := cred.Stated(side, candidate.Password, candidate.Own, setAt, result.Began, now)
+	_, err = r.save(ctx, cred, next, store.Step{
 		Kind:         account.EventRotation,
 		Actor:        account.ActorEngine,
 		At:           now,

@@ -157,7 +157,9 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 
 // noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
 // PasswordsEntry.Previous only if it was verified.
-func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, checked account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
+func (s *Store) noteLogin(
+	ctx context.Context, tx *Tx, name string, checked account.Snapshot, stored CachedIntegration, at time.Time,
+) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(checked.Integration)
 	if passwords == nil || (passwords.verifiedAlready(at) && !s.lacksDirectoryDate(&stored.Entry, passwords)) {
 		return stored, nil
