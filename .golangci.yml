@@ -174,6 +174,7 @@ linters:
           files:
             - "${base-path}/account/*.go"
             - "${base-path}/account/lockout/*.go"
+            - "${base-path}/rotation/patch/*.go"
             - "${base-path}/backend/*.go"
             - "!$test"
           deny:

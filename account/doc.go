@@ -62,7 +62,7 @@
 //	                                  state to its section of the runbook, deploy/prometheus and agent/page too
 //	which of two problems is shown    verdict.go; verdict_rules.go has the conditions of the rules. Add a new problem to
 //	                                  backend/problems_test.go, which tries it with every other one
-//	a password's date                 DateRequest.Date in password_date.go; backend/password_date.go has the warnings
+//	a password's date                 DateRequest.Date in password_date.go; rotation/patch/password_date.go has the warnings
 //	a message or an action            the function that message_reason.go names; advice.go joins the parts and builds commands.
 //	                                  Read the mails in backend/tests/inbox/testdata afterwards
 //	when a login is allowed           package lockout; rotation/attempt.go adds the rules for each kind of attempt, and
@@ -71,6 +71,7 @@
 //	whether a lock has ended          Ledger.LockEnded in lockout/unlock.go
 //	when a check or rotation is due   schedule.go and next_rotation.go apply the policy; password_due.go and token_due.go add pauses,
 //	                                  holds and retries to checks; Snapshot.Due in due.go chooses the next action
+//	what a write makes of an entry    package rotation/patch
 //	which logins a write sends        planWrite in rotation/write_plan.go
 //	how a check is recorded           check_result.go
 //	what a success rests on           docs/contributors/design/evidence.md lists the functions

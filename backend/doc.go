@@ -2,5 +2,6 @@
 // neither storage nor locks.
 //
 // request.go parses and validates a request's fields before they reach Vault's framework. Each API path has its own file, such as
-// path_creds.go. The *_merge.go files apply a write's fields to the stored entry, and package rotation stores the result.
+// path_creds.go. patch.go converts a write to an integration, directory or signer into a patch, which package rotation applies and stores.
+// operation.go has the parts of schemas that paths share, and response.go those of responses.
 package backend

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
-	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
 // durationHelp returns the paragraph about units for the help of a path that accepts a duration, or "" for any other path.
@@ -70,7 +70,7 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any,
 // bareNumber returns a duration that was sent without a unit, or 0.
 func bareNumber(raw any) int {
 	if text, isText := raw.(string); isText {
-		raw = normalizeText(text)
+		raw = input.Normalize(text)
 	}
 	number, _ := wholeNumber(raw)
 	n, _ := number.(int)
@@ -106,18 +106,4 @@ func inSeconds(n int) string {
 		return "1 second"
 	}
 	return fmt.Sprintf("%d seconds", n)
-}
-
-// withWarnings adds warnings to the answer to a request that succeeded.
-func withWarnings(answer *logical.Response, warnings []string) *logical.Response {
-	if len(warnings) == 0 || answer.IsError() {
-		return answer
-	}
-	if answer == nil {
-		answer = &logical.Response{}
-	}
-	for _, warning := range warnings {
-		answer.AddWarning(warning)
-	}
-	return answer
 }

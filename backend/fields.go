@@ -12,6 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 
 	"github.com/hashicorp/vault/sdk/framework"
+
+	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
 
 // aliases maps the field names that the connector/ path returns to the engine's own names. Requests may use either form.
@@ -69,7 +72,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 		return nil, nil
 	}
 	if text, isText := raw.(string); isText {
-		raw = normalizeText(text)
+		raw = input.Normalize(text)
 	}
 
 	switch kind { //nolint:exhaustive // the schema uses these; the others are refused below
@@ -204,6 +207,9 @@ func stringList(raw any) (any, error) {
 	return nil, refused
 }
 
+// mapPatch is a JSON merge patch for a map (RFC 7396). A string sets its key, null removes it, and other keys are unchanged.
+type mapPatch map[string]patch.Field[string]
+
 // stringMap parses an object of strings, in which null removes a key. It also accepts the command line's "key=value" form.
 func stringMap(raw any) (any, error) {
 	refused := fmt.Errorf("an object of strings, or key=value")
@@ -211,7 +217,7 @@ func stringMap(raw any) (any, error) {
 	switch value := raw.(type) {
 	case map[string]string:
 		for key, text := range value {
-			pairs[key] = text
+			pairs[key] = patch.Set(text)
 		}
 		return pairs, nil
 	case map[string]any:
@@ -220,9 +226,9 @@ func stringMap(raw any) (any, error) {
 			if !isText && element != nil {
 				return nil, refused
 			}
-			pairs[strings.TrimSpace(key)] = nil
+			pairs[strings.TrimSpace(key)] = patch.Null[string]()
 			if isText {
-				pairs[strings.TrimSpace(key)] = strings.TrimSpace(text)
+				pairs[strings.TrimSpace(key)] = patch.Set(strings.TrimSpace(text))
 			}
 		}
 		return pairs, nil
@@ -241,22 +247,21 @@ func stringMap(raw any) (any, error) {
 		if !isText || !found {
 			return nil, refused
 		}
-		pairs[strings.TrimSpace(key)] = strings.TrimSpace(value)
+		pairs[strings.TrimSpace(key)] = patch.Set(strings.TrimSpace(value))
 	}
 	return pairs, nil
 }
 
+// field returns the named field, whose type in the schema must correspond to T.
+func field[T any](f fields, name string) patch.Field[T] {
+	raw, sent := f[name]
+	value, typed := raw.(T)
+	return patch.Field[T]{Value: value, Sent: sent, Null: sent && !typed}
+}
+
 // set stores the named field in target, or byDefault if the field is null. If the field is omitted, target is unchanged.
 func set[T any](f fields, name string, target *T, byDefault T) {
-	value, sent := f[name]
-	if !sent {
-		return
-	}
-	if typedValue, ok := value.(T); ok {
-		*target = typedValue
-	} else {
-		*target = byDefault
-	}
+	field[T](f, name).Apply(target, byDefault)
 }
 
 // get returns the named field, or byDefault if it is omitted or null.
@@ -264,6 +269,24 @@ func get[T any](f fields, name string, byDefault T) T {
 	value := byDefault
 	set(f, name, &value, byDefault)
 	return value
+}
+
+// checkNoNulls returns an error if a field or a key of a map is null, which only a patch allows.
+func (f fields) checkNoNulls() error {
+	for name, value := range f {
+		if value == nil {
+			return usererror.BadRequest("%s must not be null: omit it", name)
+		}
+	}
+
+	for name := range f {
+		for _, element := range get(f, name, mapPatch{}) {
+			if element.Null {
+				return usererror.BadRequest("%s must be an object of strings: only a patch can remove a key with null", name)
+			}
+		}
+	}
+	return nil
 }
 
 // has reports whether the request has a value other than null for a field.

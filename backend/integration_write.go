@@ -2,206 +2,154 @@ package backend
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
 
-// writeOf returns the engine's options for a write request. HasCAS is set if the request has the cas (check-and-set) field, and allows the
-// write to restore a password that a rotation has replaced. HasCAS stays false for an import (cas=0 with auto_rotate=false, or
-// if_refused), because an import may be repeated for months from the same outdated file.
-func writeOf(req request) rotation.Write {
-	cas, versioned := req.fields["cas"]
-	ifRefused := get(req.fields, "if_refused", false)
-	isImport := ifRefused || (cas == 0 && !get(req.fields, "auto_rotate", true))
-
-	return rotation.Write{
-		Name:      req.name,
-		Actor:     req.actor,
-		Verify:    get(req.fields, "verify_connection", true),
-		HasCAS:    versioned && !isImport,
-		Import:    isImport,
-		DryRun:    get(req.fields, "dry_run", false),
-		IfRefused: ifRefused,
-		Retry:     get(req.fields, "retry_refused", false),
-	}
-}
-
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
-	now := time.Now().UTC()
-	var m integrationDraft
-	var losses []string
-
-	build := func(old store.IntegrationEntry, found bool) (rotation.IntegrationRequest, error) {
-		if !found && req.Operation == logical.PatchOperation {
-			return rotation.IntegrationRequest{}, usererror.UnknownIntegration(req.name)
-		}
-
-		err := checkCAS(req.name, req.fields, old)
-		if err != nil {
-			return rotation.IntegrationRequest{}, err
-		}
-		if m, err = b.mergeRequest(req, old, found, now); err != nil {
-			return rotation.IntegrationRequest{}, err
-		}
-
-		m.Unconfirmed = checkSameUsers(old, m.Entry, found, req.fields)
-		losses = b.lossWarnings(req.name, old, m.Entry, now)
-		return m.IntegrationRequest, nil
+	p := integrationPatch(req)
+	if p.DryRun && (p.Password.HasValue() || p.StandbyPassword.HasValue()) {
+		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
+		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
 	}
 
-	result, err := b.writer.WriteIntegration(ctx, writeOf(req), build)
+	result, err := b.writer.WriteIntegration(ctx, p)
 	if err != nil {
 		return nil, err
 	}
 
-	if result.Plan.Current == rotation.LoginAfterRotation {
-		m.warnings = append(m.warnings, "stored without a login, because a rotation is running: the next check queries the modules")
+	snapshot, found := b.cache.Snapshot(req.name)
+	if p.DryRun {
+		snapshot = result.Snapshot
+	} else if !found { // a concurrent request has deleted it
+		return nil, nil
 	}
-	m.warnings = slices.Concat(m.warnings, losses, result.Warnings)
-	return b.writeResponse(req, m, result, now), nil
+
+	now := time.Now().UTC()
+	w := writtenIntegration{patch: p, result: result, snapshot: snapshot.At(req.MountPoint), now: now}
+	_, w.verdict = account.StateAt(w.snapshot, now)
+	if result.Change.RemovesPassword {
+		w.readers = b.cache.RecentReaders(req.name, now)
+	}
+	return withWarnings(&logical.Response{Data: w.data()}, w.warnings()), nil
 }
 
-// lossWarnings returns the warnings for a write that gives up an address, or a signer whose tokens applications read.
-func (b *backend) lossWarnings(name string, old, next store.IntegrationEntry, now time.Time) []string {
-	warnings := addressWarnings(old, next)
-	if s, _ := b.cache.Snapshot(name); old.Signer != "" && next.Signer == "" && s.TokensInUse(now) {
-		warnings = append(warnings, "applications have read tokens in the last 35 days, and get none without a signer: "+
-			"to give them tokens again, run `vault patch MOUNT/integrations/"+name+" signer="+old.Signer+"`")
+// A writtenIntegration holds what the response to a successful write is built from.
+type writtenIntegration struct {
+	patch    patch.Integration
+	result   rotation.IntegrationResult
+	snapshot account.Snapshot // after the write
+	verdict  account.Verdict
+	readers  []string // who has recently read a password that the write has removed
+	now      time.Time
+}
+
+func (w writtenIntegration) data() map[string]any {
+	data := map[string]any{
+		"credential_version": w.snapshot.Integration.CredentialVersion,
+		"state":              string(w.verdict.State),
+		"severity":           string(w.verdict.Severity),
+	}
+	if w.patch.DryRun {
+		data = map[string]any{"dry_run": true}
+	}
+
+	addTimes(data, map[string]time.Time{
+		"next_rotation_time":   w.result.NextRotation,
+		"password_expiry_time": w.passwordExpiry(),
+	})
+	return data
+}
+
+// passwordExpiry returns when the password expires. It is zero without a password, because the verdict then has a certificate's expiry.
+func (w writtenIntegration) passwordExpiry() time.Time {
+	if w.snapshot.Integration.NoPassword {
+		return time.Time{}
+	}
+	return w.verdict.Expiry
+}
+
+// warnings returns the warnings of the write, followed by those about the integration's state after it.
+func (w writtenIntegration) warnings() []string {
+	s := w.snapshot
+	warnings := slices.Concat(w.result.Warnings, w.applicationWarnings(), w.ageWarnings(), w.refusedWarnings())
+
+	// With auto_rotate=false, a problem of the schedule matters only to a write that is about rotations.
+	p := w.patch
+	aboutRotation := p.AutoRotate.HasValue() || p.Policy.HasValue() || p.Directory.HasValue() || p.SelfManaged.HasValue()
+	if warning := s.ScheduleWarning(w.now); warning != "" && (aboutRotation || !w.result.Entry.NoAutoRotate) {
+		warnings = append(warnings, warning)
+	}
+	if err := s.Integration.NotOwnPod; err != nil {
+		warnings = append(warnings, err.Error())
+	}
+
+	for _, warning := range append([]string{s.PolicyWarning(), s.LifetimeWarning(w.now)}, s.ConfigurationWarnings(w.now)...) {
+		if warning != "" && !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning)
+		}
 	}
 	return warnings
 }
 
-// checkCAS returns an error if the request has a cas (check-and-set) field that differs from the stored credential_version.
-func checkCAS(name string, f fields, old store.IntegrationEntry) error {
-	cas, sent := f["cas"].(int)
-	switch {
-	case !sent || cas == old.CredentialVersion:
-		return nil
-	case cas == 0:
-		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d",
-			old.CredentialVersion)
+// applicationWarnings returns warnings if the write ends a password that applications use, at once or by a schedule.
+func (w writtenIntegration) applicationWarnings() (warnings []string) {
+	name := w.patch.Name
+	if w.snapshot.Policy.RotationDue(w.result.NextRotation, w.now) {
+		warnings = append(warnings, "the policy rotates this password now"+ownCopyAdvice(name))
 	}
-	return errCASMismatch(name, old.CredentialVersion)
+	if w.result.StartsInPlace {
+		warnings = append(warnings, inPlaceWarning(name))
+	}
+	if w.result.Change.RemovesPassword {
+		warnings = append(warnings, readerWarnings(name, w.readers)...)
+		warnings = append(warnings, stillLogsIn(name, w.result.Entry))
+	}
+	return warnings
 }
 
-func errCASMismatch(name string, version int) error {
-	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: "+
-		"to see what changed, run `vault read MOUNT/integrations/%s`", version, name)
+// ageWarnings returns the warnings about the dates and the expiry of the passwords.
+func (w writtenIntegration) ageWarnings() []string {
+	change := w.result.Change
+	warnings := accountDateWarnings(change.Date, w.snapshot)
+	if w.snapshot.Standby != nil {
+		warnings = append(warnings, accountDateWarnings(change.StandbyDate, *w.snapshot.Standby)...)
+	}
+
+	expiry := w.passwordExpiry()
+	expired := !expiry.IsZero() && !w.now.Before(expiry)
+	if expired && w.verdict.Reason != account.ReasonPastMaxAge {
+		warnings = append(warnings, "the password has expired by its age: "+
+			"replace it as `vault read MOUNT/status/"+w.patch.Name+"` says, or correct password_set_time or the policy's password_max_age")
+	}
+
+	samePassword := w.patch.Password.HasValue() && !change.NewPassword
+	sameDate := change.Date == account.NoRemark && w.patch.PasswordSetTime.Value.IsZero()
+	if samePassword && sameDate {
+		warnings = append(warnings, samePasswordWarnings(w.snapshot, w.now)...)
+	}
+	return warnings
 }
 
-func (b *backend) writeResponse(req request, m integrationDraft, result rotation.IntegrationResult, now time.Time) *logical.Response {
-	dryRun := get(req.fields, "dry_run", false)
-	snapshot, found := b.cache.Snapshot(req.name)
-	if dryRun {
-		snapshot = result.Snapshot
-	} else if !found {
-		return nil
+// refusedWarnings returns a warning for each refused password that the write has sent again, because such a write sends no login.
+func (w writtenIntegration) refusedWarnings() (warnings []string) {
+	s := w.snapshot
+	plan := w.result.Plan
+	if w.patch.Password.Sent && !plan.Current.NeedsVerification() && s.Refusal().Refused {
+		warnings = append(warnings, "Oracle refused this password before, so no login was sent: "+
+			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" action=release`")
 	}
 
-	snapshot = snapshot.At(req.MountPoint)
-	_, verdict := account.StateAt(snapshot, now)
-	answer := &logical.Response{Data: map[string]any{
-		"credential_version": snapshot.Integration.CredentialVersion,
-		"state":              string(verdict.State),
-		"severity":           string(verdict.Severity),
-	}}
-	if dryRun {
-		answer.Data = map[string]any{"dry_run": true}
+	standbyRefused := s.Standby != nil && s.Standby.Refusal().Refused
+	if w.patch.StandbyPassword.Sent && !plan.Standby.NeedsVerification() && standbyRefused {
+		warnings = append(warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
+			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" account=standby action=release`")
 	}
-
-	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": result.NextRotation})
-	if snapshot.Policy.RotationDue(result.NextRotation, time.Now()) {
-		m.warnings = append(m.warnings, "the policy rotates this password now"+ownCopyAdvice(req.name))
-	}
-	if result.StartsInPlace {
-		m.warnings = append(m.warnings, inPlaceWarning(req.name))
-	}
-	if m.RemovesPassword {
-		m.warnings = append(m.warnings, readerWarnings(req.name, b.cache.RecentReaders(req.name, now))...)
-		m.warnings = append(m.warnings, stillLogsIn(req.name, m.Entry))
-	}
-
-	m.warnings = append(m.warnings, accountDateWarnings(m.date, snapshot)...)
-	if snapshot.Standby != nil {
-		m.warnings = append(m.warnings, accountDateWarnings(m.standbyDate, *snapshot.Standby)...)
-	}
-
-	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
-		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
-		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
-			m.warnings = append(m.warnings, "the password has expired by its age: "+
-				"replace it as `vault read MOUNT/status/"+req.name+"` says, or correct password_set_time or the policy's password_max_age")
-		}
-	}
-
-	if req.fields["password"] != nil && !m.NewPassword && m.date == account.NoRemark && get(req.fields, "password_set_time", time.Time{}).IsZero() {
-		m.warnings = append(m.warnings, samePasswordWarnings(snapshot, now)...)
-	}
-	if _, sent := req.fields["password"]; sent && !result.Plan.Current.NeedsVerification() && snapshot.Refusal().Refused {
-		m.warnings = append(m.warnings, "Oracle refused this password before, so no login was sent: "+
-			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" action=release`")
-	}
-	if _, sent := req.fields["standby_password"]; sent && !result.Plan.Standby.NeedsVerification() && standbyRefused(snapshot) {
-		m.warnings = append(m.warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
-			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+req.name+" account=standby action=release`")
-	}
-
-	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
-	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
-		m.warnings = append(m.warnings, warning)
-	}
-	if err := snapshot.Integration.NotOwnPod; err != nil {
-		m.warnings = append(m.warnings, err.Error())
-	}
-
-	for _, warning := range append([]string{snapshot.PolicyWarning(), snapshot.LifetimeWarning(now)}, snapshot.ConfigurationWarnings(now)...) {
-		if warning != "" && !slices.Contains(m.warnings, warning) {
-			m.warnings = append(m.warnings, warning)
-		}
-	}
-	return withWarnings(answer, m.warnings)
-}
-
-// firstReminder is how long before an expiry the agent first asks for a new password.
-const firstReminder = 30 * account.Day
-
-// samePasswordWarnings returns a warning for a person who has entered the stored password, if that is due to be replaced.
-func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
-	expiry := s.Expiry()
-	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.WarnFrom(), expiry.Add(-firstReminder))) {
-		return nil
-	}
-	return []string{"this is the stored password, so it keeps its expiry date: if it was set again in Fusion, " +
-		"run `vault patch MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
-}
-
-// ownCopyAdvice returns the end of the warning that a write triggers an immediate rotation of the named integration.
-func ownCopyAdvice(name string) string {
-	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
-		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
-}
-
-// inPlaceWarning returns the warning for a write that gives the named single accounts a rotation schedule.
-func inPlaceWarning(names ...string) string {
-	return "each scheduled rotation of " + usererror.SomeOf(names) + " ends the password that applications are using, and several workers " +
-		"can lock the account before they read the new one: to prevent that, use a pair of accounts (standby_username), " +
-		"tokens (signer), or the agent's proxy"
-}
-
-// readerWarnings returns a warning that names the recent readers of a password, if there are any.
-func readerWarnings(name string, readers []string) []string {
-	if len(readers) == 0 {
-		return nil
-	}
-	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
-		"let them use tokens instead, as in `vault read MOUNT/token/" + name + "`"}
+	return warnings
 }

@@ -2,6 +2,9 @@ package backend
 
 import (
 	"fmt"
+	"maps"
+	"net/http"
+	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -79,4 +82,59 @@ func boolField(description string) *framework.FieldSchema {
 
 func durationField(description string) *framework.FieldSchema {
 	return &framework.FieldSchema{Type: framework.TypeDurationSecond, Description: description}
+}
+
+func allowedIntegrationsField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type:        framework.TypeCommaStringSlice,
+		Description: "Names of the only integrations that may use it. * matches any characters, and case matters. Empty for all (default).",
+	}
+}
+
+func replaceUserField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type:        framework.TypeBool,
+		Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
+	}
+}
+
+// answers describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.
+func answers(description string, content map[string]*framework.FieldSchema) map[int][]framework.Response {
+	fields := maps.Clone(content)
+	for name, field := range fields {
+		if field.Type == framework.TypeDurationSecond {
+			inSeconds := *field
+			inSeconds.Type = framework.TypeInt64
+			inSeconds.Description += " Returned in seconds."
+			fields[name] = &inSeconds
+		}
+	}
+	return map[int][]framework.Response{http.StatusOK: {{Description: description, Fields: fields}}}
+}
+
+// noAnswer describes a 204 response for OpenAPI.
+func noAnswer() map[int][]framework.Response {
+	return map[int][]framework.Response{http.StatusNoContent: {{Description: http.StatusText(http.StatusNoContent)}}}
+}
+
+// noAnswerOrWarnings describes a response for OpenAPI whose status is 204, or 200 if there are warnings.
+func noAnswerOrWarnings() map[int][]framework.Response {
+	responses := noAnswer()
+	responses[http.StatusOK] = []framework.Response{{Description: "Done, with warnings and no data."}}
+	return responses
+}
+
+// nameField returns the schema of the name in a path.
+func nameField(noun string) *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type:        framework.TypeString,
+		Required:    true,
+		Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are ")),
+	}
+}
+
+func listAnswer() map[int][]framework.Response {
+	return answers("The names.", map[string]*framework.FieldSchema{
+		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
+	})
 }

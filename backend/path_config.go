@@ -3,11 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
-	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -197,39 +193,4 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 		return nil, err
 	}
 	return cutOffAnswer(b.cache), nil
-}
-
-// answers describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.
-func answers(description string, content map[string]*framework.FieldSchema) map[int][]framework.Response {
-	fields := maps.Clone(content)
-	for name, field := range fields {
-		if field.Type == framework.TypeDurationSecond {
-			inSeconds := *field
-			inSeconds.Type = framework.TypeInt64
-			inSeconds.Description += " Returned in seconds."
-			fields[name] = &inSeconds
-		}
-	}
-	return map[int][]framework.Response{http.StatusOK: {{Description: description, Fields: fields}}}
-}
-
-// noAnswer describes a 204 response for OpenAPI.
-func noAnswer() map[int][]framework.Response {
-	return map[int][]framework.Response{http.StatusNoContent: {{Description: http.StatusText(http.StatusNoContent)}}}
-}
-
-// noAnswerOrWarnings describes a response for OpenAPI whose status is 204, or 200 if there are warnings.
-func noAnswerOrWarnings() map[int][]framework.Response {
-	responses := noAnswer()
-	responses[http.StatusOK] = []framework.Response{{Description: "Done, with warnings and no data."}}
-	return responses
-}
-
-// nameField returns the schema of the name in a path.
-func nameField(noun string) *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type:        framework.TypeString,
-		Required:    true,
-		Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are ")),
-	}
 }

@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -153,7 +154,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	if err != nil {
 		return nil, err
 	}
-	return withWarnings(answer, dateWarnings(remark, "directories/"+req.name)), nil
+	return withWarnings(answer, patch.DateWarnings(remark, "directories/"+req.name)), nil
 }
 
 // releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The

@@ -15,6 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -79,9 +80,10 @@ func pathMovesList(b *backend) *framework.Path {
 }
 
 func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
-	from, fromWarnings, fromErr := mergePodEndpoint(store.Endpoint{Field: "server_url", Timeout: defaultTimeout}, req.fields, "the pod's stored address")
-	to, toWarnings, toErr := mergePodEndpoint(store.Endpoint{Field: "new_server_url", URL: from.URL, Timeout: defaultTimeout}, req.fields, "")
-	caCert, certWarnings, certErr := readCACert(fields{"ca_cert": req.fields["new_ca_cert"]}, "")
+	f := req.fields
+	from, fromWarnings, fromErr := patch.PodURL("server_url", field[string](f, "server_url"), "", "the pod's stored address")
+	to, toWarnings, toErr := patch.PodURL("new_server_url", field[string](f, "new_server_url"), from, "")
+	caCert, certWarnings, certErr := patch.CACert(field[string](f, "new_ca_cert"), "")
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
@@ -90,8 +92,8 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	move := store.Move{
 		Name:    req.name,
 		ID:      rand.Text(),
-		From:    from.URL,
-		To:      to.URL,
+		From:    from,
+		To:      to,
 		Expires: time.Now().UTC().Add(store.MoveLifetime),
 	}
 	if req.fields.has("new_ca_cert") {

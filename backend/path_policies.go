@@ -218,12 +218,6 @@ func pathPoliciesList(b *backend) *framework.Path {
 	return listPath(nounPolicies, "List the policies.", b.policyList)
 }
 
-func listAnswer() map[int][]framework.Response {
-	return answers("The names.", map[string]*framework.FieldSchema{
-		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
-	})
-}
-
 func (b *backend) policyList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.PolicyNames()), nil
 }
@@ -243,13 +237,14 @@ func (b *backend) policyRead(_ context.Context, req request) (*logical.Response,
 	return &logical.Response{Data: withDurations(policyFields(), data)}, nil
 }
 
-func seconds(d time.Duration) int64 { return int64(d / time.Second) }
-
 func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Response, error) {
-	warnings, err := b.changePolicy(ctx, req)
+	warnings, err := b.store.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, []string, error) {
+		return b.nextPolicy(ctx, req, old, found)
+	})
 	if err != nil {
 		return nil, err
 	}
+
 	var answer *logical.Response
 	if sendsSchedule(req.fields) {
 		answer = b.syncManager(ctx, req)
@@ -257,40 +252,36 @@ func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Respon
 	return withWarnings(answer, warnings), nil
 }
 
-func (b *backend) changePolicy(ctx context.Context, req request) (warnings []string, err error) {
-	err = b.store.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
-		if !found && req.Operation == logical.PatchOperation {
-			return old, usererror.UnknownPolicy(req.name)
+// nextPolicy returns the policy that results from a write, with warnings about its effect on the integrations that use it.
+func (b *backend) nextPolicy(ctx context.Context, req request, old account.Policy, found bool) (account.Policy, []string, error) {
+	if !found && req.Operation == logical.PatchOperation {
+		return old, nil, usererror.UnknownPolicy(req.name)
+	}
+
+	p := mergePolicy(old, req.fields)
+	if err := p.Validate(); err != nil {
+		return old, nil, usererror.BadRequest("%v", err)
+	}
+	warnings, err := b.tryPasswordPolicy(ctx, req.fields)
+	if err != nil {
+		return old, nil, err
+	}
+
+	if req.fields.has("rotation_schedule") {
+		warnings = append(warnings, account.RotationCronWarnings(p.RotationSchedule)...)
+	}
+	if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
+		name := "NAME"
+		if len(due) == 1 {
+			name = due[0]
 		}
+		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
+	}
+	if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
+		warnings = append(warnings, inPlaceWarning(single...))
+	}
 
-		p := mergePolicy(old, req.fields)
-		if err := p.Validate(); err != nil {
-			return p, usererror.BadRequest("%v", err)
-		}
-
-		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
-		if req.fields.has("rotation_schedule") {
-			warnings = append(warnings, account.RotationCronWarnings(p.RotationSchedule)...)
-		}
-
-		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
-			name := "NAME"
-			if len(due) == 1 {
-				name = due[0]
-			}
-			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
-		}
-
-		if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
-			warnings = append(warnings, inPlaceWarning(single...))
-		}
-
-		warnings = append(warnings, lifetimeWarnings(b.cache, req.name, p)...)
-		warnings = append(warnings, scheduleWarnings(b.cache, req.name, p)...)
-		return p, err
-	})
-
-	return warnings, err
+	return p, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, p), scheduleWarnings(b.cache, req.name, p)), nil
 }
 
 // lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.

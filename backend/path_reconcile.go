@@ -12,6 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -216,7 +217,7 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 		if adopt := statement == account.Adopt; adopt != (sent != "") {
 			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password, and no other action accepts it")
 		}
-		if err := checkSecret("password", sent); err != nil {
+		if err := input.CheckSecret("password", sent); err != nil {
 			return account.ReconcileOptions{}, err
 		}
 		return account.ReconcileOptions{Statement: statement, Password: secret.New(sent)}, nil

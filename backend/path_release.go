@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
 
 func pathRelease(b *backend) *framework.Path {
@@ -44,10 +44,9 @@ the pod. Each login counts against operator_login_budget. Paused integrations ar
 }
 
 func (b *backend) releasePod(ctx context.Context, req request) (*logical.Response, error) {
-	f, warnings := withPodAddress(req.fields, "server_url")
-	serverURL, err := oracle.ParseServerURL(get(f, "server_url", ""))
+	serverURL, warnings, err := patch.PodURL("server_url", patch.Set(get(req.fields, "server_url", "")), "", "")
 	if err != nil {
-		return nil, usererror.BadRequest("server_url %v", err)
+		return nil, err
 	}
 
 	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{

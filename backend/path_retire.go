@@ -12,9 +12,11 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -83,7 +85,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	dryRun := get(req.fields, "dry_run", false)
 
 	if held {
-		change, err := withoutPasswords(req.name)(entry, true)
+		change, err := withoutPasswords(req).Apply(entry, account.Snapshot{}, now, secret.Stored{})
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
 			return nil, err
 		}
@@ -142,18 +144,21 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	return r.answer(req, "retired", resets, warnings), nil
 }
 
-// withoutPasswords returns a function that builds the request to remove the passwords of the named integration.
-func withoutPasswords(name string) func(store.IntegrationEntry, bool) (rotation.IntegrationRequest, error) {
-	return func(old store.IntegrationEntry, found bool) (rotation.IntegrationRequest, error) {
-		cleared := fields{"password": nil, "standby_username": nil, "standby_password": nil}
-		m, err := mergeIntegration(name, old, found, cleared, time.Now().UTC())
-		return m.IntegrationRequest, err
+// withoutPasswords returns the write that removes the passwords of an integration, and so ends a pair.
+func withoutPasswords(req request) patch.Integration {
+	options := writeOptions(req)
+	options.MustExist = true
+	return patch.Integration{
+		Options:         options,
+		Password:        patch.Null[secret.Value](),
+		StandbyUsername: patch.Null[string](),
+		StandbyPassword: patch.Null[secret.Value](),
 	}
 }
 
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
 func (r retirement) removePasswords(ctx context.Context, req request) error {
-	_, err := r.writer.WriteIntegration(ctx, writeOf(req), withoutPasswords(req.name))
+	_, err := r.writer.WriteIntegration(ctx, withoutPasswords(req))
 	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
 		reworded := *refusal
 		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)

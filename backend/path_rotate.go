@@ -59,7 +59,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
-		return nil, errCASMismatch(req.name, snapshot.Integration.CredentialVersion)
+		return nil, usererror.OtherVersion(req.name, snapshot.Integration.CredentialVersion)
 	}
 
 	if snapshot.Integration.NoPassword {

@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"maps"
 	"strings"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -23,8 +23,8 @@ func signerContent() map[string]*framework.FieldSchema {
 		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
 			"You can add it later, because the application needs the signer's certificate first."),
 		"scope": textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
-			"The engine removes white space from it, except one space before " + expiryScope + "SECONDS."),
-		"audience": textField("Audience of the assertions (default " + defaultAudience + ")."),
+			"The engine removes white space from it, except one space before " + patch.ExpiryScope + "SECONDS."),
+		"audience": textField("Audience of the assertions (default " + patch.DefaultAudience + ")."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users for whom the signer may request tokens. " +
@@ -114,19 +114,7 @@ func (b *backend) signerList(_ context.Context, _ request) (*logical.Response, e
 }
 
 func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Response, error) {
-	sent := maps.Clone(req.fields)
-	for _, field := range signerReadOnly {
-		delete(sent, field)
-	}
-
-	var warnings []string
-	err := b.tokens.WriteSigner(ctx, req.name, func(old store.SignerEntry, found bool) (next store.SignerEntry, err error) {
-		if !found && req.Operation == logical.PatchOperation {
-			return store.SignerEntry{}, usererror.UnknownSigner(req.name)
-		}
-		next, warnings, err = mergeSigner(old, found, sent)
-		return next, err
-	})
+	warnings, err := b.tokens.WriteSigner(ctx, signerPatch(req))
 	if err != nil {
 		return nil, err
 	}

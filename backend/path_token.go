@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -109,7 +110,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			advice = fmt.Sprintf("tokens live %s, so ask for less, or let them live longer with `vault patch MOUNT/signers/%s token_ttl=1h`",
 				clock.Span(life), entry.Signer)
 		}
-		if atLeast >= life && life >= maxTokenTTL {
+		if atLeast >= life && life >= patch.MaxTokenTTL {
 			advice = fmt.Sprintf("tokens live %s, so ask for less", clock.Span(life))
 		}
 		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(left), advice))
@@ -146,9 +147,10 @@ func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, 
 	if (granted - asked).Abs() < time.Minute {
 		return asked, nil
 	}
+
+	nearest := min(max(granted.Round(time.Minute), patch.MinTokenTTL), patch.MaxTokenTTL)
 	return granted, []string{fmt.Sprintf(
 		"the identity domain issues tokens for %s, although token_ttl is %s: "+
 			"run `vault patch MOUNT/signers/%s token_ttl=%s`, or end the signer's scope with a space and urn:opc:resource:expiry=%d",
-		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, clock.Span(min(max(granted.Round(time.Minute), minTokenTTL), maxTokenTTL)),
-		seconds(asked))}
+		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, clock.Span(nearest), seconds(asked))}
 }

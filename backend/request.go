@@ -80,12 +80,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	}
 
 	if req.Operation != logical.PatchOperation {
-		for name, value := range sent {
-			if value == nil {
-				return nil, usererror.BadRequest("%s must not be null: omit it", name)
-			}
-		}
-		if err := wholeMaps(sent); err != nil {
+		if err := sent.checkNoNulls(); err != nil {
 			return nil, err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -238,33 +239,6 @@ func addAdvice(data map[string]any, advice account.Advice) {
 	addLists(data, map[string][]string{"warnings": advice.Warnings})
 }
 
-// addTimes adds the non-zero times to data.
-func addTimes(data map[string]any, times map[string]time.Time) {
-	for name, at := range times {
-		if !at.IsZero() {
-			data[name] = clock.Stamp(at)
-		}
-	}
-}
-
-// addTexts adds the non-empty texts to data.
-func addTexts(data map[string]any, texts map[string]string) {
-	for name, text := range texts {
-		if text != "" {
-			data[name] = text
-		}
-	}
-}
-
-// addLists adds the non-empty lists to data.
-func addLists(data map[string]any, lists map[string][]string) {
-	for name, list := range lists {
-		if len(list) > 0 {
-			data[name] = list
-		}
-	}
-}
-
 // addRotation adds the rotation's phase, last error, warnings and times to data.
 func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
@@ -275,7 +249,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 
 	warnings, _ := data["warnings"].([]string)
 	if r.Method == account.MethodSelf {
-		warnings = append(warnings, selfManagedWarning)
+		warnings = append(warnings, patch.SelfManagedWarning)
 	}
 	if r.Shared && r.Method != account.MethodNone {
 		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))

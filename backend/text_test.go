@@ -7,6 +7,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/hashicorp/vault/sdk/framework"
+
+	"vault-plugin-secrets-oracle-financials/internal/input"
 )
 
 // asUTF16 returns what Vault reads, as UTF-8, from a file in which text was saved as UTF-16.
@@ -64,7 +66,7 @@ func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 			t.Fatal(err)
 		}
 		read := get(sent, "client_secret", "")
-		err = checkSecret("client_secret", read)
+		err = input.CheckSecret("client_secret", read)
 		switch {
 		case len(test.says) == 0:
 			if err != nil || test.says == nil && read != right || test.says != nil && read != test.sent {

@@ -178,3 +178,14 @@ func similar(name, candidate string) bool {
 	rest := func(text string) string { return text[min(1, len(text)):] }
 	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
 }
+
+// isMisreadBody reports whether Vault parsed a JSON body as a form, which it does if text precedes the opening brace. The brace
+// then appears in a field name.
+func isMisreadBody(sent map[string]any) bool {
+	for name := range sent {
+		if strings.Contains(name, "{") {
+			return true
+		}
+	}
+	return false
+}

@@ -7,6 +7,7 @@
 //	Engine                      engine.go; schedule.go runs due work, and lookup_schedule.go the rounds of lookups
 //	Checker, Writer, Rotator    check.go, write*.go, rotate*.go; settle.go continues an interrupted rotation
 //	tokens.Manager              signers, key renewal and the token cache
+//	package patch               makes the next entry from the stored one and an operator's write
 //	DirectoryClient, Verifier   directoryclient.go, login.go: every login, under the lockout guard
 //	store.Store                 entries, caches and locks; every change is a Store.Update
 //	jobs.Group                  background goroutines and their deadlines

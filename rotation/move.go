@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -58,7 +59,7 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 		}
 	}
 
-	err := w.writeMoved(ctx, move, ref, Write{Actor: actor})
+	err := w.writeMoved(ctx, move, ref, patch.Options{Actor: actor})
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
@@ -98,20 +99,20 @@ func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Refe
 func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []string) {
 	if ref.Kind == store.KindDirectory {
 		old, _ := w.cache.Directory(ref.Name)
-		if change, err := w.movedDirectory(move, ref.Name, old.Entry); err == nil && !change.Verification {
+		if change, err := w.movedDirectory(move, ref.Name, old.Entry); err == nil && !change.NeedsCheck {
 			users = append(users, old.Entry.User)
 		}
 		return users
 	}
 
 	old, _ := w.cache.EntryOf(ref.Name)
-	req, err := movedIntegration(move, old)
+	change, err := movedIntegration(move, old)
 	if err != nil {
 		return nil
 	}
 
 	stored, _ := w.cache.Snapshot(ref.Name)
-	plan := planWrite(Write{Verify: true}, req, old, stored, time.Now())
+	plan := planWrite(patch.Options{Verify: true}, change, old, stored, time.Now())
 	if !old.NoPassword && plan.Current != LoginRequired {
 		users = append(users, old.Username)
 	}
@@ -123,41 +124,66 @@ func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []st
 
 // CheckMove is the dry run of Move.
 func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Reference) error {
-	return w.writeMoved(ctx, move, ref, Write{DryRun: true})
+	return w.writeMoved(ctx, move, ref, patch.Options{DryRun: true})
 }
 
 // writeMoved writes the new address to one integration or directory, and verifies it there. A dry run sends no login, so it
 // checks instead that the lockout guard would allow those that the write needs.
-func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, req Write) error {
-	req.Name = ref.Name
-	req.Verify = true
-	req.Retry = true
+func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, options patch.Options) error {
+	options.Name = ref.Name
+	options.Verify = true
+	options.Retry = true
 	if ref.Kind == store.KindDirectory {
-		change, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
-			return w.movedDirectory(move, ref.Name, old)
-		})
-		if err == nil && req.DryRun && change.Verification {
-			return w.checkBudget(move, ref, change.Entry.User, w.cache.DirectoryPolicy(change.Entry))
-		}
-		return err
+		return w.writeMovedDirectory(ctx, move, options)
 	}
+	return w.writeMovedIntegration(ctx, move, options)
+}
 
-	result, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationRequest, error) {
-		moved, err := movedIntegration(move, old)
-		// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
-		if err == nil && req.DryRun && old.Directory != "" && w.CheckMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
-			moved.Entry.Directory = ""
-		}
-		return moved, err
-	})
+func (w *Writer) writeMovedDirectory(ctx context.Context, move store.Move, options patch.Options) error {
+	old, err := w.storedDirectory(ctx, options.Name)
 	if err != nil {
 		return err
 	}
-	if !req.DryRun {
+	change, err := w.movedDirectory(move, options.Name, old)
+	if err != nil {
+		return err
+	}
+
+	if _, err := w.writeDirectory(ctx, options, old, change); err != nil {
+		return err
+	}
+	if options.DryRun && change.NeedsCheck {
+		return w.checkBudget(move, store.DirectoryRef(options.Name), old.User, w.cache.DirectoryPolicy(change.Entry))
+	}
+	return nil
+}
+
+func (w *Writer) writeMovedIntegration(ctx context.Context, move store.Move, options patch.Options) error {
+	old, err := w.storedIntegration(ctx, options.Name)
+	if err != nil {
+		return err
+	}
+	change, err := movedIntegration(move, old)
+	if err != nil {
+		return err
+	}
+
+	// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
+	if options.DryRun && old.Directory != "" && w.CheckMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
+		change.Entry.Directory = ""
+	}
+
+	result, err := w.writeIntegration(ctx, options, old, change)
+	if err != nil {
+		return err
+	}
+	if !options.DryRun {
 		w.tokens.MovePod(ctx, result.Entry.Signer, move)
 		return nil
 	}
 
+	// The dry run has asked the guard without the failed logins at the old URL.
+	ref := store.IntegrationRef(options.Name)
 	policy, _ := w.cache.Policy(result.Entry.Policy)
 	if result.Plan.Current == LoginRequired {
 		err = w.checkBudget(move, ref, result.Entry.Username, policy)
@@ -191,27 +217,27 @@ func (w *Writer) entryOf(ref store.Reference) store.Entry {
 	return integration
 }
 
-// movedIntegration returns the request that gives an integration the move's URL and certificate authority.
-func movedIntegration(move store.Move, old store.IntegrationEntry) (IntegrationRequest, error) {
+// movedIntegration returns the change that gives an integration the move's URL and certificate authority.
+func movedIntegration(move store.Move, old store.IntegrationEntry) (patch.IntegrationChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
-		return IntegrationRequest{}, errNotOnPod
+		return patch.IntegrationChange{}, errNotOnPod
 	}
-	req := IntegrationRequest{Entry: old.Clone(), Moves: true}
-	req.Entry.ServerURL = target.URL
-	req.Entry.CACert = target.CACert
-	req.Entry.Rotation = old.Rotation.Moved()
-	return req, nil
+	change := patch.IntegrationChange{Entry: old.Clone(), Moves: true}
+	change.Entry.ServerURL = target.URL
+	change.Entry.CACert = target.CACert
+	change.Entry.Rotation = old.Rotation.Moved()
+	return change, nil
 }
 
-func (w *Writer) movedDirectory(move store.Move, name string, old store.DirectoryEntry) (DirectoryChange, error) {
+func (w *Writer) movedDirectory(move store.Move, name string, old store.DirectoryEntry) (patch.DirectoryChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
-		return DirectoryChange{}, errNotOnPod
+		return patch.DirectoryChange{}, errNotOnPod
 	}
 
 	verify := old.Rotation.Phase() == account.PhaseIdle && !w.cache.DirectorySnapshot(name, store.CachedDirectory{Entry: old}).Refusal().Charged
-	change := DirectoryChange{Entry: old.Clone(), Changed: verify, Verification: verify}
+	change := patch.DirectoryChange{Entry: old.Clone(), NewLogin: verify, NeedsCheck: verify}
 	change.Entry.URL = target.URL
 	change.Entry.CACert = target.CACert
 	change.Entry.Rotation = old.Rotation.Moved()

@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -21,110 +22,112 @@ type Writer struct {
 	moving       keylock.Locks[store.Reference]
 }
 
-// Write holds the options of a write request.
-type Write struct {
-	Name, Actor string
-	Verify      bool // log in before storing anything
-	Import      bool // the write imports an existing user; an import never tries a password that Oracle is known to have refused
-	HasCAS      bool // the request has cas (check-and-set), which counts as confirmation to restore a password that was rotated out
-	DryRun      bool // check all that needs no request to Oracle, and store nothing
-	IfRefused   bool // the write replaces a password that Oracle refuses, and never tries a password that the account had earlier
-	Retry       bool // try the password even if Oracle refused it before, within the operator's login budget
-}
-
-// An IntegrationRequest is what a caller wants to store as an integration, with the facts that the entry itself does not show.
-type IntegrationRequest struct {
-	Entry store.IntegrationEntry
-	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
-	Unconfirmed     error
-	NewPassword     bool         // the password differs from the stored one
-	NewStandby      bool         // the standby's user or password differs from the stored one
-	Retried         account.Side // the account whose stored and refused password the operator wants tried again, or empty
-	RemovesPassword bool         // the integration keeps only token access
-	ModulesAssumed  bool         // the request creates the integration, and names no modules
-	Moves           bool         // the write comes from move.go, and has the new address without the passwords being sent again
-}
-
 // An IntegrationResult describes a successful write. For a dry run, it describes the write as if Oracle had accepted every login.
 type IntegrationResult struct {
+	Change        patch.IntegrationChange // what the write asked for, before its logins
 	Plan          WritePlan
 	Entry         store.IntegrationEntry
 	Snapshot      account.Snapshot
 	NextRotation  time.Time // when the next rotation is due; that rotation may start before the write returns
 	StartsInPlace bool      // the write gives a single account with a password a schedule
-	Warnings      []string
+	Warnings      []string  // those of Change, followed by those of the logins and of storing
 }
 
-// A plannedWrite is a valid request with its plan. The steps of the write get it by value, and change nothing in it.
+// A plannedWrite is a valid change with its plan. The steps of the write get it by value, and change nothing in it.
 type plannedWrite struct {
-	Write
-	IntegrationRequest
+	patch.Options
+	patch.IntegrationChange
 	old  store.IntegrationEntry // zero for a new integration
 	plan WritePlan
 }
 
-// WriteIntegration calls build with the stored integration, validates the request that it returns, plans the logins, sends them, and
-// stores the entry. A failed verification is recorded in the login ledger, and leaves the integration's fields unchanged.
-func (w *Writer) WriteIntegration(
-	ctx context.Context, options Write, build func(old store.IntegrationEntry, found bool) (IntegrationRequest, error),
-) (IntegrationResult, error) {
-	if err := w.cache.Load(ctx); err != nil {
-		return IntegrationResult{}, err
-	}
-	old, found, err := store.Optional(w.store.Integration(ctx, options.Name))
-	if err != nil {
-		return IntegrationResult{}, err
-	}
-	req, err := build(old, found)
+// WriteIntegration applies p to the stored integration, verifies the result, and stores it. A failed verification is recorded in the
+// login ledger, and leaves the integration's fields unchanged.
+func (w *Writer) WriteIntegration(ctx context.Context, p patch.Integration) (IntegrationResult, error) {
+	old, err := w.storedIntegration(ctx, p.Name)
 	if err != nil {
 		return IntegrationResult{}, err
 	}
 
+	stored, _ := w.cache.Snapshot(p.Name)
+	change, err := p.Apply(old, stored, time.Now().UTC(), secret.NewStored(rand.Text()))
+	if err != nil {
+		return IntegrationResult{}, err
+	}
+	return w.writeIntegration(ctx, p.Options, old, change)
+}
+
+// storedIntegration returns an integration with its passwords, or the zero entry if there is none. It also loads the cache.
+func (w *Writer) storedIntegration(ctx context.Context, name string) (store.IntegrationEntry, error) {
+	if err := w.cache.Load(ctx); err != nil {
+		return store.IntegrationEntry{}, err
+	}
+	entry, _, err := store.Optional(w.store.Integration(ctx, name))
+	return entry, err
+}
+
+// writeIntegration replaces old with change.Entry. It checks the entry against the other entries, plans the logins, sends them, and stores
+// the entry. It holds no lock of the entry during the logins, so commit repeats the checks.
+func (w *Writer) writeIntegration(
+	ctx context.Context, options patch.Options, old store.IntegrationEntry, change patch.IntegrationChange,
+) (IntegrationResult, error) {
 	if !options.DryRun {
-		if err := cmp.Or(w.pinPods(ctx, old), w.pinPods(ctx, req.Entry)); err != nil {
+		if err := cmp.Or(w.pinPods(ctx, old), w.pinPods(ctx, change.Entry)); err != nil {
 			return IntegrationResult{}, err
 		}
 	}
-	req.Entry.StrictAddress = (req.Entry.Signer != "" && old.StrictAddress) ||
-		slices.ContainsFunc(req.Entry.Logins(), func(l store.Login) bool { return store.AddsSignedUser(old, req.Entry, l.Username) })
-	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, req.Entry), req.Unconfirmed); err != nil {
+
+	// Ask for a confirmation only if the write is otherwise valid.
+	change.Entry.StrictAddress = needsStrictAddress(old, change.Entry)
+	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.Unconfirmed); err != nil {
 		return IntegrationResult{}, err
-	}
-	if !options.DryRun {
-		defer w.cache.Release(options.Name, old, req.Entry)
-	}
-	if err := w.claimAll(options, req.Entry); err != nil {
-		return IntegrationResult{}, err
-	}
-	if req.Entry.ID == "" {
-		req.Entry.ID = rand.Text()
 	}
 
+	if !options.DryRun {
+		defer w.cache.Release(options.Name, old, change.Entry)
+	}
+	if err := w.claimAccounts(options, change.Entry); err != nil {
+		return IntegrationResult{}, err
+	}
+
+	if change.Entry.ID == "" {
+		change.Entry.ID = rand.Text()
+	}
 	stored, _ := w.cache.Snapshot(options.Name)
 	p := plannedWrite{
-		Write:              options,
-		IntegrationRequest: req,
-		old:                old,
-		plan:               planWrite(options, req, old, stored, time.Now()),
+		Options:           options,
+		IntegrationChange: change,
+		old:               old,
+		plan:              planWrite(options, change, old, stored, time.Now()),
 	}
 
 	if err := w.checkNotReplaced(ctx, p); err != nil {
 		return IntegrationResult{}, err
 	}
-	var made verifications
-	if err := w.verifyPasswords(ctx, p, &made); err != nil {
+	var logins loginResults
+	if err := w.verifyPasswords(ctx, p, &logins); err != nil {
 		return IntegrationResult{}, err
 	}
-	if err := w.verifyTokens(ctx, p, &made); err != nil {
+	if err := w.verifyTokens(ctx, p, &logins); err != nil {
 		return IntegrationResult{}, err
 	}
+
 	if p.DryRun {
-		return w.preview(p, made), nil
+		return w.preview(p, logins), nil
 	}
 	if p.plan.AskDirectory {
-		w.askDirectory(ctx, p, made)
+		w.askDirectory(ctx, p, logins)
 	}
-	return w.commit(ctx, p, made)
+	return w.commit(ctx, p, logins)
+}
+
+// needsStrictAddress returns the StrictAddress of next. An entry from an earlier release gets it when a write has its signer sign for
+// another user or pod.
+func needsStrictAddress(old, next store.IntegrationEntry) bool {
+	if next.Signer != "" && old.StrictAddress {
+		return true
+	}
+	return slices.ContainsFunc(next.Logins(), func(l store.Login) bool { return store.AddsSignedUser(old, next, l.Username) })
 }
 
 // pinPods makes an integration's signer and directory store their own pods, which a write or deletion could otherwise change.
@@ -132,14 +135,14 @@ func (w *Writer) pinPods(ctx context.Context, entry store.IntegrationEntry) erro
 	return cmp.Or(w.tokens.PinPod(ctx, entry.Signer), w.store.PinPods(ctx, entry.Directory))
 }
 
-// claimAll reserves an integration's accounts during a write, so that no other integration can take them. A dry run reserves none.
-func (w *Writer) claimAll(req Write, entry store.IntegrationEntry) error {
+// claimAccounts reserves an integration's accounts during a write, so that no other integration can take them. A dry run reserves none.
+func (w *Writer) claimAccounts(options patch.Options, entry store.IntegrationEntry) error {
 	claim := w.cache.Claim
-	if req.DryRun {
+	if options.DryRun {
 		claim = w.cache.MayClaim
 	}
 	for _, user := range entry.Accounts() {
-		if owner, claimed := claim(user, req.Name); !claimed {
+		if owner, claimed := claim(user, options.Name); !claimed {
 			return errAccountTaken(owner)
 		}
 	}
@@ -151,202 +154,4 @@ func (w *Writer) claimAll(req Write, entry store.IntegrationEntry) error {
 func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: "+
 		"change that one, or delete it and its password first with `vault delete MOUNT/integrations/%[1]s`", owner)
-}
-
-// preview returns the result of a dry run.
-func (w *Writer) preview(p plannedWrite, made verifications) IntegrationResult {
-	now := time.Now().UTC()
-	entry := p.verifiedEntry(made)
-	before, _ := w.cache.Snapshot(p.Name)
-	return p.result(entry, before, w.after(p, entry, before, made, now), made, now)
-}
-
-// commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
-func (w *Writer) commit(ctx context.Context, p plannedWrite, made verifications) (IntegrationResult, error) {
-	var result IntegrationResult
-	// The signer's lock, which UpdateEntry takes, stops another integration from claiming the same user with that signer.
-	err := w.store.UpdateEntry(ctx, store.IntegrationRef(p.Name), p.Entry, func(tx *store.Tx) error {
-		if err := w.checkUnchanged(ctx, p.Write, p.old, p.Entry); err != nil {
-			return err
-		}
-
-		if p.Moves && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
-			if err := tx.AddPod(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
-				return err
-			}
-		}
-
-		now := time.Now().UTC()
-		entry := p.verifiedEntry(made)
-		entry.Modified = now
-		entry.Revision = p.old.Revision + 1
-		before, _ := w.cache.Snapshot(p.Name)
-		if p.RemovesPassword && before.DomainShowsLoginsEnded() {
-			entry.LoginsEnded = now
-		}
-
-		after := w.after(p, entry, before, made, now)
-		if p.old.ID != "" && !store.Unchanged(p.old, entry) {
-			after.Record.Reported = after.Record.Reported.Counted(before, now)
-		}
-
-		result = p.result(entry, before, after, made, now)
-		if err := tx.PutIntegration(ctx, entry, after); err != nil {
-			return err
-		}
-
-		tx.AfterUnlock(func() {
-			w.tokens.TryPinPod(ctx, entry.Signer)
-			w.store.TryPinPods(ctx, entry.Directory)
-			if made.untried != "" {
-				result.Warnings = append(result.Warnings, w.permitTry(ctx, entry, entry.Username, made.untried, p.Name)...)
-			}
-			if made.untriedStandby != "" {
-				target := p.Name + " account=standby"
-				result.Warnings = append(result.Warnings, w.permitTry(ctx, entry, entry.Standby.Username, made.untriedStandby, target)...)
-			}
-		})
-
-		change := account.Change{At: now, Kind: account.EventWrite, Actor: p.Actor}
-		if err := tx.PutRecords(ctx, before, after, change); err != nil {
-			result.Warnings = append(result.Warnings,
-				"the integration was stored, but not the result of its check, so it may show as unchecked until the next one")
-			w.vault.Logger().Error("the record of a written integration could not be stored", "integration", p.Name, "error", err)
-		}
-		return nil
-	})
-	if err != nil {
-		return IntegrationResult{}, err
-	}
-
-	return result, nil
-}
-
-// checkUnchanged returns an error if the integration was written concurrently or is no longer valid. The caller must hold its lock.
-func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store.IntegrationEntry) error {
-	stored, _, err := store.Optional(w.store.Integration(ctx, req.Name))
-	if err != nil {
-		return err
-	}
-	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: "+
-			"run `vault read MOUNT/integrations/%s`, then write again", req.Name)
-	}
-	if err := store.CheckIntegration(w.cache, req.Name, seen, next); err != nil {
-		return err
-	}
-
-	return w.claimAll(req, next)
-}
-
-// verifiedEntry returns the requested entry with a new login revision for each account that needs verification, which invalidates its
-// earlier check results. A password is marked as verified if Oracle accepted it during the write.
-func (p plannedWrite) verifiedEntry(made verifications) store.IntegrationEntry {
-	entry := p.Entry.Clone()
-	revision := max(entry.LoginRevision, entry.Rotation.LastLoginRevision)
-	if entry.Standby != nil {
-		revision = max(revision, entry.Standby.LoginRevision)
-	}
-	if p.plan.Current.NeedsVerification() {
-		revision++
-		entry.LoginRevision = revision
-	}
-	if p.plan.Standby.NeedsVerification() {
-		revision++
-		entry.Standby.LoginRevision = revision
-	}
-
-	entry.Rotation.LastLoginRevision = revision
-	if made.current != nil {
-		entry.LoggedIn = true
-		entry.KnownUser = true
-	}
-	if made.standby != nil && made.standby.Accepted() {
-		entry.Standby.LoggedIn = true
-		entry.Standby.KnownUser = true
-	}
-
-	return entry
-}
-
-// after returns the integration's snapshot as it will be once entry is stored, including the results of the write's logins.
-func (w *Writer) after(p plannedWrite, entry store.IntegrationEntry, before account.Snapshot, made verifications, now time.Time) account.Snapshot {
-	known, _ := w.cache.Cached(p.Name)
-	known.Entry = entry
-	known.Record = before.Current()
-	after := w.cache.SnapshotOfCached(p.Name, known)
-	after.Record.Of = after.Integration.Subject()
-	existed := before.Integration.ID == entry.ID
-
-	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
-		after.Record.ForeignFailures = nil
-		after.Record.DirectorySilent = false
-	}
-
-	switch {
-	case made.current != nil:
-		after.Ledger = made.current.Ledger
-		after.Record = account.Checked(after, *made.current, false, now)
-	case p.plan.Current.NeedsVerification():
-		after = account.StoredUnverified(before, after, made.untried, now)
-	}
-
-	p.updateStandby(before.Standby, after.Standby, made, now)
-	if after.Token != nil {
-		access := *after.Token
-		access.Record = made.token.after(after, now)
-		after.Token = &access
-	}
-
-	if existed {
-		after.Record.Reported = account.StateAfter(before, after, now)
-	} else {
-		after.Record.Reported = account.FirstState(after, now)
-	}
-	return after
-}
-
-// updateStandby adds the result of the write to the snapshot of a pair's standby. Without a standby, before or after is nil.
-func (p plannedWrite) updateStandby(before, after *account.Snapshot, made verifications, now time.Time) {
-	switch {
-	case after == nil:
-	case made.standby != nil:
-		after.Ledger = made.standby.Ledger
-		after.Record = account.Checked(*after, *made.standby, false, now)
-	case p.plan.Standby.NeedsVerification():
-		before = cmp.Or(before, &account.Snapshot{})
-		*after = account.StoredUnverified(*before, *after, made.untriedStandby, now)
-	default:
-		after.Record = after.Current()
-	}
-}
-
-// result returns the result of a write that stores entry, and so changes the integration from before to after.
-func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, made verifications, now time.Time) IntegrationResult {
-	return IntegrationResult{
-		Plan:          p.plan,
-		Entry:         entry,
-		Snapshot:      after,
-		Warnings:      made.warnings,
-		NextRotation:  after.NextRotation(now),
-		StartsInPlace: after.RotatesInPlace() && !before.RotatesInPlace(),
-	}
-}
-
-// permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
-// operator's login budget. It returns a warning if no check will try the password. In that, target selects the account after reconcile/.
-func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
-	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
-	policy, _ := w.cache.Policy(entry.Policy)
-	tried, err := w.verifier.PasswordWritten(ctx, account.IDOf(username, entry.ServerURL), password, policy)
-	switch {
-	case err != nil:
-		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
-		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
-	case !tried:
-		return []string{"Oracle refused this password before, so the engine does not try it by itself: " +
-			"if it is right and the account was unlocked since, run " + release}
-	}
-
-	return nil
 }

@@ -11,126 +11,135 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DirectoryChange holds a directory as a write would store it, and says whether a login must succeed first.
-type DirectoryChange struct {
-	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
-	Unconfirmed  error
-	Entry        store.DirectoryEntry
-	Changed      bool // a field that affects the login has changed
-	Verification bool // a check is needed: Changed is true, or the operator resent the secret to lift a hold
-	OtherDomain  bool // the write gave an identity domain another host or port, and so made it forget its pods
-	Warnings     []string
+// A DirectoryResult describes a successful write to a directory.
+type DirectoryResult struct {
+	Entry       store.DirectoryEntry
+	OtherDomain bool // the write gave an identity domain another host or port, and so made it forget its pods
+	Warnings    []string
 }
 
-// WriteDirectory applies change to a directory, verifies the result, and stores it.
-func (w *Writer) WriteDirectory(
-	ctx context.Context, req Write, change func(old store.DirectoryEntry, found bool) (DirectoryChange, error),
-) (DirectoryChange, error) {
+// WriteDirectory applies p to the stored directory, verifies the result, and stores it.
+func (w *Writer) WriteDirectory(ctx context.Context, p patch.Directory) (DirectoryResult, error) {
+	old, err := w.storedDirectory(ctx, p.Name)
+	if err != nil {
+		return DirectoryResult{}, err
+	}
+
+	change, err := p.Apply(old, time.Now().UTC())
+	if err != nil {
+		return DirectoryResult{}, err
+	}
+	return w.writeDirectory(ctx, p.Options, old, change)
+}
+
+// storedDirectory is like storedIntegration, for a directory.
+func (w *Writer) storedDirectory(ctx context.Context, name string) (store.DirectoryEntry, error) {
 	if err := w.cache.Load(ctx); err != nil {
-		return DirectoryChange{}, err
+		return store.DirectoryEntry{}, err
 	}
-
-	old, found, err := store.Optional(w.store.Directory(ctx, req.Name))
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-
-	m, err := change(old, found)
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-	if err := cmp.Or(store.CheckEntry(w.cache, m.Entry), m.Unconfirmed); err != nil {
-		return DirectoryChange{}, err
-	}
-	if req.DryRun {
-		return m, nil
-	}
-
-	if m.Entry.ID == "" {
-		m.Entry.ID = rand.Text()
-	}
-	if m.Changed {
-		m.Entry.LoginRevision = old.LoginRevision + 1
-	}
-
-	look, err := w.verifyDirectory(ctx, req, old, &m)
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-
-	if look != nil && look.Login == oracle.LoginAccepted && m.Entry.Kind == oracle.FusionDirectory {
-		m.Entry.LoggedIn = true
-		m.Entry.KnownUser = true
-	}
-
-	if err := w.commitDirectory(ctx, req.Name, old, &m, look); err != nil {
-		return DirectoryChange{}, err
-	}
-	return m, nil
+	entry, _, err := store.Optional(w.store.Directory(ctx, name))
+	return entry, err
 }
 
-// verifyDirectory tests the directory's login by looking up a user. It returns nil if the test was skipped.
-func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
-	if !m.Verification {
-		return nil, nil
+// writeDirectory replaces old with change.Entry. It checks the entry against the other entries, tests its login, and stores it.
+func (w *Writer) writeDirectory(
+	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
+) (DirectoryResult, error) {
+	// Ask for a confirmation only if the write is otherwise valid.
+	if err := cmp.Or(store.CheckEntry(w.cache, change.Entry), change.Unconfirmed); err != nil {
+		return DirectoryResult{}, err
 	}
-	if err := w.checkSecretNotReplaced(ctx, req, old, m); err != nil {
-		return nil, err
+	if options.DryRun {
+		return DirectoryResult{Entry: change.Entry, Warnings: change.Warnings}, nil
 	}
 
-	if !req.Verify {
-		if !m.Changed {
-			return nil, nil
+	if change.Entry.ID == "" {
+		change.Entry.ID = rand.Text()
+	}
+	if change.NewLogin {
+		change.Entry.LoginRevision = old.LoginRevision + 1
+	}
+
+	if err := w.checkSecretNotReplaced(ctx, options, old, change.Entry); err != nil {
+		return DirectoryResult{}, err
+	}
+
+	var look *oracle.LookUp // nil if the login is not tested
+	switch {
+	case change.NeedsCheck && options.Verify:
+		result, err := w.verifyDirectory(ctx, options, old, change)
+		if err != nil {
+			return DirectoryResult{}, err
 		}
-		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until the next check of an integration with this directory")
-		return nil, nil
+		look = &result
+		if look.Login == oracle.LoginAccepted && change.Entry.Kind == oracle.FusionDirectory {
+			change.Entry.LoggedIn = true
+			change.Entry.KnownUser = true
+		}
+	case change.NewLogin:
+		change.Warnings = append(change.Warnings,
+			"stored without a login: the state is unchecked until the next check of an integration with this directory")
 	}
 
+	return w.commitDirectory(ctx, options.Name, old, change, look)
+}
+
+// verifyDirectory tests the directory's login by looking up a user. It returns an error if the write must be rejected.
+func (w *Writer) verifyDirectory(
+	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
+) (oracle.LookUp, error) {
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
 
-	policy := w.cache.DirectoryPolicy(m.Entry)
-	directory := m.Entry.ToAccount(req.Name)
+	next := change.Entry
+	policy := w.cache.DirectoryPolicy(next)
+	directory := next.ToAccount(options.Name)
+
 	// Verify uses the fingerprint to recognize and skip a recently refused secret. Omit the fingerprint if the login is unchanged, so
-	// that an operator can resend the same secret to retest it and lift a hold.
-	if m.Changed {
+	// that an operator can resend the same secret to retest it and lift a hold. With retry_refused, omit it for a refused secret too.
+	if change.NewLogin {
 		var err error
-		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {
-			return nil, err
+		if directory, err = w.store.Fingerprinted(ctx, options.Name, next); err != nil {
+			return oracle.LookUp{}, err
 		}
-		directory.Written = !m.Entry.Secret.Equal(old.Secret) || m.Entry.Account() != old.Account()
-		if req.Retry && w.cache.LedgerOf(m.Entry.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
+		directory.Written = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
+		if options.Retry && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""
 		}
 	}
 
-	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(m.Entry), policy, store.ProbeUser(m.Entry))
+	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(next), policy, store.ProbeUser(next))
 	if err != nil {
-		return nil, err
+		return oracle.LookUp{}, err
 	}
-
-	switch decision.Denial {
-	case lockout.Allowed:
-	case lockout.DenyRejected:
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, "+
-			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
-			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
-	default:
-		owner := account.Owner{Kind: account.OwnerDirectory, Name: directory.Name}
-		text := owner.DeniedNew(decision, account.SideCurrent)
-		if stored, _ := w.cache.Directory(directory.Name); stored.Entry.User == m.Entry.User && stored.Entry.Secret.Equal(m.Entry.Secret) {
-			text = owner.Denied(decision, account.SideCurrent)
-		}
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
+	if decision.Denial != lockout.Allowed {
+		return oracle.LookUp{}, w.errDirectoryDenied(options.Name, next, decision)
 	}
 
 	if look.Login == oracle.LoginRefused && directory.Written && directory.Fingerprint != "" {
-		w.noteRefusal(ctx, store.IntegrationEntry{}, m.Entry.Passwords(), m.Entry.URL, directory.Fingerprint)
+		w.noteRefusal(ctx, store.IntegrationEntry{}, next.Passwords(), next.URL, directory.Fingerprint)
 	}
-	return &look, directoryRefusal(m.Entry, look)
+	return look, directoryRefusal(next, look)
+}
+
+// errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
+func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, decision lockout.Decision) error {
+	if decision.Denial == lockout.DenyRejected {
+		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, "+
+			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
+			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
+	}
+
+	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
+	text := owner.DeniedNew(decision, account.SideCurrent)
+	if stored, _ := w.cache.Directory(name); stored.Entry.User == next.User && stored.Entry.Secret.Equal(next.Secret) {
+		text = owner.Denied(decision, account.SideCurrent)
+	}
+	return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", text)
 }
 
 // directoryRefusal returns an error if the look-up's result prevents the write.
@@ -159,68 +168,85 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 		account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 
-func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
-	return w.store.UpdateEntry(ctx, store.DirectoryRef(name), m.Entry, func(tx *store.Tx) error {
-		stored, _, err := store.Optional(w.store.Directory(ctx, name))
-		if err != nil {
-			return err
+// commitDirectory locks the directory and stores it with look, the result of its login, which is nil if none was sent.
+func (w *Writer) commitDirectory(
+	ctx context.Context, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
+) (DirectoryResult, error) {
+	put := func(tx *store.Tx) (DirectoryResult, error) { return w.putDirectory(ctx, tx, name, old, change, look) }
+	afterUnlock := func(result DirectoryResult) DirectoryResult {
+		if look == nil && change.NewLogin {
+			result.Warnings = append(result.Warnings, w.permitDirectory(ctx, name, result.Entry)...)
 		}
-		if stored.ID != seen.ID || stored.Revision != seen.Revision {
-			return usererror.New(usererror.Conflict,
-				"nothing was stored, because somebody else wrote this directory at the same time: "+
-					"run `vault read MOUNT/directories/%s`, then write again", name)
-		}
-
-		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
-			return err
-		}
-
-		m.Entry.Pods = stored.Pods // the engine may have added one meanwhile
-		switch {
-		case m.Entry.Kind != oracle.IdentityDomain:
-		case seen.ID == "":
-			m.Entry.Pods = []string{}
-		case oracle.Host(m.Entry.URL) != oracle.Host(seen.URL): // the pods of another domain may have users of the same names
-			m.Entry.Pods = []string{store.NoFirstPod}
-			m.OtherDomain = true
-		}
-
-		now := time.Now().UTC()
-		m.Entry.Modified = now
-		m.Entry.Revision = seen.Revision + 1
-		if err := tx.PutDirectory(ctx, name, m.Entry); err != nil {
-			return err
-		}
-		if look == nil {
-			if m.Changed {
-				tx.AfterUnlock(func() { w.permitDirectory(ctx, name, m) })
-			}
-			return nil
-		}
-
-		if err := tx.PutHealth(ctx, name, *look, now); err != nil {
-			m.Warnings = append(m.Warnings, "the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
-			w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
-		}
-		return nil
-	})
+		return result
+	}
+	return store.UpdateEntry(ctx, w.store, store.DirectoryRef(name), change.Entry, put, afterUnlock)
 }
 
-// permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold.
-func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
-	policy := w.cache.DirectoryPolicy(m.Entry)
-	tried := true
-	directory, err := w.store.Fingerprinted(ctx, name, m.Entry)
+// putDirectory stores the entry and then its health, unless the directory was written concurrently or is no longer valid.
+func (w *Writer) putDirectory(
+	ctx context.Context, tx *store.Tx, name string, old store.DirectoryEntry, change patch.DirectoryChange, look *oracle.LookUp,
+) (DirectoryResult, error) {
+	stored, _, err := store.Optional(w.store.Directory(ctx, name))
+	if err != nil {
+		return DirectoryResult{}, err
+	}
+	if stored.ID != old.ID || stored.Revision != old.Revision {
+		return DirectoryResult{}, usererror.New(usererror.Conflict,
+			"nothing was stored, because somebody else wrote this directory at the same time: "+
+				"run `vault read MOUNT/directories/%s`, then write again", name)
+	}
+	if err := store.CheckEntry(w.cache, change.Entry); err != nil {
+		return DirectoryResult{}, err
+	}
+
+	result := DirectoryResult{Entry: change.Entry, Warnings: change.Warnings}
+	entry := &result.Entry
+	entry.Pods = stored.Pods // the engine may have added one meanwhile
+	switch {
+	case entry.Kind != oracle.IdentityDomain:
+	case old.ID == "":
+		entry.Pods = []string{} // nil would mean that an earlier release wrote the entry
+	case oracle.Host(entry.URL) != oracle.Host(old.URL): // the pods of another domain may have users of the same names
+		entry.Pods = []string{store.NoFirstPod}
+		result.OtherDomain = true
+	}
+
+	now := time.Now().UTC()
+	entry.Modified = now
+	entry.Revision = old.Revision + 1
+	if err := tx.PutDirectory(ctx, name, *entry); err != nil {
+		return DirectoryResult{}, err
+	}
+	if look == nil {
+		return result, nil
+	}
+
+	// The write has taken effect, so a later failure is only a warning.
+	if err := tx.PutHealth(ctx, name, *look, now); err != nil {
+		result.Warnings = append(result.Warnings,
+			"the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
+		w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
+	}
+	return result, nil
+}
+
+// permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold. It returns a warning if no
+// check will try the secret.
+func (w *Writer) permitDirectory(ctx context.Context, name string, entry store.DirectoryEntry) []string {
+	policy := w.cache.DirectoryPolicy(entry)
+	permitted := false
+	directory, err := w.store.Fingerprinted(ctx, name, entry)
 	if err == nil {
-		tried, err = w.verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
+		permitted, err = w.verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
 	}
 
 	switch {
 	case err != nil:
-		m.Warnings = append(m.Warnings, "the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more")
 		w.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
-	case !tried:
-		m.Warnings = append(m.Warnings, "Oracle refused this secret before, so the engine does not try it by itself: "+
-			"if it is right and the user was unlocked since, send it once more")
+		return []string{"the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more"}
+	case !permitted:
+		return []string{"Oracle refused this secret before, so the engine does not try it by itself: " +
+			"if it is right and the user was unlocked since, send it once more"}
 	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -18,7 +19,7 @@ import (
 //   - It restores a password that a rotation has replaced, as a playbook does that runs again, and has no cas. Writer.checkNotReplaced
 //     refuses it before the first login. A password that a person has replaced gets one try, and is then refused in the same way.
 //   - A required login fails, or the lockout guard denies it. The write ends there, and leaves the integration as it was.
-//     Write.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
+//     plannedWrite.attemptKind selects the guard's rules, such as not to send a password that Oracle has just refused.
 //   - It is a dry run. That asks the guard about each planned login, and sends none.
 type WritePlan struct {
 	Current      LoginStep // the password of the account that applications use
@@ -49,14 +50,17 @@ const (
 // NeedsVerification reports whether the step replaces the results of earlier checks, by a login that is required or deferred.
 func (s LoginStep) NeedsVerification() bool { return s == LoginRequired || s == LoginDeferred }
 
-// planWrite returns the plan for replacing old with req.Entry. The snapshot is that of old. For a new integration, both are zero. In each
+// planWrite returns the plan for replacing old with change.Entry. The snapshot is that of old. For a new integration, both are zero. In each
 // switch the first case that matches decides, and an empty case leaves NoLogin.
-func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry, stored account.Snapshot, now time.Time) WritePlan {
-	next := req.Entry
+func planWrite(
+	options patch.Options, change patch.IntegrationChange, old store.IntegrationEntry, stored account.Snapshot, now time.Time,
+) WritePlan {
+	next := change.Entry
 	newEndpoint := next.ServerURL != old.ServerURL || next.CACert != old.CACert
 	newProbes := !sameModules(next.Modules, old.Modules) || !maps.Equal(next.Probes, old.Probes)
 	newTarget := newEndpoint || newProbes || next.Username != old.Username // earlier checks say nothing about it
 	rotating := next.Rotation.Phase() != account.PhaseIdle
+
 	requiredOrDeferred := LoginRequired
 	if !options.Verify {
 		requiredOrDeferred = LoginDeferred
@@ -64,24 +68,24 @@ func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry
 
 	var plan WritePlan
 	switch {
-	case req.Retried == account.SideCurrent:
+	case change.Retried == account.SideCurrent:
 		plan.Current = requiredOrDeferred
 	case next.NoPassword:
-	case !req.NewPassword && !newTarget: // for example another description, or the stored password again
-	case req.Moves && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
-	case req.Moves && rotating && next.Standby == nil: // a pair rotates only its standby
-	case !req.Moves && rotating: // only modules and probes can differ, because package backend refuses the other changes
+	case !change.NewPassword && !newTarget: // for example another description, or the stored password again
+	case change.Moves && stored.PasswordUnusable(now): // the account needs the new address before it can be repaired
+	case change.Moves && rotating && next.Standby == nil: // a pair rotates only its standby
+	case !change.Moves && rotating: // only modules and probes can differ, because package patch refuses the other changes
 		plan.Current = LoginAfterRotation
 	default:
 		plan.Current = requiredOrDeferred
 	}
 
 	switch {
-	case req.Retried == account.SideStandby:
+	case change.Retried == account.SideStandby:
 		plan.Standby = requiredOrDeferred
 	case next.Standby == nil:
-	case req.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
-	case req.NewStandby || newEndpoint:
+	case change.Moves && (rotating || stored.Standby == nil || stored.Standby.PasswordUnusable(now)): // it cannot log in yet
+	case change.NewStandby || newEndpoint:
 		plan.Standby = requiredOrDeferred
 	case newProbes && plan.Current == LoginRequired:
 		// Applications do not use the standby, and no schedule makes it current while it lacks a module.
@@ -92,7 +96,7 @@ func planWrite(options Write, req IntegrationRequest, old store.IntegrationEntry
 	case next.Signer == "":
 	case next.Signer != old.Signer || newTarget:
 		plan.Token = requiredOrDeferred
-	case req.RemovesPassword && options.Verify && stored.OpenedModule():
+	case change.RemovesPassword && options.Verify && stored.OpenedModule():
 		// Removing a password cannot be undone, so a token that worked before is verified again.
 		plan.Token = LoginRequired
 	}

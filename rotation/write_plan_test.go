@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -24,7 +25,7 @@ func TestPlanWrite(t *testing.T) {
 		directory = `"directory": "idm",`
 	)
 	const none, later, deferred, required, optional = NoLogin, LoginAfterRotation, LoginDeferred, LoginRequired, LoginOptional
-	type request = IntegrationRequest
+	type request = patch.IntegrationChange
 	locked := accounttest.WithView(accounttest.LockedView())
 	tests := map[string]struct {
 		old, change string
@@ -91,7 +92,7 @@ func TestPlanWrite(t *testing.T) {
 		if !tt.req.RemovesPassword {
 			unverified.Token = without[tt.want.Token]
 		}
-		for options, want := range map[Write]WritePlan{{Verify: true}: tt.want, {Verify: true, DryRun: true}: tt.want, {}: unverified} {
+		for options, want := range map[patch.Options]WritePlan{{Verify: true}: tt.want, {Verify: true, DryRun: true}: tt.want, {}: unverified} {
 			if got := planWrite(options, tt.req, old, stored, accounttest.Start.Add(accounttest.Shortly)); got != want {
 				t.Errorf("%s, with %+v: got %+v, want %+v", name, options, got, want)
 			}

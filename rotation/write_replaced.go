@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -27,9 +28,10 @@ type passwordChange struct {
 
 // checkNotReplaced returns an error if the write would restore a replaced password of an integration. It sends no login.
 func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
-	if p.HasCAS {
+	if p.MayRestore {
 		return nil
 	}
+
 	stored, _ := w.cache.Snapshot(p.Name)
 	integration := p.old
 	if p.DryRun { // the cached entry has no passwords, so the answer cannot confirm a guess of the other account's
@@ -37,7 +39,7 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 	}
 
 	if p.NewPassword {
-		decision, err := w.replaced(ctx, p.Write, passwordChange{
+		decision, err := w.replaced(ctx, p.Options, passwordChange{
 			old:           p.old.PasswordsEntry,
 			oldURL:        p.old.ServerURL,
 			next:          p.Entry.PasswordsEntry,
@@ -46,9 +48,10 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 			integration:   integration,
 		})
 		if err != nil || decision.Denial != lockout.Allowed {
-			return cmp.Or(err, errReplaced(p.Write, decision, "password", p.Name, p.old))
+			return cmp.Or(err, errReplaced(p.Options, decision, "password", p.Name, p.old))
 		}
 	}
+
 	if p.NewStandby {
 		change := passwordChange{
 			oldURL:      p.old.ServerURL,
@@ -60,57 +63,40 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 			change.old = *p.old.Standby
 			change.storedRefused = stored.Standby != nil && stored.Standby.Refusal().Refused
 		}
-		decision, err := w.replaced(ctx, p.Write, change)
+		decision, err := w.replaced(ctx, p.Options, change)
 		if err != nil || decision.Denial != lockout.Allowed {
-			return cmp.Or(err, errReplaced(p.Write, decision, "standby_password", p.Name+" account=standby", p.old))
+			return cmp.Or(err, errReplaced(p.Options, decision, "standby_password", p.Name+" account=standby", p.old))
 		}
 	}
 	return nil
 }
 
 // checkSecretNotReplaced is like checkNotReplaced, for a directory.
-func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
-	if m.Entry.Secret.Equal(old.Secret) {
+func (w *Writer) checkSecretNotReplaced(ctx context.Context, options patch.Options, old, next store.DirectoryEntry) error {
+	if next.Secret.Equal(old.Secret) {
 		return nil
 	}
 
 	change := passwordChange{
 		old:           old.Passwords(),
 		oldURL:        old.URL,
-		next:          m.Entry.Passwords(),
-		nextURL:       m.Entry.URL,
-		storedRefused: w.cache.DirectorySnapshot(req.Name, store.CachedDirectory{Entry: old}).Refusal().Refused,
+		next:          next.Passwords(),
+		nextURL:       next.URL,
+		storedRefused: w.cache.DirectorySnapshot(options.Name, store.CachedDirectory{Entry: old}).Refusal().Refused,
 	}
-
 	change.old.PasswordSetTime = old.Rotation.LastRotation
-	decision, err := w.replaced(ctx, req, change)
+	decision, err := w.replaced(ctx, options, change)
 	if err != nil || decision.Denial == lockout.Allowed {
 		return err
 	}
-	if old.ID == "" {
-		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", replacedText(req, decision, false))
-	}
-	if old.Kind == oracle.IdentityDomain {
-		return usererror.New(usererror.PasswordReplaced,
-			"nothing was stored and no login was sent, because this is an earlier secret of the client: omit client_secret, or send the current one")
-	}
-
-	override := ""
-	if decision.Since.IsZero() { // adopt would wait for an hour after a refusal
-		override = "write it with verify_connection=true and retry_refused=true, or "
-	}
-
-	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
-		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
-		replacedText(req, decision, false), override, req.Name)
+	return errSecretReplaced(options, decision, old)
 }
 
 // replaced returns DenyReplaced if the write must not store or try its password. The decision has a time if a rotation replaced the
 // password. It checks old.Previous as well as the ledger, because older versions of the plugin did not record replaced passwords there.
-func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (lockout.Decision, error) {
+func (w *Writer) replaced(ctx context.Context, options patch.Options, c passwordChange) (lockout.Decision, error) {
 	user := account.IDOf(c.next.Username, c.nextURL)
-	fingerprint, err := w.fingerprint(ctx, req, user, c.next.Password)
+	fingerprint, err := w.fingerprint(ctx, options, user, c.next.Password)
 	if err != nil || fingerprint == "" { // a dry run gets none in a mount that has never had a password
 		return lockout.Decision{}, err
 	}
@@ -132,11 +118,11 @@ func (w *Writer) replaced(ctx context.Context, req Write, c passwordChange) (loc
 		denied.Since = at
 	case previous && rotated:
 		denied.Since = c.old.PasswordSetTime
-	case req.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
+	case options.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
 	case !sameUser, c.storedRefused: // no access can be lost
 		return lockout.Decision{}, nil
-	case req.Verify: // somebody may have changed back to it in Oracle, so it gets one try
-		if req.Retry || !ledger.RefusedAsEarlier(fingerprint) {
+	case options.Verify: // somebody may have changed back to it in Oracle, so it gets one try
+		if options.Retry || !ledger.RefusedAsEarlier(fingerprint) {
 			return lockout.Decision{}, nil
 		}
 	case !previous:
@@ -195,7 +181,7 @@ func (w *Writer) noteRefusal(
 }
 
 // replacedText returns why a write of a replaced password is denied.
-func replacedText(req Write, d lockout.Decision, pair bool) string {
+func replacedText(options patch.Options, d lockout.Decision, pair bool) string {
 	earlier := "this is an earlier password of the account"
 	if pair {
 		earlier += ", or a password of the pair's other account"
@@ -204,15 +190,15 @@ func replacedText(req Write, d lockout.Decision, pair bool) string {
 	switch {
 	case !d.Since.IsZero():
 		return account.Denied(d)
-	case req.Verify:
+	case options.Verify:
 		return earlier + ", and Oracle refused it when it was written again"
 	}
 	return earlier + ", and Oracle has not refused the stored one"
 }
 
 // errReplaced returns the error for writing a replaced password of an integration. The message says how to store the password anyway.
-func errReplaced(req Write, d lockout.Decision, field, name string, old store.IntegrationEntry) error {
-	if req.IfRefused {
+func errReplaced(options patch.Options, d lockout.Decision, field, name string, old store.IntegrationEntry) error {
+	if options.IfRefused {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
 			"correct it; if somebody set it again in Oracle, run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`", name)
 	}
@@ -222,11 +208,32 @@ func errReplaced(req Write, d lockout.Decision, field, name string, old store.In
 	}
 
 	override := fmt.Sprint("cas=", old.CredentialVersion)
-	if d.Since.IsZero() && req.Verify { // Oracle has refused it, so neither cas nor adopt may try it for an hour
+	if d.Since.IsZero() && options.Verify { // Oracle has refused it, so neither cas nor adopt may try it for an hour
 		override = "retry_refused=true"
 	}
 
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; "+
 		"if somebody set the old one again in Oracle, add %s, or run `vault write MOUNT/reconcile/%s action=adopt password=@FILE`",
-		replacedText(req, d, old.Standby != nil), field, override, name)
+		replacedText(options, d, old.Standby != nil), field, override, name)
+}
+
+// errSecretReplaced is like errReplaced, for a directory.
+func errSecretReplaced(options patch.Options, decision lockout.Decision, old store.DirectoryEntry) error {
+	if old.ID == "" {
+		return usererror.New(usererror.PasswordReplaced,
+			"nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", replacedText(options, decision, false))
+	}
+	if old.Kind == oracle.IdentityDomain {
+		return usererror.New(usererror.PasswordReplaced,
+			"nothing was stored and no login was sent, because this is an earlier secret of the client: omit client_secret, or send the current one")
+	}
+
+	override := ""
+	if decision.Since.IsZero() { // adopt would wait for an hour after a refusal
+		override = "write it with verify_connection=true and retry_refused=true, or "
+	}
+
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; "+
+		"if somebody set the old one again in Oracle, %srun `vault write MOUNT/directories/%s/reconcile action=adopt password=@FILE`",
+		replacedText(options, decision, false), override, options.Name)
 }

@@ -14,21 +14,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// verifyTokens carries out the plan for the tokens, and adds the result for the current account to made. It refuses to remove a password
+// verifyTokens carries out the plan for the tokens, and adds the result for the current account to logins. It refuses to remove a password
 // unless tokens are known to work.
-func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, made *verifications) (err error) {
+func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, logins *loginResults) (err error) {
 	if p.plan.Token == LoginDeferred {
-		made.warnings = append(made.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
+		logins.warnings = append(logins.warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 	}
 	if p.DryRun {
 		return w.previewTokens(ctx, p)
 	}
 
 	if p.plan.Token == LoginRequired {
-		if made.token, err = w.verifyToken(ctx, p.Name, p.Entry, p.ModulesAssumed); err != nil {
+		if logins.token, err = w.verifyToken(ctx, p.Name, p.Entry, p.ModulesAssumed); err != nil {
 			return err
 		}
-		made.warnings = append(made.warnings, moduleWarnings(made.token.findings)...)
+		logins.warnings = append(logins.warnings, moduleWarnings(logins.token.findings)...)
 	}
 
 	if p.plan.StandbyToken == LoginRequired {
@@ -36,7 +36,7 @@ func (w *Writer) verifyTokens(ctx context.Context, p plannedWrite, made *verific
 			return standbyError(err)
 		}
 	}
-	return w.checkPasswordNotNeeded(p, made.token)
+	return w.checkPasswordNotNeeded(p, logins.token)
 }
 
 // verifyToken gets a token for the current account of entry, and probes the selected modules with it.
@@ -135,7 +135,7 @@ func (w *Writer) checkTokenAllowed(ctx context.Context, name string, entry store
 		return nil
 	}
 	return usererror.New(usererror.LoginHeld, "nothing was stored, because the user's token could not be tested: %s",
-		w.denied(name, entry.ToAccount(name), decision, false))
+		w.denialText(name, entry.ToAccount(name), decision, false))
 }
 
 // after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.

@@ -93,6 +93,12 @@ func UnknownPolicy(name string) error { return unknown("policy", "policies", nam
 // UnknownMove returns the NotFound error for a move: an administrator's permission to change a pod's URL or CA certificate.
 func UnknownMove(name string) error { return unknown("move", "moves", name) }
 
+// OtherVersion returns the error for a cas that differs from the credential_version of the named integration.
+func OtherVersion(name string, version int) error {
+	return New(CASMismatch, "cas does not match, because credential_version is now %d: "+
+		"to see what changed, run `vault read MOUNT/integrations/%s`", version, name)
+}
+
 func unknown(what, listed, name string) error {
 	return New(NotFound, "there is no %s named %q: to see the names, run `vault list MOUNT/%s`", what, name, listed)
 }

@@ -179,6 +179,23 @@ func (e rotationEntry) Moved() rotationEntry {
 	return e
 }
 
+// AfterNewLogin returns the rotation state for use after an operator has changed a password, or who receives it. It forgets the failures
+// with the old login. Like Moved, it makes a running rotation fail.
+func (e rotationEntry) AfterNewLogin() rotationEntry {
+	e.Revision++
+	e.Retry = account.Retry{}
+	e.LastError = account.NoFailure
+	e.LastErrorDetail = ""
+	return e
+}
+
+// Abandoned returns the rotation state without its unfinished rotation.
+func (e rotationEntry) Abandoned() rotationEntry {
+	e.Revision++
+	e.Progress = nil
+	return e
+}
+
 // Phase returns the rotation's phase.
 func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 

@@ -12,13 +12,14 @@ import (
 )
 
 // CheckSecretsSent returns an error if a write changes the URL, CA certificate or user name without supplying the secret again.
-// Otherwise a person with only write access could make the engine send the stored secret to their own server.
-func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
+// Otherwise a person with only write access could make the engine send the stored secret to their own server. The keys of sent are the
+// names of fields.
+func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
 	from := old.Endpoint()
 	to := next.Endpoint()
 	for before, after := range matchedLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
-		if !moved || after.SecretField == "" || sent(after.SecretField) {
+		if !moved || after.SecretField == "" || sent[after.SecretField] {
 			continue
 		}
 		advice := "set a new one in Oracle, or give a pod its new address or authority by a move (`vault path-help MOUNT/moves/NAME`)"

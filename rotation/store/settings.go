@@ -81,7 +81,9 @@ const DefaultPolicyName = "default"
 // RemovePolicy deletes an unused policy. It resets the default policy instead of deleting it.
 func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if name == DefaultPolicyName {
-		return s.ChangePolicy(ctx, name, func(account.Policy, bool) (account.Policy, error) { return account.DefaultPolicy(), nil })
+		reset := func(account.Policy, bool) (account.Policy, []string, error) { return account.DefaultPolicy(), nil, nil }
+		_, err := s.ChangePolicy(ctx, name, reset)
+		return err
 	}
 	if err := s.cache.Load(ctx); err != nil {
 		return err
@@ -118,22 +120,25 @@ func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Setti
 	})
 }
 
-// ChangePolicy applies change to a policy and stores the result. A new policy starts with the default values.
-func (s *Store) ChangePolicy(ctx context.Context, name string, change func(old account.Policy, found bool) (account.Policy, error)) error {
+// ChangePolicy applies change to a policy, stores the result, and returns the warnings of change. A new policy starts with the default values.
+func (s *Store) ChangePolicy(
+	ctx context.Context, name string, change func(old account.Policy, found bool) (next account.Policy, warnings []string, err error),
+) ([]string, error) {
 	if err := s.cache.Load(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
-	return s.Update(ctx, PolicyRef(name), func(tx *Tx) error {
+	return UpdateWithResult(ctx, s, PolicyRef(name), func(tx *Tx) ([]string, error) {
 		old, found := s.cache.Policy(name)
 		if !found {
 			old = account.DefaultPolicy()
 		}
-		policy, err := change(old, found)
+		policy, warnings, err := change(old, found)
 		if err != nil {
-			return err
+			return nil, err
 		}
+
 		policy.Modified = time.Now().UTC()
-		return tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
+		return warnings, tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
 	})
 }

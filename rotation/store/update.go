@@ -16,16 +16,15 @@ const refreshTimeout = 2 * time.Second
 // Tx writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never rolled back.
 // Callers must write an entry before its check results or health.
 type Tx struct {
-	store       *Store
-	stale       []Reference          // entries to read again before they are unlocked
-	changed     []Reference          // entries to report to the scheduler
-	audit       []account.AuditEvent // events to copy to the audit record
-	afterUnlock func()
+	store   *Store
+	stale   []Reference          // entries to read again before they are unlocked
+	changed []Reference          // entries to report to the scheduler
+	audit   []account.AuditEvent // events to copy to the audit record
 }
 
 // Update locks the entry at ref and calls change, which reads from the Store and writes through tx. If a write failed, Update reloads
 // that entry, because storage may have applied the write anyway. Finally it releases the lock and reports the changed entries to the
-// scheduler. Every change of an entry goes through Update or UpdateEntry.
+// scheduler. Every change of an entry goes through Update or one of its two variants.
 //
 // Other entries need no lock to keep them from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that
 // another refers to.
@@ -33,10 +32,35 @@ func (s *Store) Update(ctx context.Context, ref Reference, change func(tx *Tx) e
 	return s.update(ctx, change, ref)
 }
 
-// UpdateEntry is like Update for a change that stores next. It also locks the entries that next refers to, so that what change checks
-// against them, such as their allowlists, stays true until next is stored.
-func (s *Store) UpdateEntry(ctx context.Context, ref Reference, next Entry, change func(tx *Tx) error) error {
-	return s.update(ctx, change, inLockOrder(append(next.References(), ref))...)
+// update is like Update, and locks any number of entries.
+func (s *Store) update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
+	tx := &Tx{store: s}
+	defer tx.reportChanges()
+	_, err := runLocked(ctx, tx, refs, func(tx *Tx) (struct{}, error) { return struct{}{}, change(tx) })
+	return err
+}
+
+// UpdateWithResult is like Store.Update for a change that has a result.
+func UpdateWithResult[R any](ctx context.Context, s *Store, ref Reference, change func(tx *Tx) (R, error)) (R, error) {
+	tx := &Tx{store: s}
+	defer tx.reportChanges()
+	return runLocked(ctx, tx, []Reference{ref}, change)
+}
+
+// UpdateEntry is like UpdateWithResult for a change that stores next. It also locks the entries that next refers to, so that what change
+// checks against them, such as their allowlists, stays true until next is stored. If change succeeds, afterUnlock completes its result
+// after the locks are released, and before the scheduler is told.
+func UpdateEntry[R any](
+	ctx context.Context, s *Store, ref Reference, next Entry, change func(tx *Tx) (R, error), afterUnlock func(R) R,
+) (R, error) {
+	tx := &Tx{store: s}
+	defer tx.reportChanges()
+
+	result, err := runLocked(ctx, tx, inLockOrder(append(next.References(), ref)), change)
+	if err != nil {
+		return result, err
+	}
+	return afterUnlock(result), nil
 }
 
 // inLockOrder sorts references into the one order in which they are locked, which prevents deadlocks.
@@ -46,28 +70,17 @@ func inLockOrder(refs []Reference) []Reference {
 	return refs
 }
 
-func (s *Store) update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
-	tx := &Tx{store: s}
-	err := tx.run(ctx, change, refs)
-	if err == nil && tx.afterUnlock != nil {
-		tx.afterUnlock()
-	}
-	for _, ref := range slices.Compact(tx.changed) {
-		s.onChange(ref)
-	}
-	return err
-}
-
-func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference) error {
+// runLocked calls change while it holds the locks of refs.
+func runLocked[R any](ctx context.Context, tx *Tx, refs []Reference, change func(*Tx) (R, error)) (result R, err error) {
 	for _, ref := range refs {
 		unlock, err := tx.store.locks.Lock(ctx, ref)
 		if err != nil {
-			return err
+			return result, err
 		}
 		defer unlock()
 	}
 
-	err := change(tx)
+	result, err = change(tx)
 	for _, ref := range slices.Compact(tx.stale) {
 		tx.refresh(ctx, ref)
 	}
@@ -75,11 +88,15 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference)
 	if err := tx.store.copyEvents(ctx, tx.audit...); err != nil {
 		tx.store.vault.Logger().Warn("an event could not be copied to the audit record yet", "error", err)
 	}
-	return err
+	return result, err
 }
 
-// AfterUnlock makes a successful Update call f after it releases the locks, and before it tells the scheduler.
-func (tx *Tx) AfterUnlock(f func()) { tx.afterUnlock = f }
+// reportChanges tells the scheduler which entries have changed. The caller must have released their locks.
+func (tx *Tx) reportChanges() {
+	for _, ref := range slices.Compact(tx.changed) {
+		tx.store.onChange(ref)
+	}
+}
 
 // write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of a Tx use it.
 func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) error {

@@ -3,34 +3,40 @@ package tokens
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // ErrSignerChanged means that a change was dropped because the signer was written meanwhile.
 var ErrSignerChanged = errors.New("the signer was written meanwhile")
 
-// WriteSigner applies change to a signer and stores the result. A new signer gets its first key. Changing the URL replaces all keys.
-func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old store.SignerEntry, found bool) (store.SignerEntry, error)) error {
+// WriteSigner applies p to a signer, stores the result, and returns the warnings. A new signer gets its first key. Changing the URL
+// replaces all keys.
+func (m *Manager) WriteSigner(ctx context.Context, p patch.Signer) (warnings []string, err error) {
 	if err := m.cache.Load(ctx); err != nil {
-		return err
+		return nil, err
 	}
 
-	return m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
-		old, found, err := store.Optional(m.store.Signer(ctx, name))
+	return store.UpdateWithResult(ctx, m.store, store.SignerRef(p.Name), func(tx *store.Tx) ([]string, error) {
+		old, _, err := store.Optional(m.store.Signer(ctx, p.Name))
 		if err != nil {
-			return err
+			return nil, err
 		}
 
-		next, err := change(old.Clone(), found)
+		next, warnings, err := p.Apply(old)
 		if err != nil {
-			return err
+			return nil, err
+		}
+		if next.Signer.ID == "" {
+			next.Signer.ID = rand.Text()
 		}
 		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
-			return err
+			return nil, err
 		}
 
 		if next.Signer.URL != old.Signer.URL {
@@ -38,13 +44,13 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 			next.Keys = nil
 		}
 		if len(next.Keys) == 0 {
-			if next, err = withNewKey(next, name, time.Now()); err != nil {
-				return err
+			if next, err = withNewKey(next, p.Name, time.Now()); err != nil {
+				return nil, err
 			}
 		}
 
 		next.Modified = time.Now().UTC()
-		return tx.PutSigner(ctx, name, next)
+		return warnings, tx.PutSigner(ctx, p.Name, next)
 	})
 }
 

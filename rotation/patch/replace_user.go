@@ -1,9 +1,7 @@
-package backend
+package patch
 
 import (
 	"fmt"
-
-	"github.com/hashicorp/vault/sdk/framework"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -11,21 +9,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func replaceUserField() *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type:        framework.TypeBool,
-		Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
-	}
-}
-
 // checkSameUsers refuses a write that would replace an integration's user and so delete the stored password, unless the request has
 // replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
-func checkSameUsers(old, next store.IntegrationEntry, found bool, f fields) error {
-	if !found || f.has("cas") { // checkCAS has already verified the value of cas
+func (p Integration) checkSameUsers(old, next store.IntegrationEntry) error {
+	if old.ID == "" || p.CAS.HasValue() { // checkCAS has already verified the value of cas
 		return nil
 	}
+
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
-	err := checkSameLogins(old, next, f, confirmation)
+	err := p.checkSameLogins(old, next, confirmation)
 	if err != nil && exchangesUsers(old, next) {
 		return errExchangedUsers(usererror.ReplacesUser, confirmation)
 	}
@@ -44,9 +36,9 @@ func errExchangedUsers(code usererror.Code, confirmation string) error {
 
 // checkSameLogins refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
 // tells the operator to send the fields named in confirmation.
-func checkSameLogins(old, next store.Entry, f fields, confirmation string) error {
+func (o Options) checkSameLogins(old, next store.Entry, confirmation string) error {
 	login, lost := store.LostLogin(old, next)
-	if !lost || get(f, "replace_user", false) {
+	if !lost || o.ReplaceUser {
 		return nil
 	}
 	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: "+

@@ -1,4 +1,4 @@
-package backend
+package patch
 
 import (
 	"errors"
@@ -7,67 +7,69 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hashicorp/vault/sdk/framework"
-
+	"vault-plugin-secrets-oracle-financials/internal/input"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// allowlist points to the fields of a directory or signer that limit which users, hosts and integrations it serves.
-type allowlist struct {
-	usernames, hosts, integrations *[]string
-}
-
-func allowedIntegrationsField() *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type:        framework.TypeCommaStringSlice,
-		Description: "Names of the only integrations that may use it. * matches any characters, and case matters. Empty for all (default).",
-	}
-}
+// maxPatterns limits the length of an allowlist. Longer lists should use wildcards.
+const maxPatterns = 100
 
 var integrationPattern = regexp.MustCompile(`^[\w*][\w.*-]*$`)
 
-// merge applies the request's allowed_* fields, and returns warnings about patterns that match too much.
-func (a allowlist) merge(f fields) (warnings []string, err error) {
-	stored := *a.usernames
-	set(f, "allowed_usernames", a.usernames, nil)
-	if err := checkUsernames(*a.usernames); err != nil {
+// Allowlist holds the allowed_* fields, which limit the users, hosts and integrations that a directory or signer serves.
+type Allowlist struct {
+	Usernames    Field[[]string]
+	ServerHosts  Field[[]string]
+	Integrations Field[[]string]
+}
+
+// apply changes the three lists of an entry, and returns warnings about patterns that match too much.
+func (p Allowlist) apply(usernames, hosts, integrations *[]string) (warnings []string, err error) {
+	stored := *usernames
+	p.Usernames.Apply(usernames, nil)
+	if err := checkUsernames(*usernames); err != nil {
 		return nil, usererror.BadRequest("allowed_usernames %v", err)
 	}
-
-	for _, pattern := range *a.usernames {
-		if err := checkVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
+	for _, pattern := range *usernames {
+		// A stored pattern is exempt, so that its entry can still be changed.
+		if err := input.CheckVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
 			return nil, err
 		}
 	}
 
-	set(f, "allowed_server_hosts", a.hosts, nil)
-	if *a.hosts, err = parseServerHosts(*a.hosts); err != nil {
+	p.ServerHosts.Apply(hosts, nil)
+	if *hosts, err = parseServerHosts(*hosts); err != nil {
 		return nil, usererror.BadRequest("allowed_server_hosts: %v", err)
 	}
 
-	set(f, "allowed_integrations", a.integrations, nil)
-	invalid := func(pattern string) bool {
-		return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
-	}
-	if len(*a.integrations) > maxPatterns || slices.ContainsFunc(*a.integrations, invalid) {
+	p.Integrations.Apply(integrations, nil)
+	if len(*integrations) > maxPatterns || slices.ContainsFunc(*integrations, invalidIntegrationPattern) {
 		return nil, usererror.BadRequest(
 			"allowed_integrations must be at most %d names of integrations in which * matches any characters, such as gl-*", maxPatterns)
 	}
 
+	return broadPatternWarnings(*usernames, *hosts), nil
+}
+
+func invalidIntegrationPattern(pattern string) bool {
+	return len(pattern) > maxUsername || !integrationPattern.MatchString(pattern)
+}
+
+func broadPatternWarnings(usernames, hosts []string) (warnings []string) {
 	switch {
-	case slices.ContainsFunc(*a.usernames, matchesAll):
+	case slices.ContainsFunc(usernames, matchesAll):
 		warnings = append(warnings, "allowed_usernames matches every user, "+
 			"so everybody who can write integrations can have any user of the pod read and changed: list only the integration users")
-	case slices.ContainsFunc(*a.usernames, matchesMostUsers):
+	case slices.ContainsFunc(usernames, matchesMostUsers):
 		warnings = append(warnings, "a pattern in allowed_usernames also matches people, so an operator could name their accounts: "+
 			"list the integration users, or a prefix that only they have")
 	}
 
-	if slices.ContainsFunc(*a.hosts, matchesAll) {
+	if slices.ContainsFunc(hosts, matchesAll) {
 		warnings = append(warnings, "allowed_server_hosts matches every host: list the hosts of your pods")
 	}
-	return warnings, nil
+	return warnings
 }
 
 func matchesAll(pattern string) bool { return strings.Trim(pattern, "*") == "" }
@@ -89,7 +91,7 @@ func checkUsernames(patterns []string) error {
 	}
 
 	for _, pattern := range patterns {
-		if !isLine(pattern, maxUsername) || strings.TrimSpace(pattern) != pattern {
+		if !input.IsLine(pattern, maxUsername) || strings.TrimSpace(pattern) != pattern {
 			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
 		}
 		if breaksSCIMFilter(pattern) {
@@ -126,3 +128,6 @@ func parseServerHosts(patterns []string) ([]string, error) {
 
 	return hosts, nil
 }
+
+// breaksSCIMFilter reports whether a user name contains a character that has a special meaning in a SCIM filter.
+func breaksSCIMFilter(name string) bool { return strings.ContainsAny(name, `"\`) }

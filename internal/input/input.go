@@ -1,4 +1,5 @@
-package backend
+// Package input cleans and validates the text that people send to the engine, which often comes from a file or a web page.
+package input
 
 import (
 	"fmt"
@@ -9,12 +10,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
+// maxSecret is the longest password that an identity domain allows (OCI IAM, custom password policy).
+const maxSecret = 500
+
 // byteOrderMark is the prefix that some editors add to UTF-8 files.
 const byteOrderMark = "\uFEFF"
 
-// normalizeText removes a leading byte-order mark and decodes ASCII that was saved as UTF-16. This is safe because no valid value
+// Normalize removes a leading byte-order mark and decodes ASCII that was saved as UTF-16. This is safe because no valid value
 // begins with the mark or contains a NUL.
-func normalizeText(text string) string {
+func Normalize(text string) string {
 	return strings.TrimPrefix(fromUTF16(text), byteOrderMark)
 }
 
@@ -55,18 +59,18 @@ func fromUTF16(text string) string {
 	return text
 }
 
-// isLine reports whether text has at most limit characters, and no control character.
-func isLine(text string, limit int) bool {
+// IsLine reports whether text has at most limit characters, and no control character.
+func IsLine(text string, limit int) bool {
 	return utf8.RuneCountInString(text) <= limit && !strings.ContainsFunc(text, unicode.IsControl)
 }
 
-// checkSecret validates a password or client secret. It catches invisible characters before they cause a failed login, which would
+// CheckSecret validates a password or client secret. It catches invisible characters before they cause a failed login, which would
 // count towards a lockout. The error names the character and its position, but no other part of the secret.
-func checkSecret(field, text string) error {
-	if len(text) > maxPassword {
-		return usererror.BadRequest("%s must be at most %d bytes", field, maxPassword)
+func CheckSecret(field, text string) error {
+	if len(text) > maxSecret {
+		return usererror.BadRequest("%s must be at most %d bytes", field, maxSecret)
 	}
-	if err := checkVisible(field, text); err != nil {
+	if err := CheckVisible(field, text); err != nil {
 		return err
 	}
 	if strings.TrimSpace(text) != text {
@@ -77,8 +81,8 @@ func checkSecret(field, text string) error {
 	return nil
 }
 
-// checkVisible returns an error if text contains an invisible character.
-func checkVisible(field, text string) error {
+// CheckVisible returns an error if text contains an invisible character.
+func CheckVisible(field, text string) error {
 	at := strings.IndexFunc(text, isInvisible)
 	if at < 0 {
 		return nil
@@ -138,15 +142,4 @@ func remedy(char rune) string {
 		return "it replaces text that is not UTF-8, so save the file as UTF-8"
 	}
 	return "remove it, because it probably comes from a file or a web page"
-}
-
-// isMisreadBody reports whether Vault parsed a JSON body as a form, which it does if text precedes the opening brace. The brace
-// then appears in a field name.
-func isMisreadBody(sent map[string]any) bool {
-	for name := range sent {
-		if strings.Contains(name, "{") {
-			return true
-		}
-	}
-	return false
 }

@@ -1,0 +1,66 @@
+package backend
+
+import (
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
+)
+
+// This file has the warnings about an integration's password that several paths give.
+
+// accountDateWarnings is like patch.DateWarnings for an account of an integration. An age is not assumed if an identity domain shows the date.
+func accountDateWarnings(remark account.DateRemark, s account.Snapshot) []string {
+	entry := "integrations/" + s.Integration.Name
+	shown, _, _ := s.UserStatus()
+	switch {
+	case remark != account.AgeAssumed:
+		return patch.DateWarnings(remark, entry)
+	case !shown.PasswordSet.IsZero():
+		return nil
+	case s.Integration.Rotation.Standby:
+		return []string{"the age of the standby's password is counted from now, and the audit calls it unknown: " +
+			"if it is older, it can expire before a rotation replaces it, so set a new one in Fusion and store that"}
+	}
+
+	return []string{"the password's age is counted from now, because no date was given, and the audit needs that date even if it is today: " +
+		"run `vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD` with the day on which it was set"}
+}
+
+// firstReminder is how long before an expiry the agent first asks for a new password.
+const firstReminder = 30 * account.Day
+
+// samePasswordWarnings returns a warning for a person who has entered the stored password, if that is due to be replaced.
+func samePasswordWarnings(s account.Snapshot, now time.Time) []string {
+	expiry := s.Expiry()
+	if _, byDirectory := s.PasswordSet(); byDirectory || expiry.IsZero() || now.Before(clock.Earlier(s.WarnFrom(), expiry.Add(-firstReminder))) {
+		return nil
+	}
+	return []string{"this is the stored password, so it keeps its expiry date: if it was set again in Fusion, " +
+		"run `vault patch MOUNT/integrations/" + s.Integration.Name + " password_set_time=YYYY-MM-DD`"}
+}
+
+// ownCopyAdvice returns the end of the warning that a write triggers an immediate rotation of the named integration.
+func ownCopyAdvice(name string) string {
+	return fmt.Sprintf(", so applications with their own copy must get the new one with `vault read MOUNT/creds/%s`: "+
+		"to stop scheduled rotations, run `vault patch MOUNT/integrations/%[1]s auto_rotate=false`", name)
+}
+
+// inPlaceWarning returns the warning for a write that gives the named single accounts a rotation schedule.
+func inPlaceWarning(names ...string) string {
+	return "each scheduled rotation of " + usererror.SomeOf(names) + " ends the password that applications are using, and several workers " +
+		"can lock the account before they read the new one: to prevent that, use a pair of accounts (standby_username), " +
+		"tokens (signer), or the agent's proxy"
+}
+
+// readerWarnings returns a warning that names the recent readers of a password, if there are any.
+func readerWarnings(name string, readers []string) []string {
+	if len(readers) == 0 {
+		return nil
+	}
+	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): " +
+		"let them use tokens instead, as in `vault read MOUNT/token/" + name + "`"}
+}

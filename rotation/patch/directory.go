@@ -1,0 +1,252 @@
+package patch
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// Directory is a write to a directory. Its fields have the meaning of the API's fields of the same names.
+type Directory struct {
+	Options
+	Type            Field[string]
+	Endpoint        Endpoint
+	User            DirectoryLogin // username and password, for the type fusion
+	Client          DirectoryLogin // client_id and client_secret, for the type identity_domain
+	PasswordSetTime StatedDate
+	Allowlist       Allowlist
+	Policy          Field[string]
+}
+
+// DirectoryLogin holds the fields with which a directory logs in.
+type DirectoryLogin struct {
+	Name   Field[string]
+	Secret Field[secret.Value]
+}
+
+// A DirectoryChange is a directory as a write would store it, with the facts that the entry itself does not show.
+type DirectoryChange struct {
+	Entry    store.DirectoryEntry
+	Warnings []string
+	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
+	Unconfirmed error
+
+	NewLogin   bool // a field that affects the login has changed
+	NeedsCheck bool // NewLogin is set, or the operator has sent the stored secret again to lift a hold
+}
+
+// A directoryDraft is a DirectoryChange while the steps of Apply build it.
+type directoryDraft struct {
+	DirectoryChange
+	patch Directory
+	old   store.DirectoryEntry
+	now   time.Time
+	date  account.DateRemark // about the date that the password gets
+}
+
+// Apply returns the directory that results from the write. The stored directory is old, which is zero for a new one.
+func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChange, error) {
+	d := &directoryDraft{patch: p, old: old, now: now}
+	d.Entry = old.Clone()
+	if d.creates() {
+		if p.MustExist {
+			return DirectoryChange{}, usererror.UnknownDirectory(p.Name)
+		}
+		d.Entry.Timeout = defaultTimeout
+	}
+
+	p.Policy.Apply(&d.Entry.Policy, "")
+	for _, step := range []func() error{
+		d.applyType,
+		d.applyEndpoint,
+		d.applyLogin,
+		d.applyAllowlist,
+		d.checkSecretSent,
+		d.applyPasswordDate,
+	} {
+		if err := step(); err != nil {
+			return DirectoryChange{}, err
+		}
+	}
+
+	e := d.Entry
+	d.NewLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
+	d.NeedsCheck = d.NewLogin || d.login().Secret.HasValue()
+
+	// A new secret or a login could discard the valid password of an unfinished rotation.
+	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && d.NeedsCheck {
+		return DirectoryChange{}, usererror.New(usererror.RotationOpen,
+			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
+				"for the next step, run `vault read MOUNT/directories/%s`", phase, p.Name)
+	}
+
+	d.carryPasswords()
+	d.Entry.PreviousSet = p.PasswordSetTime.previousSet(d.Entry.PreviousSet, d.date)
+
+	d.Unconfirmed = p.checkSameLogins(old, d.Entry, "replace_user=true")
+	d.warn(addressWarnings(old, d.Entry)...)
+	return d.DirectoryChange, nil
+}
+
+// creates reports whether the directory is new.
+func (d *directoryDraft) creates() bool { return d.old.ID == "" }
+
+func (d *directoryDraft) warn(warnings ...string) { d.Warnings = append(d.Warnings, warnings...) }
+
+func (d *directoryDraft) applyType() error {
+	kind := d.old.Kind
+	if d.patch.Type.Sent {
+		kind = oracle.DirectoryKind(d.patch.Type.Value)
+	}
+
+	switch {
+	case d.patch.Type.Null:
+		return errEmpty("type")
+	case !d.creates() && kind != d.old.Kind:
+		return usererror.BadRequest("type cannot be changed: create a directory with another name, or delete this one first")
+	case kind == "":
+		return usererror.BadRequest("type is required: fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM)")
+	case kind != oracle.FusionDirectory && kind != oracle.IdentityDomain:
+		return usererror.BadRequest("type must be fusion or identity_domain")
+	}
+
+	d.Entry.Kind = kind
+	return nil
+}
+
+func (d *directoryDraft) applyEndpoint() error {
+	apply := d.patch.Endpoint.apply
+	if d.Entry.Kind == oracle.FusionDirectory {
+		apply = d.patch.Endpoint.applyToPod
+	}
+
+	e, warnings, err := apply(d.Entry.Endpoint(), "the pod's address for fusion, the identity domain's for identity_domain")
+	if err != nil {
+		return err
+	}
+
+	d.Entry.URL = e.URL
+	d.Entry.CACert = e.CACert
+	d.Entry.Timeout = e.Timeout
+	d.warn(warnings...)
+	return nil
+}
+
+// login returns the login fields that the directory's type uses.
+func (d *directoryDraft) login() DirectoryLogin {
+	if d.Entry.Kind == oracle.IdentityDomain {
+		return d.patch.Client
+	}
+	return d.patch.User
+}
+
+// applyLogin applies the user or client, and its secret. Only new values are searched for invisible characters, so that stored entries
+// keep working.
+func (d *directoryDraft) applyLogin() error {
+	e := &d.Entry
+	userField, secretField := store.SecretOf(e.Kind)
+	login := d.login()
+	unused := d.patch.Client
+	if e.Kind == oracle.IdentityDomain {
+		unused = d.patch.User
+	}
+
+	login.Name.Apply(&e.User, "")
+	login.Secret.Apply(&e.Secret.Value, secret.Value{})
+	switch {
+	case unused.Name.Sent, unused.Secret.Sent:
+		return usererror.BadRequest("a directory of type %s uses %s and %s", e.Kind, userField, secretField)
+	case login.Name.Null:
+		return errEmpty(userField)
+	case login.Secret.Null:
+		return errEmpty(secretField)
+	case e.User == "", e.Secret.IsZero():
+		return usererror.BadRequest("a directory of type %s needs %s and %s", e.Kind, userField, secretField)
+	case !validUsername(e.User):
+		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, maxUsername)
+	case breaksSCIMFilter(e.User):
+		return usererror.BadRequest("%s must not contain a quotation mark or a backslash, because directories cannot look such a user up", userField)
+	}
+
+	if e.User != d.old.User {
+		if err := input.CheckVisible(userField, e.User); err != nil {
+			return err
+		}
+	}
+	if !e.Secret.Equal(d.old.Secret) {
+		return input.CheckSecret(secretField, e.Secret.Reveal())
+	}
+	return nil
+}
+
+func (d *directoryDraft) applyAllowlist() error {
+	e := &d.Entry
+	warnings, err := d.patch.Allowlist.apply(&e.AllowedUsernames, &e.AllowedServerHosts, &e.AllowedIntegrations)
+	if err != nil {
+		return err
+	}
+	d.warn(warnings...)
+
+	hosts := e.AllowedServerHosts
+	hasPattern := slices.ContainsFunc(hosts, func(host string) bool { return strings.Contains(host, "*") })
+	switch {
+	case e.Kind == oracle.IdentityDomain && len(hosts) == 0:
+		return usererror.BadRequest("allowed_server_hosts is required for an identity_domain: " +
+			"list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
+	case e.Kind == oracle.FusionDirectory && len(hosts) > 0:
+		return usererror.BadRequest("a directory of type fusion serves only its own host: omit allowed_server_hosts")
+	case hasPattern && !slices.ContainsFunc(hosts, matchesAll): // which has its own warning
+		d.warn("allowed_server_hosts has a pattern, so the directory takes the first address that accepts a login " +
+			"for its pod, and sets passwords at no other address unless it is listed exactly: list the hosts of your pods")
+	}
+	return nil
+}
+
+// checkSecretSent returns an error if the write would send the stored secret to another recipient.
+func (d *directoryDraft) checkSecretSent() error {
+	_, secretField := store.SecretOf(d.Entry.Kind)
+	return store.CheckSecretsSent(d.old, d.Entry, map[string]bool{secretField: d.login().Secret.HasValue()})
+}
+
+// applyPasswordDate dates the password of a directory of type fusion.
+func (d *directoryDraft) applyPasswordDate() error {
+	if d.Entry.Kind != oracle.FusionDirectory {
+		return nil
+	}
+
+	otherUser := account.IDOf(d.Entry.User, "") != account.IDOf(d.old.User, "")
+	request, err := d.patch.PasswordSetTime.addTo(dateRequest(d.old.Passwords(), d.Entry.Secret, otherUser), d.now)
+	if err != nil {
+		return err
+	}
+
+	date, remark := request.Date(d.now)
+	d.Entry.PasswordSetTime = date.Set
+	d.date = remark
+	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
+	return nil
+}
+
+// carryPasswords carries the earlier passwords of a directory of type fusion over to its new login.
+func (d *directoryDraft) carryPasswords() {
+	e := &d.Entry
+	if d.creates() || !d.NewLogin || e.Kind != oracle.FusionDirectory {
+		return
+	}
+
+	carried := carryPasswords(d.old.Endpoint(), d.old.Passwords(), e.Endpoint(), e.Passwords(), d.now)
+	e.LoggedIn = carried.LoggedIn
+	e.KnownUser = carried.KnownUser
+	e.Previous = carried.Previous
+	e.PreviousSet = carried.PreviousSet
+	e.Candidates = carried.Candidates
+	e.Own = carried.Own
+	e.Rotation = e.Rotation.AfterNewLogin()
+}

@@ -1,0 +1,152 @@
+package patch
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// Integration is a write to an integration. Its fields have the meaning of the API's fields of the same names.
+type Integration struct {
+	Options
+	CAS Field[int] // check-and-set: the credential_version that the operator expects
+
+	Endpoint        Endpoint
+	Username        Field[string]
+	Password        Field[secret.Value] // null removes the password
+	PasswordSetTime StatedDate
+	StandbyUsername Field[string]
+	StandbyPassword Field[secret.Value]
+
+	RetryAttempts Field[int]
+	Modules       Field[[]string]
+	Probes        Probes
+	Policy        Field[string]
+	Directory     Field[string]
+	Signer        Field[string]
+	SelfManaged   Field[bool]
+	AutoRotate    Field[bool]
+	Disabled      Field[bool]
+	PausedUntil   Field[time.Time]
+	PauseReason   Field[string]
+	ProxyURL      Field[string]
+	Owner         Field[string]
+	Description   Field[string]
+
+	AcceptBroadPrivilege bool
+	RotateProxyPassword  bool
+	ForgetFormerUsers    []string
+
+	// The engine sets these fields. A client may write back the values that it has read.
+	PasswordSet       Field[bool]
+	PasswordSetSource Field[string]
+	CredentialVersion Field[int]
+}
+
+// An IntegrationChange is an integration as a write would store it, with the facts that the entry itself does not show.
+type IntegrationChange struct {
+	Entry    store.IntegrationEntry
+	Warnings []string
+	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
+	Unconfirmed error
+
+	NewPassword     bool         // the password differs from the stored one
+	NewStandby      bool         // the standby's user or password differs from the stored one
+	RemovesPassword bool         // the integration keeps only token access
+	Retried         account.Side // the account whose stored and refused password the operator wants tried again, or empty
+	ModulesAssumed  bool         // the write creates the integration, and names no modules
+	Import          bool         // the write imports an existing user, and so never tries a password that Oracle is known to have refused
+	MayRestore      bool         // the operator has confirmed by cas that the write may restore a password that a rotation has replaced
+	Moves           bool         // the write is part of a move, and has the new address without the passwords being sent again
+
+	Date        account.DateRemark // about the date that the password gets
+	StandbyDate account.DateRemark
+}
+
+// An integrationDraft is an IntegrationChange while the steps of Apply build it.
+type integrationDraft struct {
+	IntegrationChange
+	patch  Integration
+	old    store.IntegrationEntry
+	now    time.Time
+	random secret.Stored
+}
+
+// Apply returns the integration that results from the write. The stored integration is old, and its state is stored; both are zero for a
+// new one. The secret random must be new for each call, because it may become the proxy's password.
+func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, now time.Time, random secret.Stored) (IntegrationChange, error) {
+	if err := p.checkConditions(old, stored); err != nil {
+		return IntegrationChange{}, err
+	}
+
+	d := p.draft(old, now, random)
+	for _, step := range []func() error{
+		d.applyEndpoint,
+		d.applyUser,
+		d.applySettings,
+		d.applyLabels,
+		d.applyModules,
+		d.applyProbes,
+		d.applyPause,
+		d.applyPasswordDate,
+		d.applyStandby,
+		d.applySelfManaged,
+		d.applyAccess,
+		d.applyProxy,
+		d.checkSecretsSent,
+		d.checkPhase,
+	} {
+		if err := step(); err != nil {
+			return IntegrationChange{}, err
+		}
+	}
+
+	d.countVersion()
+	d.carryPasswords()
+	if err := d.applyFormerUsers(); err != nil {
+		return IntegrationChange{}, err
+	}
+	if err := d.applyRetry(); err != nil {
+		return IntegrationChange{}, err
+	}
+
+	d.Unconfirmed = p.checkSameUsers(old, d.Entry)
+	d.warn(addressWarnings(old, d.Entry)...)
+	if old.Signer != "" && d.Entry.Signer == "" && stored.TokensInUse(now) {
+		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +
+			"to give them tokens again, run `vault patch MOUNT/integrations/" + p.Name + " signer=" + old.Signer + "`")
+	}
+	return d.IntegrationChange, nil
+}
+
+// draft returns a draft that has none of the write's fields yet.
+func (p Integration) draft(old store.IntegrationEntry, now time.Time, random secret.Stored) *integrationDraft {
+	if p.DryRun && !p.IfRefused {
+		old = p.hidePasswords(old, random)
+	}
+	old = p.abandonStuckRotation(old)
+
+	d := &integrationDraft{patch: p, old: old, now: now, random: random}
+	d.Import = p.isImport()
+	d.MayRestore = p.CAS.Sent && !d.Import // an import may be repeated for months from the same outdated file
+	d.Entry = old.Clone()
+	if d.creates() {
+		d.ModulesAssumed = !p.Modules.HasValue()
+		d.Entry = store.IntegrationEntry{
+			NoPassword:    true,
+			Timeout:       defaultTimeout,
+			RetryAttempts: defaultRetries,
+			Modules:       []oracle.Module{defaultModule},
+			Policy:        store.DefaultPolicyName,
+		}
+	}
+	return d
+}
+
+// creates reports whether the integration is new.
+func (d *integrationDraft) creates() bool { return d.old.ID == "" }
+
+func (d *integrationDraft) warn(warnings ...string) { d.Warnings = append(d.Warnings, warnings...) }

@@ -1,0 +1,220 @@
+package patch
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// maxUsername is far above Fusion's own limit. It catches a file that was pasted by mistake.
+const maxUsername = 256
+
+// validUsername reports whether name is valid for Basic authentication, is not too long and has no surrounding space.
+func validUsername(name string) bool {
+	return input.IsLine(name, maxUsername) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
+}
+
+func errInvalidUsername(field string) error {
+	return usererror.BadRequest("%s must be the user's name as Fusion shows it: "+
+		"at most %d characters, and no colon, line break or surrounding space", field, maxUsername)
+}
+
+// applyUser applies username and password. Only new values are searched for invisible characters, so that stored entries keep working.
+func (d *integrationDraft) applyUser() error {
+	e := &d.Entry
+	d.patch.Username.Apply(&e.Username, "")
+	if !validUsername(e.Username) {
+		return errInvalidUsername("username")
+	}
+	if e.Username != d.old.Username {
+		if err := input.CheckVisible("username", e.Username); err != nil {
+			return err
+		}
+	}
+
+	if !d.patch.Password.HasValue() {
+		return nil
+	}
+
+	e.Password = secret.Stored{Value: d.patch.Password.Value}
+	e.NoPassword = false
+	d.NewPassword = !e.Password.Equal(d.old.Password)
+	if d.NewPassword {
+		return input.CheckSecret("password", e.Password.Reveal())
+	}
+	return nil
+}
+
+// applyPasswordDate dates the password of the current account.
+func (d *integrationDraft) applyPasswordDate() error {
+	request, err := d.patch.PasswordSetTime.addTo(d.dateRequest(d.old.PasswordsEntry, d.Entry.PasswordsEntry), d.now)
+	if err != nil {
+		return err
+	}
+
+	date, remark := request.Date(d.now)
+	d.Entry.PasswordSetTime = date.Set
+	d.Entry.PasswordSetSource = date.Source
+	d.Date = remark
+	return nil
+}
+
+// dateRequest returns what decides the date of the password of next, an account that takes the place of replaced. If the stored
+// integration has the same password for the same user name, that decides the date, whatever its address and its place in a pair.
+func (d *integrationDraft) dateRequest(replaced, next store.PasswordsEntry) account.DateRequest {
+	if same, found := d.old.AccountWith(next); found {
+		return dateRequest(same, next.Password, false)
+	}
+	otherAccount := account.IDOf(replaced.Username, d.old.ServerURL) != account.IDOf(next.Username, d.Entry.ServerURL)
+	return dateRequest(replaced, next.Password, otherAccount)
+}
+
+// applyStandby applies standby_username and standby_password. An entry must have both or neither.
+func (d *integrationDraft) applyStandby() error {
+	name := d.patch.StandbyUsername
+	password := d.patch.StandbyPassword
+	wasPair := d.old.Standby != nil
+	hasUser := name.Value != "" || (wasPair && !name.Sent)
+	newPassword := !password.Value.IsZero()
+	switch {
+	case !name.Sent && !password.Sent:
+		return d.checkStandby()
+	case !hasUser && !newPassword:
+		d.Entry.Standby = nil
+		return nil
+	case isCleared(name), password.Sent && !newPassword:
+		return usererror.BadRequest("standby_username and standby_password belong together: send both, or clear both to end the pair")
+	case !wasPair && !newPassword:
+		return usererror.BadRequest("standby_username needs standby_password: send both")
+	case !hasUser:
+		return usererror.BadRequest("standby_password needs standby_username: send both")
+	}
+
+	stored := d.oldStandby()
+	standby := stored
+	name.Apply(&standby.Username, "")
+	if standby.Username != stored.Username && validUsername(standby.Username) { // checkStandby reports an invalid name
+		if err := input.CheckVisible("standby_username", standby.Username); err != nil {
+			return err
+		}
+	}
+
+	d.Entry.Standby = &standby
+	if newPassword {
+		if err := d.applyStandbyPassword(); err != nil {
+			return err
+		}
+	}
+	return d.checkStandby()
+}
+
+// applyStandbyPassword gives the standby the password that the write sends, and dates it.
+func (d *integrationDraft) applyStandbyPassword() error {
+	stored := d.oldStandby()
+	standby := d.Entry.Standby
+	standby.Password = secret.Stored{Value: d.patch.StandbyPassword.Value}
+	otherPassword := !standby.Password.Equal(stored.Password)
+	if otherPassword {
+		if err := input.CheckSecret("standby_password", standby.Password.Reveal()); err != nil {
+			return err
+		}
+	}
+	d.NewStandby = otherPassword || standby.Username != stored.Username
+
+	date, remark := d.dateRequest(stored, *standby).Date(d.now)
+	standby.PasswordSetTime = date.Set
+	standby.PasswordSetSource = date.Source
+	d.StandbyDate = remark
+	return nil
+}
+
+// oldStandby returns the stored standby account, which is zero unless the stored integration is a pair.
+func (d *integrationDraft) oldStandby() store.PasswordsEntry {
+	if d.old.Standby == nil {
+		return store.PasswordsEntry{}
+	}
+	return *d.old.Standby
+}
+
+// checkStandby returns an error if the entry is a pair that cannot be rotated.
+func (d *integrationDraft) checkStandby() error {
+	standby := d.Entry.Standby
+	switch {
+	case standby == nil:
+		return nil
+	case !validUsername(standby.Username):
+		return errInvalidUsername("standby_username")
+	case account.IDOf(standby.Username, d.Entry.ServerURL) == d.Entry.Account():
+		return usererror.BadRequest("standby_username must differ from username, but both would be %s: "+
+			"each rotation exchanges the two accounts, so omit both user names and their passwords to keep the pair as it is", standby.Username)
+	case d.Entry.Directory == "":
+		return usererror.BadRequest("a pair needs a directory that sets the standby's password: send directory too")
+	}
+	return nil
+}
+
+// applyAccess determines whether the integration uses a password, tokens or both.
+func (d *integrationDraft) applyAccess() error {
+	e := &d.Entry
+	name := d.patch.Name
+	removes := d.patch.Password.Null && !d.creates() && !d.old.NoPassword
+	switch {
+	case e.Signer == "" && (e.NoPassword || removes):
+		return usererror.New(usererror.PasswordNeeded, "an integration needs a password or a signer: send one of them")
+	case removes && e.Standby != nil:
+		return usererror.BadRequest("the password of a pair cannot be removed: "+
+			"end the pair first with `vault patch MOUNT/integrations/%s standby_username=null standby_password=null`", name)
+	case removes && d.old.Rotation.Phase() != account.PhaseIdle:
+		return errRotationOpen(name, d.old.Rotation.Phase())
+	case e.NoPassword && e.Standby != nil:
+		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
+	}
+
+	if removes {
+		d.RemovesPassword = true
+		e.NoPassword = true
+		e.PasswordsEntry = store.PasswordsEntry{Username: e.Username, LoginRevision: d.old.LoginRevision + 1}
+		e.SelfManaged = false
+	}
+
+	switch {
+	case e.NoPassword: // nothing is left to date
+		e.PasswordSetTime = time.Time{}
+		e.PasswordSetSource = ""
+		d.Date = account.NoRemark
+	case d.old.Retired():
+		d.warn("the password of this integration was retired, and this write stores one again: " +
+			"if a playbook sent it, remove it there, and run `vault write -f MOUNT/retire/" + name + "`")
+	}
+	return nil
+}
+
+// checkSecretsSent returns an error if the write would send a stored password to another recipient.
+func (d *integrationDraft) checkSecretsSent() error {
+	err := store.CheckSecretsSent(d.old, d.Entry, map[string]bool{
+		"password":         d.patch.Password.HasValue(),
+		"standby_password": d.patch.StandbyPassword.HasValue(),
+	})
+	if err != nil && exchangesUsers(d.old, d.Entry) { // the usual advice to set a password in Oracle would break the pair
+		return errExchangedUsers(usererror.SecretRequired, fmt.Sprintf("both passwords and cas=%d", d.old.CredentialVersion))
+	}
+	return err
+}
+
+// applyFormerUsers remembers the users that leave the integration, and applies forget_former_users.
+func (d *integrationDraft) applyFormerUsers() error {
+	d.Entry = store.WithFormerUsers(d.old, d.Entry, d.now)
+	for _, username := range d.patch.ForgetFormerUsers {
+		if !d.Entry.Forget(username) {
+			return usererror.BadRequest("forget_former_users takes names from former_usernames, or the user name of an integration without a password: "+
+				"to see them, run `vault read MOUNT/integrations/%s`", d.patch.Name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,144 @@
+package patch
+
+import (
+	"cmp"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// ErrRefusedBefore is returned for an imported password that Oracle has refused.
+var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
+	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")
+
+// checkConditions returns an error if the write cannot be applied to old, whatever the values of its other fields.
+func (p Integration) checkConditions(old store.IntegrationEntry, stored account.Snapshot) error {
+	if p.MustExist && old.ID == "" {
+		return usererror.UnknownIntegration(p.Name)
+	}
+	return cmp.Or(p.checkCAS(old), p.checkRefused(stored), p.checkRequired(old), p.checkReadOnly(old))
+}
+
+// checkCAS returns an error if the write has a cas that differs from the stored credential_version.
+func (p Integration) checkCAS(old store.IntegrationEntry) error {
+	switch {
+	case !p.CAS.HasValue(), p.CAS.Value == old.CredentialVersion:
+		return nil
+	case p.CAS.Value == 0:
+		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d",
+			old.CredentialVersion)
+	}
+	return usererror.OtherVersion(p.Name, old.CredentialVersion)
+}
+
+// checkRefused applies only with if_refused. The write must then send one password, for an account whose stored password Oracle refuses.
+func (p Integration) checkRefused(stored account.Snapshot) error {
+	if !p.IfRefused {
+		return nil
+	}
+
+	current := p.Password.HasValue()
+	standby := p.StandbyPassword.HasValue()
+	standbyRefused := stored.Standby != nil && stored.Standby.Refusal().Refused
+	switch {
+	case current == standby, standby && p.StandbyPassword.Value.IsZero():
+		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
+	case current && !stored.Refusal().Refused, standby && !standbyRefused:
+		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: "+
+			"to see the state, run `vault read MOUNT/status/%s`", p.Name)
+	case stored.Integration.Rotation.Phase != account.PhaseIdle:
+		return errRotationOpen(p.Name, stored.Integration.Rotation.Phase)
+	}
+	return nil
+}
+
+// checkRequired returns an error if a required field is empty, or is missing from a new integration.
+func (p Integration) checkRequired(old store.IntegrationEntry) error {
+	creates := old.ID == ""
+	needsPassword := creates && p.Signer.Value == "" // otherwise applyAccess requires a password or a signer
+	switch {
+	case isCleared(p.Endpoint.URL):
+		return errEmpty("server_url")
+	case isCleared(p.Username):
+		return errEmpty("username")
+	case p.Password.HasValue() && p.Password.Value.IsZero(), p.Password.Null && needsPassword:
+		return errEmpty("password")
+	}
+
+	var missing []string
+	if creates && !p.Endpoint.URL.Sent {
+		missing = append(missing, "server_url")
+	}
+	if creates && !p.Username.Sent {
+		missing = append(missing, "username")
+	}
+	if needsPassword && !p.Password.Sent {
+		missing = append(missing, "password")
+	}
+
+	if len(missing) > 0 {
+		return usererror.BadRequest("a new integration needs %s", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+// checkReadOnly refuses changes to the fields that the engine sets.
+func (p Integration) checkReadOnly(old store.IntegrationEntry) error {
+	return cmp.Or(
+		checkUnchanged("password_set", p.PasswordSet, old.ID != "" && !old.NoPassword),
+		checkUnchanged("password_set_source", p.PasswordSetSource, old.PasswordSetSource),
+		checkUnchanged("credential_version", p.CredentialVersion, old.CredentialVersion),
+	)
+}
+
+func checkUnchanged[T comparable](name string, f Field[T], stored T) error {
+	if f.Sent && f != Set(stored) {
+		return usererror.BadRequest("%s is set by the engine: omit it", name)
+	}
+	return nil
+}
+
+// isImport reports whether the write has the fields with which the agent imports a user: if_refused, or cas=0 with auto_rotate=false.
+func (p Integration) isImport() bool {
+	return p.IfRefused || (p.CAS == Set(0) && p.AutoRotate == Set(false))
+}
+
+// applyRetry applies only if a write with if_refused sends the stored password, which Oracle has refused. That needs retry_refused.
+func (d *integrationDraft) applyRetry() error {
+	switch {
+	case !d.patch.IfRefused, d.NewPassword, d.NewStandby:
+	case !d.patch.Retry:
+		return ErrRefusedBefore
+	case d.patch.Password.HasValue(): // checkRefused allows exactly one of the two passwords
+		d.Retried = account.SideCurrent
+	default:
+		d.Retried = account.SideStandby
+	}
+	return nil
+}
+
+// hidePasswords returns old with random in place of each password that the write sends. A dry run is applied to the result, so that its
+// answer does not tell whether a guess is the stored password.
+func (p Integration) hidePasswords(old store.IntegrationEntry, random secret.Stored) store.IntegrationEntry {
+	hide := func(passwords *store.PasswordsEntry) {
+		passwords.Password = random
+		if !passwords.Previous.IsZero() {
+			passwords.Previous = random
+		}
+	}
+
+	old = old.Clone()
+	if p.Password.HasValue() && !old.NoPassword {
+		hide(&old.PasswordsEntry)
+	}
+
+	// A write that ends a pair may send the standby's password as the current one.
+	endsPair := isCleared(p.StandbyUsername)
+	if old.Standby != nil && (p.StandbyPassword.HasValue() || endsPair) {
+		hide(old.Standby)
+	}
+	return old
+}

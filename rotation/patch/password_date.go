@@ -1,0 +1,75 @@
+package patch
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// clockSkew is how far password_set_time may be in the future, to allow for differences between clocks.
+const clockSkew = 5 * time.Minute
+
+// A StatedDate is the field password_set_time, with which an operator says when a password was set in Oracle.
+type StatedDate struct {
+	Field[time.Time]
+	Alone bool // the write has no other field, except for cas and dry_run
+}
+
+// dateRequest returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.
+func dateRequest(old store.PasswordsEntry, password secret.Stored, otherAccount bool) account.DateRequest {
+	r := old.ToAccount().DateRequestFor(password.Value)
+	r.Stored = account.PasswordDate{Set: old.PasswordSetTime, Source: old.PasswordSetSource}
+	if otherAccount || old.Password.IsZero() {
+		r.OtherAccount = true
+		r.Known = time.Time{}
+	}
+	return r
+}
+
+// addTo returns r with the stated date.
+func (p StatedDate) addTo(r account.DateRequest, now time.Time) (account.DateRequest, error) {
+	r.Stated = p.Value
+	r.Reset = p.Null
+	r.OnlyDate = p.Alone
+	if r.Stated.After(now.Add(clockSkew)) {
+		return r, usererror.BadRequest("password_set_time is in the future, because it is %s in UTC: "+
+			"send the time at which the password was set in Oracle, in UTC or with its offset, as in 2026-11-03T14:00:00+01:00", clock.Stamp(now))
+	}
+	return r, nil
+}
+
+// previousSet returns the PreviousSet of an entry after a write. A write for another account drops the previous password and its date.
+// If that write's date was ignored, the date stays, so that a repetition of the write ignores it too.
+func (p StatedDate) previousSet(carried time.Time, remark account.DateRemark) time.Time {
+	if carried.IsZero() && remark == account.StaleIgnored {
+		return p.Value
+	}
+	return carried
+}
+
+// DateWarnings returns the warning for a remark about the password of an entry, such as directories/NAME.
+func DateWarnings(remark account.DateRemark, entry string) []string {
+	command := "`vault patch MOUNT/" + entry + " password_set_time=YYYY-MM-DD`"
+	switch remark {
+	case account.AgeAssumed:
+		return []string{"the password's age is counted from now, because no date was given: if it is older, run " + command}
+	case account.OwnDateKept:
+		return []string{"password_set_time was ignored, because the engine has set the password since: omit it"}
+	case account.StaleIgnored:
+		return []string{"password_set_time was ignored, because it is not after the date of an earlier password, and the password's age " +
+			"counts from when it was stored or last dated: omit it; to give this password a date, send only that, as in " + command}
+	case account.BeforePrevious:
+		return []string{"password_set_time is not after the date of an earlier password: unless the password is that old, " +
+			"as after a refresh of the pod, correct it with " + command}
+	case account.MadeYounger:
+		return []string{"the password is the same, but password_set_time has moved its expiry to a later time: unless it was set again " +
+			"in Fusion, restore its date with " + command + ", and omit the field from repeated writes"}
+	case account.NoRemark:
+	}
+
+	return nil
+}

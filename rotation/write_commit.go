@@ -1,0 +1,221 @@
+package rotation
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// commit locks the integration and stores it with the results of its logins.
+func (w *Writer) commit(ctx context.Context, p plannedWrite, logins loginResults) (IntegrationResult, error) {
+	put := func(tx *store.Tx) (IntegrationResult, error) { return w.putIntegration(ctx, tx, p, logins) }
+	afterUnlock := func(result IntegrationResult) IntegrationResult {
+		w.tokens.TryPinPod(ctx, p.Entry.Signer)
+		w.store.TryPinPods(ctx, p.Entry.Directory)
+		result.Warnings = append(result.Warnings, w.permitUntried(ctx, p, logins)...)
+		return result
+	}
+
+	// The signer's lock, which UpdateEntry takes, stops another integration from claiming the same user with that signer.
+	return store.UpdateEntry(ctx, w.store, store.IntegrationRef(p.Name), p.Entry, put, afterUnlock)
+}
+
+// putIntegration stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
+func (w *Writer) putIntegration(ctx context.Context, tx *store.Tx, p plannedWrite, logins loginResults) (IntegrationResult, error) {
+	if err := w.checkUnchanged(ctx, p); err != nil {
+		return IntegrationResult{}, err
+	}
+
+	if p.Moves && p.Entry.ServerURL != p.old.ServerURL { // a move that only changes the CA says nothing about the pod
+		if err := tx.AddPod(ctx, p.Entry.Directory, p.old.ServerURL, p.Entry.ServerURL); err != nil {
+			return IntegrationResult{}, err
+		}
+	}
+
+	now := time.Now().UTC()
+	before, _ := w.cache.Snapshot(p.Name)
+	entry := p.verifiedEntry(logins)
+	entry.Modified = now
+	entry.Revision = p.old.Revision + 1
+	if p.RemovesPassword && before.DomainShowsLoginsEnded() {
+		entry.LoginsEnded = now
+	}
+
+	after := w.snapshotAfter(p, entry, before, logins, now)
+	if p.old.ID != "" && !store.Unchanged(p.old, entry) {
+		after.Record.Reported = after.Record.Reported.Counted(before, now)
+	}
+
+	result := p.result(entry, before, after, logins, now)
+	if err := tx.PutIntegration(ctx, entry, after); err != nil {
+		return IntegrationResult{}, err
+	}
+
+	// The write has taken effect, so a later failure is only a warning.
+	change := account.Change{At: now, Kind: account.EventWrite, Actor: p.Actor}
+	if err := tx.PutRecords(ctx, before, after, change); err != nil {
+		result.Warnings = append(result.Warnings,
+			"the integration was stored, but not the result of its check, so it may show as unchecked until the next one")
+		w.vault.Logger().Error("the record of a written integration could not be stored", "integration", p.Name, "error", err)
+	}
+	return result, nil
+}
+
+// preview is the dry run of commit.
+func (w *Writer) preview(p plannedWrite, logins loginResults) IntegrationResult {
+	now := time.Now().UTC()
+	entry := p.verifiedEntry(logins)
+	before, _ := w.cache.Snapshot(p.Name)
+	return p.result(entry, before, w.snapshotAfter(p, entry, before, logins, now), logins, now)
+}
+
+// checkUnchanged returns an error if the integration was written concurrently or is no longer valid. The caller must hold its lock.
+func (w *Writer) checkUnchanged(ctx context.Context, p plannedWrite) error {
+	stored, _, err := store.Optional(w.store.Integration(ctx, p.Name))
+	if err != nil {
+		return err
+	}
+	if stored.ID != p.old.ID || stored.Revision != p.old.Revision {
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: "+
+			"run `vault read MOUNT/integrations/%s`, then write again", p.Name)
+	}
+
+	if err := store.CheckIntegration(w.cache, p.Name, p.old, p.Entry); err != nil {
+		return err
+	}
+	return w.claimAccounts(p.Options, p.Entry)
+}
+
+// verifiedEntry returns the requested entry with a new login revision for each account that needs verification, which invalidates its
+// earlier check results. A password is marked as verified if Oracle accepted it during the write.
+func (p plannedWrite) verifiedEntry(logins loginResults) store.IntegrationEntry {
+	entry := p.Entry.Clone()
+
+	// Both accounts take their revisions from one counter, because a rotation exchanges them.
+	revision := max(entry.LoginRevision, entry.Rotation.LastLoginRevision)
+	if entry.Standby != nil {
+		revision = max(revision, entry.Standby.LoginRevision)
+	}
+	if p.plan.Current.NeedsVerification() {
+		revision++
+		entry.LoginRevision = revision
+	}
+	if p.plan.Standby.NeedsVerification() {
+		revision++
+		entry.Standby.LoginRevision = revision
+	}
+	entry.Rotation.LastLoginRevision = revision
+
+	if logins.current != nil {
+		entry.LoggedIn = true
+		entry.KnownUser = true
+	}
+	if logins.standby != nil && logins.standby.Accepted() {
+		entry.Standby.LoggedIn = true
+		entry.Standby.KnownUser = true
+	}
+
+	return entry
+}
+
+// snapshotAfter returns the integration's snapshot as it will be once entry is stored, including the results of the write's logins.
+func (w *Writer) snapshotAfter(
+	p plannedWrite, entry store.IntegrationEntry, before account.Snapshot, logins loginResults, now time.Time,
+) account.Snapshot {
+	// Begin with the results of earlier checks, which stay valid unless the write needed a login.
+	cached, _ := w.cache.Cached(p.Name)
+	cached.Entry = entry
+	cached.Record = before.Current()
+	after := w.cache.SnapshotOfCached(p.Name, cached)
+	after.Record.Of = after.Integration.Subject()
+	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
+		after.Record.ForeignFailures = nil
+		after.Record.DirectorySilent = false
+	}
+
+	// Add what the write has found out about the password, the standby and the token.
+	switch {
+	case logins.current != nil:
+		after.Ledger = logins.current.Ledger
+		after.Record = account.Checked(after, *logins.current, false, now)
+	case p.plan.Current.NeedsVerification():
+		after = account.StoredUnverified(before, after, logins.untried, now)
+	}
+	p.updateStandby(before.Standby, after.Standby, logins, now)
+	if after.Token != nil {
+		access := *after.Token
+		access.Record = logins.token.after(after, now)
+		after.Token = &access
+	}
+
+	if existed := before.Integration.ID == entry.ID; existed {
+		after.Record.Reported = account.StateAfter(before, after, now)
+	} else {
+		after.Record.Reported = account.FirstState(after, now)
+	}
+	return after
+}
+
+// updateStandby adds the result of the write to the snapshot of a pair's standby. Without a standby, before or after is nil.
+func (p plannedWrite) updateStandby(before, after *account.Snapshot, logins loginResults, now time.Time) {
+	switch {
+	case after == nil:
+	case logins.standby != nil:
+		after.Ledger = logins.standby.Ledger
+		after.Record = account.Checked(*after, *logins.standby, false, now)
+	case p.plan.Standby.NeedsVerification():
+		before = cmp.Or(before, &account.Snapshot{})
+		*after = account.StoredUnverified(*before, *after, logins.untriedStandby, now)
+	default:
+		after.Record = after.Current()
+	}
+}
+
+// result returns the result of a write that stores entry, and so changes the integration from before to after.
+func (p plannedWrite) result(entry store.IntegrationEntry, before, after account.Snapshot, logins loginResults, now time.Time) IntegrationResult {
+	return IntegrationResult{
+		Change:        p.IntegrationChange,
+		Plan:          p.plan,
+		Entry:         entry,
+		Snapshot:      after,
+		Warnings:      slices.Concat(p.Warnings, logins.warnings),
+		NextRotation:  after.NextRotation(now),
+		StartsInPlace: after.RotatesInPlace() && !before.RotatesInPlace(),
+	}
+}
+
+// permitUntried calls permitTry for each password that the write has stored without a login, and returns the warnings.
+func (w *Writer) permitUntried(ctx context.Context, p plannedWrite, logins loginResults) (warnings []string) {
+	if logins.untried != "" {
+		warnings = w.permitTry(ctx, p.Entry, p.Entry.Username, logins.untried, p.Name)
+	}
+	if logins.untriedStandby != "" {
+		target := p.Name + " account=standby"
+		warnings = append(warnings, w.permitTry(ctx, p.Entry, p.Entry.Standby.Username, logins.untriedStandby, target)...)
+	}
+	return warnings
+}
+
+// permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
+// operator's login budget. It returns a warning if no check will try the password. In that, target selects the account after reconcile/.
+func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, username string, password lockout.Fingerprint, target string) []string {
+	release := "`vault write MOUNT/reconcile/" + target + " action=release`"
+	policy, _ := w.cache.Policy(entry.Policy)
+	permitted, err := w.verifier.PasswordWritten(ctx, account.IDOf(username, entry.ServerURL), password, policy)
+	switch {
+	case err != nil:
+		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
+		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
+	case !permitted:
+		return []string{"Oracle refused this password before, so the engine does not try it by itself: " +
+			"if it is right and the account was unlocked since, run " + release}
+	}
+
+	return nil
+}
