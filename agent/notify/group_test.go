@@ -1,6 +1,7 @@
 package notify_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -135,5 +136,28 @@ func TestAlertsBeforeAGroupStayOpen(t *testing.T) {
 	}
 	if len(open) != 3 {
 		t.Errorf("got %+v, want two integrations and their group", open)
+	}
+}
+
+// The second end of a group that flaps is held back. Until it is sent, the alert has no member left, and must stay open in Alertmanager.
+func TestGroupWhoseEndIsHeldBackIsResent(t *testing.T) {
+	t.Parallel()
+	var ledger notify.Ledger
+	var announced, resent []receiver.Message
+	for i, state := range []account.State{account.StateLocked, account.StateOK, account.StateLocked, account.StateOK} {
+		now := start.Add(time.Duration(i) * time.Minute)
+		findings := notify.Look(snapshotOf(many(12, state, int64(i+1))...), nil, now)
+		var messages []receiver.Message
+		messages, ledger = notify.Next(ledger, findings, defaultReceiver(), now)
+		announced = append(announced, messages...)
+		resent = notify.Open(ledger, findings, now)
+	}
+
+	last := announced[len(announced)-1]
+	isLast := func(m receiver.Message) bool {
+		return m.Kind == receiver.Trouble && m.ID == last.ID && m.Title == last.Title
+	}
+	if last.Kind != receiver.Trouble || !slices.ContainsFunc(resent, isLast) {
+		t.Errorf("resent %+v, want the open alert %+v", resent, last)
 	}
 }

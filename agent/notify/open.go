@@ -65,8 +65,9 @@ func (p *planner) rebuildAlert(key string, e Entry) (receiver.Message, bool) {
 
 // openIncident returns the incident of the open entry e. If the findings do not show it, it has only what the entry has recorded.
 func (p *planner) openIncident(key string, e Entry) Incident {
-	if e.isGroup() {
-		return p.groupIncident(key, e, p.remainingMembers(key, e))
+	// A group has no member left while its end is held back.
+	if remaining := p.remainingMembers(key, e); len(remaining) > 0 {
+		return p.groupIncident(key, e, remaining)
 	}
 	if i, current := p.current[key]; current {
 		return i
