@@ -3,13 +3,17 @@ package backend
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
@@ -46,4 +50,44 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	}
 
 	return nil, err
+}
+
+// adviceToSkipLogin ends the error of a write to an unreachable pod. A move and a retirement have no such field.
+const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
+
+// checkEnabled returns an error that names the integration or signer if it is disabled. The error offers no command, because
+// enabling during a change of the password locks the account. Proxies tell it from Vault's own denial by the text "disabled=false".
+func checkEnabled(ref store.Reference, disabled bool) error {
+	if !disabled {
+		return nil
+	}
+	return usererror.New(usererror.Disabled, "%s %q is disabled: wait, or ask its owner why; "+
+		"do not set disabled=false yourself, because a repair may be under way", ref.Noun(), ref.Name)
+}
+
+// notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
+// notRotated returns nil if the password changed or may have changed.
+func notRotated(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
+	if !outcome.Error.ChangedNothing() {
+		return nil
+	}
+	if store.StorageFailed(outcome.Err) {
+		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
+	}
+
+	words := account.RefusedToRotate(i, outcome.Error)
+	if outcome.Detail != "" {
+		words += " (" + strings.TrimRight(outcome.Detail, ".") + ")"
+	}
+	if outcome.Denial != lockout.Allowed {
+		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
+	}
+
+	words += owner.FailureAdvice(outcome.Error, i.Directory)
+	return &usererror.Error{
+		Code:      usererror.RotationFailed,
+		Text:      "nothing was rotated: " + words,
+		Throttled: outcome.Throttled,
+		Failure:   string(outcome.Error),
+	}
 }

@@ -138,3 +138,64 @@ func listAnswer() map[int][]framework.Response {
 		"keys": {Type: framework.TypeStringSlice, Description: "The names."},
 	})
 }
+
+func dryRunField() *framework.FieldSchema {
+	return &framework.FieldSchema{Type: framework.TypeBool, Description: "Show what would happen, without a write or a login (default false)."}
+}
+
+func retryRefusedField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type: framework.TypeBool,
+		Description: "Try a password although Oracle refused it before (default false). " +
+			"The login counts against operator_login_budget. Not stored.",
+	}
+}
+
+func formerUsernamesField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type:        framework.TypeCommaStringSlice,
+		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords may still log in.",
+	}
+}
+
+func resetsField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type: framework.TypeSlice,
+		Description: "For each user of an invalidation: username, message, complete, and result, which is " +
+			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped.",
+	}
+}
+
+func signerPath(verb string, do operation, synopsis, help string) *framework.Path {
+	return &framework.Path{
+		Pattern: nounSigners + "/" + namePattern + "/" + verb + "$",
+		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
+				synopsis, answers("The signer after the change.", signerContent())),
+		},
+		HelpSynopsis:    synopsis,
+		HelpDescription: help,
+	}
+}
+
+func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
+	return &framework.Path{
+		Pattern: nounDirectories + "/" + namePattern + "/" + verb + "$",
+		Fields:  fields,
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
+				synopsis, answers("The directory after the change.", directoryContent())),
+		},
+		HelpSynopsis:    synopsis,
+		HelpDescription: help,
+	}
+}
+
+// The descriptions of the fields that addAdvice adds.
+const (
+	messageHelp = "The effect on applications, the cause and the next step, in about 45 words."
+	actionHelp  = "The safest repair, as a command: change-password of the agent, or a vault command for bash or zsh. " +
+		"The message says when to run it. Absent if no command helps."
+	warningsHelp = "Advice that did not fit into message, and other commands that may help."
+)

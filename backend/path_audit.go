@@ -84,38 +84,6 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 	return answer, nil
 }
 
-func userFactsAnswer(users []account.UserFacts) []any {
-	answer := make([]any, len(users))
-	for i, u := range users {
-		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
-		addTimes(row, map[string]time.Time{
-			"password_set_time":   u.SetTime,
-			"password_held_since": u.HeldSince,
-			"withdrawn_set_time":  u.Withdrawn,
-		})
-
-		addTexts(row, map[string]string{"password_set_source": u.SetSource})
-		flags := map[string]bool{
-			"directory_limit":     u.MaxAgeFromDirectory,
-			"password_unverified": u.Unverified,
-			"password_retired":    u.Retired,
-		}
-		for name, set := range flags {
-			if set {
-				row[name] = true
-			}
-		}
-
-		answer[i] = row
-	}
-
-	return answer
-}
-
-func addEntity(row map[string]any, entity account.Entity) {
-	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
-}
-
 func auditRow(e account.AuditEvent) map[string]any {
 	row := map[string]any{
 		"time":       clock.Stamp(e.Time),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -193,4 +194,22 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 		return nil, err
 	}
 	return cutOffAnswer(b.cache), nil
+}
+
+// cutOffAnswer returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
+// returns nil if all hosts are allowed.
+func cutOffAnswer(cache *store.Cache) *logical.Response {
+	names := cache.CutOff()
+	var cut []string
+	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
+		if len(names[kind]) > 0 {
+			cut = append(cut, kind+" "+usererror.SomeOf(names[kind]))
+		}
+	}
+
+	if len(cut) == 0 {
+		return nil
+	}
+	return withWarnings(nil, []string{"allowed_hosts no longer allows the hosts of " + strings.Join(cut, " and ") +
+		", so the engine neither checks nor rotates them, and requests no tokens there: a write replaces the whole list, so send every host that you use"})
 }

@@ -134,47 +134,10 @@ func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, er
 	})), nil
 }
 
-func pathConnector(b *backend) *framework.Path {
-	text := func(description string) *framework.FieldSchema {
-		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
-	}
-
-	content := map[string]*framework.FieldSchema{
-		"oracle-financials-server-url": text("Address of the pod."),
-		"oracle-financials-username":   text("User name."),
-		"oracle-financials-password": {
-			Type:         framework.TypeString,
-			Required:     true,
-			Description:  "The password.",
-			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
-		},
-		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
-		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
-	}
-
-	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
-Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
-the integration has a proxy_url, the answer has the address of the proxy, and a password that
-works only there.
-
-    vault read oracle-financials/connector/gl-prod
-`)
-}
-
 // served returns the named integration, including its passwords. It returns an error if the integration is disabled.
 func (b *backend) served(ctx context.Context, name string) (store.IntegrationEntry, error) {
 	entry, err := b.store.Served(ctx, name)
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
-}
-
-// checkEnabled returns an error that names the integration or signer if it is disabled. The error offers no command, because
-// enabling during a change of the password locks the account. Proxies tell it from Vault's own denial by the text "disabled=false".
-func checkEnabled(ref store.Reference, disabled bool) error {
-	if !disabled {
-		return nil
-	}
-	return usererror.New(usererror.Disabled, "%s %q is disabled: wait, or ask its owner why; "+
-		"do not set disabled=false yourself, because a repair may be under way", ref.Noun(), ref.Name)
 }
 
 // readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
@@ -275,37 +238,4 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
 		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}
-}
-
-func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.served(ctx, req.name)
-	if err != nil {
-		return nil, err
-	}
-
-	server := entry.ProxyURL
-	login := entry.ProxyLogin()
-	if server == "" {
-		if entry, _, err = b.readCredential(ctx, req); err != nil {
-			return nil, err
-		}
-		server = entry.ServerURL
-		login = entry.Login()
-	}
-
-	return &logical.Response{Data: map[string]any{
-		"oracle-financials-server-url":     server,
-		"oracle-financials-username":       login.Username,
-		"oracle-financials-password":       login.Password.Reveal(),
-		"oracle-financials-timeout":        seconds(entry.Timeout),
-		"oracle-financials-retry-attempts": entry.RetryAttempts,
-	}}, nil
-}
-
-func moduleCodes(modules []oracle.Module) []string {
-	codes := make([]string, len(modules))
-	for i, m := range modules {
-		codes[i] = string(m)
-	}
-	return codes
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
-
-	"github.com/hashicorp/vault/sdk/framework"
-	"github.com/hashicorp/vault/sdk/logical"
 )
 
 // integrationContent returns the schema of an integration read. A write accepts the same fields.
@@ -71,13 +71,6 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
 		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password."),
-	}
-}
-
-func formerUsernamesField() *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type:        framework.TypeCommaStringSlice,
-		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords may still log in.",
 	}
 }
 
@@ -156,14 +149,6 @@ func integrationFields() map[string]*framework.FieldSchema {
 	}
 
 	return all
-}
-
-func retryRefusedField() *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type: framework.TypeBool,
-		Description: "Try a password although Oracle refused it before (default false). " +
-			"The login counts against operator_login_budget. Not stored.",
-	}
 }
 
 func pathIntegrations(b *backend) *framework.Path {
@@ -265,12 +250,6 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	}
 
 	return data
-}
-
-// addLabels adds the descriptive fields that appear in the responses of both integrations/ and status/.
-func addLabels(data map[string]any, e store.IntegrationEntry) {
-	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
-	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }
 
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
@@ -50,14 +49,6 @@ passwords stay as they are. The agent's commands replace and recover use this pa
 	}
 }
 
-func resetsField() *framework.FieldSchema {
-	return &framework.FieldSchema{
-		Type: framework.TypeSlice,
-		Description: "For each user of an invalidation: username, message, complete, and result, which is " +
-			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped.",
-	}
-}
-
 func (r retirement) invalidate(ctx context.Context, req request) (*logical.Response, error) {
 	entry, found := r.cache.EntryOf(req.name)
 	if !found {
@@ -87,17 +78,4 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		"throttled": account.OnlyThrottled(resets),
 	}
 	return &logical.Response{Warnings: open, Data: data}, nil
-}
-
-func resetsAnswer(req request, resets []account.Reset) []map[string]any {
-	users := []map[string]any{}
-	for _, reset := range resets {
-		users = append(users, map[string]any{
-			"username": reset.Username,
-			"result":   string(reset.Result),
-			"complete": reset.Complete,
-			"message":  shell.Mount(req.MountPoint).Fill(reset.Message),
-		})
-	}
-	return users
 }

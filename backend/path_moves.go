@@ -5,23 +5,17 @@ import (
 	"context"
 	"crypto/rand"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
-
-// moveBatchTime is how long one request to move/ keeps starting on further integrations and directories. It is far below the request's
-// time limit, so that the logins that verify the last entry can finish.
-const moveBatchTime = 6 * time.Second
 
 func moveFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
@@ -168,126 +162,4 @@ func toMove(cache *store.Cache, move store.Move) []store.Reference {
 		_, changed := move.Target(entry)
 		return changed
 	})
-}
-
-func pathMove(b *backend) *framework.Path {
-	const synopsis = "Carry out a permitted move for all integrations and fusion directories of the pod."
-	return &framework.Path{
-		Pattern: "move/" + namePattern + "$",
-		Fields: map[string]*framework.FieldSchema{
-			"name":    nameField("move"),
-			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name. Required if that shows target_changed."},
-			"after":   {Type: framework.TypeString, Description: "The value of next in the previous answer."},
-			"dry_run": dryRunField(),
-		},
-		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: newOperation(b.movePod, primaryNode, "move", "pod",
-				synopsis, answers("OK", map[string]*framework.FieldSchema{
-					"results": {
-						Type:     framework.TypeSlice,
-						Required: true,
-						Description: "For each entry: entry_type, name, result (moved, would_move or failed), " +
-							"error, and untested_usernames for users that move without a login.",
-					},
-					"next": {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
-				})),
-		},
-		HelpSynopsis: synopsis,
-		HelpDescription: `
-An entry is changed only if its login works at the new address. An account whose rotation is
-unfinished, or whose password is known not to work, moves without a login, so that it can be
-repaired there. Passwords keep their age. One request works for a few seconds,
-and the agent's move command repeats it. Each attempt is in the audit record. A repeated move
-tries a refused password again, within operator_login_budget.
-
-    vault read oracle-financials/moves/prod
-    vault write oracle-financials/move/prod id=ID
-`,
-	}
-}
-
-// adviceToSkipLogin ends the error of a write to an unreachable pod. A move and a retirement have no such field.
-const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
-
-// renewCommand returns the command that permits an expired move again.
-func renewCommand(name string, move store.Move) string {
-	fields := []string{"server_url=" + shell.Quote(move.From), "new_server_url=" + shell.Quote(move.To)}
-	if move.CACert != nil && *move.CACert == "" {
-		fields = append(fields, "new_ca_cert=")
-	} else if move.CACert != nil {
-		fields = append(fields, "new_ca_cert=@FILE")
-	}
-	return shell.AnyMount.Write(nounMoves+"/"+name, fields...)
-}
-
-// permittedMove returns the move that a request may carry out.
-func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move, error) {
-	move, err := s.Move(ctx, req.name)
-	if err != nil {
-		return move, err
-	}
-
-	changes, err := s.TargetChanges(ctx, move)
-	switch {
-	case err != nil:
-		return move, err
-	case !time.Now().Before(move.Expires):
-		return move, usererror.New(usererror.NotPermitted,
-			"the permission has expired: ask an administrator to renew it with `%s`", renewCommand(req.name, move))
-	case get(req.fields, "id", move.ID) != move.ID:
-		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: to see it, run `vault read MOUNT/moves/%s`", req.name)
-	case changes.Any && !req.fields.has("id"):
-		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
-			"run `vault read MOUNT/moves/%s`, check new_server_url and new_ca_fingerprint, and send its id", req.name)
-	}
-
-	return move, nil
-}
-
-func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := permittedMove(ctx, b.store, req)
-	if err != nil {
-		return nil, err
-	}
-
-	data := map[string]any{}
-	results := []any{}
-	after := get(req.fields, "after", "")
-	start := time.Now()
-	for _, ref := range toMove(b.cache, move) {
-		position := string(ref.Kind) + ref.Name
-		if position <= after {
-			continue
-		}
-		if len(results) > 0 && time.Since(start) > moveBatchTime {
-			data["next"] = after
-			break
-		}
-
-		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
-		untested := b.writer.UntestedUsers(move, ref)
-		if get(req.fields, "dry_run", false) {
-			row["result"] = "would_move"
-			err = b.writer.CheckMove(ctx, move, ref)
-		} else {
-			row["result"] = "moved"
-			err = b.writer.Move(ctx, move, ref, req.actor)
-		}
-
-		if err != nil {
-			row["result"] = "failed"
-			row["error"] = strings.Replace(shell.Mount(req.MountPoint).Fill(err.Error()), adviceToSkipLogin, "Then repeat the move.", 1)
-		} else if len(untested) > 0 {
-			row["untested_usernames"] = untested
-		}
-
-		results = append(results, row)
-		after = position
-	}
-
-	data["results"] = results
-	if data["next"] != nil {
-		return &logical.Response{Data: data}, nil
-	}
-	return &logical.Response{Data: data, Warnings: authorityWarnings(b.cache, move)}, nil
 }

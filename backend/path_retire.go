@@ -67,10 +67,6 @@ accounts too. The request fails if an old password may still log in after it.
 	}
 }
 
-func dryRunField() *framework.FieldSchema {
-	return &framework.FieldSchema{Type: framework.TypeBool, Description: "Show what would happen, without a write or a login (default false)."}
-}
-
 func (r retirement) retire(ctx context.Context, req request) (*logical.Response, error) {
 	cached, found := r.cache.Cached(req.name)
 	if !found {

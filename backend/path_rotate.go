@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -16,7 +15,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func pathRotate(b *backend) *framework.Path {
@@ -136,40 +134,6 @@ func harmWarnings(s account.Snapshot) (warnings []string) {
 			"after a rotation: give them the new one from `vault read MOUNT/creds/"+s.Integration.Name+"`")
 	}
 	return warnings
-}
-
-// notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
-// notRotated returns nil if the password changed or may have changed.
-func notRotated(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
-	if !outcome.Error.ChangedNothing() {
-		return nil
-	}
-	if store.StorageFailed(outcome.Err) {
-		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
-	}
-
-	words := account.RefusedToRotate(i, outcome.Error)
-	if outcome.Detail != "" {
-		words += " (" + strings.TrimRight(outcome.Detail, ".") + ")"
-	}
-	if outcome.Denial != lockout.Allowed {
-		words += "; no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until})
-	}
-
-	words += owner.FailureAdvice(outcome.Error, i.Directory)
-	return &usererror.Error{
-		Code:      usererror.RotationFailed,
-		Text:      "nothing was rotated: " + words,
-		Throttled: outcome.Throttled,
-		Failure:   string(outcome.Error),
-	}
-}
-
-// markRotated adds the field rotated to the answer if the request has finished a rotation.
-func markRotated(answer *logical.Response, outcome rotation.Outcome) {
-	if outcome.Rotated {
-		answer.Data["rotated"] = true
-	}
 }
 
 // reportRotation marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.

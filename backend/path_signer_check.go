@@ -2,24 +2,10 @@ package backend
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 )
-
-func signerPath(verb string, do operation, synopsis, help string) *framework.Path {
-	return &framework.Path{
-		Pattern: nounSigners + "/" + namePattern + "/" + verb + "$",
-		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
-		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
-				synopsis, answers("The signer after the change.", signerContent())),
-		},
-		HelpSynopsis:    synopsis,
-		HelpDescription: help,
-	}
-}
 
 func pathSignerCheck(b *backend) *framework.Path {
 	return signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
@@ -29,23 +15,6 @@ uses that key for all tokens.
 
     vault write -f oracle-financials/signers/fin/check
 `)
-}
-
-func pathSignerRotate(b *backend) *framework.Path {
-	path := signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
-The current key stays in use until the identity domain trusts the next one. If there is a
-next key already, it stays. After a leak, discard_next=true replaces it too.
-
-    vault write -f oracle-financials/signers/fin/rotate
-    vault read oracle-financials/signers/fin/certificate
-    vault write oracle-financials/signers/fin/rotate discard_next=true
-`)
-
-	path.Fields["discard_next"] = &framework.FieldSchema{
-		Type:        framework.TypeBool,
-		Description: "Replace a next key that exists already, because it may have leaked with the current one (default false).",
-	}
-	return path
 }
 
 func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Response, error) {
@@ -65,22 +34,4 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 
 	answer.Warnings = append(answer.Warnings, trial.Warnings...)
 	return answer, nil
-}
-
-func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Response, error) {
-	if _, err := b.signerOf(req.name); err != nil {
-		return nil, err
-	}
-
-	discarded, err := b.tokens.RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
-	if err != nil {
-		return nil, err
-	}
-
-	answer, err := b.signerRead(ctx, req)
-	if err == nil && discarded != "" {
-		answer.AddWarning(fmt.Sprintf("the key of the certificate %s was destroyed; "+
-			"if you have imported this certificate into Oracle, remove it at both places", discarded))
-	}
-	return answer, err
 }

@@ -196,3 +196,35 @@ func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Respo
 	}
 	return &logical.Response{Warnings: []string{warning}}, nil
 }
+
+// signerWarnings returns warnings about integrations that use the named signer although its allowed_* fields exclude them.
+func signerWarnings(cache *store.Cache, name string) []string {
+	var warnings, cut, withPassword, pairs []string
+	for _, integration := range cache.UsersOfSigner(name) {
+		switch s, _ := cache.Snapshot(integration); {
+		case s.Token == nil: // a concurrent write removed the signer
+		case s.Token.NotServed != nil:
+			cut = append(cut, integration)
+			if !s.Integration.NoPassword {
+				withPassword = append(withPassword, integration)
+			}
+		case s.Token.StandbyNotServed != nil:
+			pairs = append(pairs, integration)
+		}
+	}
+
+	if len(pairs) > 0 {
+		warnings = append(warnings,
+			"this signer does not allow the standby accounts of "+usererror.SomeOf(pairs)+", which need tokens after the next rotation: "+
+				"add them to allowed_usernames")
+	}
+
+	if len(cut) > 0 {
+		warnings = append(warnings, "this signer does not allow the integrations "+usererror.SomeOf(cut)+", so they get no tokens and their proxies stop")
+	}
+	if len(withPassword) > 0 {
+		warnings = append(warnings,
+			"creds/ still serves the passwords of "+usererror.SomeOf(withPassword)+": to stop those too, deactivate the users in Oracle")
+	}
+	return warnings
+}

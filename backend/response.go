@@ -5,7 +5,12 @@ import (
 
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // withWarnings adds warnings to the answer to a request that succeeded.
@@ -51,3 +56,76 @@ func addLists(data map[string]any, lists map[string][]string) {
 
 // seconds returns a duration in whole seconds, as responses show it.
 func seconds(d time.Duration) int64 { return int64(d / time.Second) }
+
+// addAdvice adds the fields message, action and warnings to data.
+func addAdvice(data map[string]any, advice account.Advice) {
+	data["message"] = advice.Message
+	addTexts(data, map[string]string{"action": advice.Action})
+	addLists(data, map[string][]string{"warnings": advice.Warnings})
+}
+
+// addLabels adds the descriptive fields that appear in the responses of both integrations/ and status/.
+func addLabels(data map[string]any, e store.IntegrationEntry) {
+	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
+	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
+}
+
+func addEntity(row map[string]any, entity account.Entity) {
+	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
+}
+
+func userFactsAnswer(users []account.UserFacts) []any {
+	answer := make([]any, len(users))
+	for i, u := range users {
+		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
+		addTimes(row, map[string]time.Time{
+			"password_set_time":   u.SetTime,
+			"password_held_since": u.HeldSince,
+			"withdrawn_set_time":  u.Withdrawn,
+		})
+
+		addTexts(row, map[string]string{"password_set_source": u.SetSource})
+		flags := map[string]bool{
+			"directory_limit":     u.MaxAgeFromDirectory,
+			"password_unverified": u.Unverified,
+			"password_retired":    u.Retired,
+		}
+		for name, set := range flags {
+			if set {
+				row[name] = true
+			}
+		}
+
+		answer[i] = row
+	}
+
+	return answer
+}
+
+func moduleCodes(modules []oracle.Module) []string {
+	codes := make([]string, len(modules))
+	for i, m := range modules {
+		codes[i] = string(m)
+	}
+	return codes
+}
+
+func resetsAnswer(req request, resets []account.Reset) []map[string]any {
+	users := []map[string]any{}
+	for _, reset := range resets {
+		users = append(users, map[string]any{
+			"username": reset.Username,
+			"result":   string(reset.Result),
+			"complete": reset.Complete,
+			"message":  shell.Mount(req.MountPoint).Fill(reset.Message),
+		})
+	}
+	return users
+}
+
+// markRotated adds the field rotated to the answer if the request has finished a rotation.
+func markRotated(answer *logical.Response, outcome rotation.Outcome) {
+	if outcome.Rotated {
+		answer.Data["rotated"] = true
+	}
+}

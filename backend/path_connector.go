@@ -1,0 +1,60 @@
+package backend
+
+import (
+	"context"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+)
+
+func pathConnector(b *backend) *framework.Path {
+	text := func(description string) *framework.FieldSchema {
+		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
+	}
+
+	content := map[string]*framework.FieldSchema{
+		"oracle-financials-server-url": text("Address of the pod."),
+		"oracle-financials-username":   text("User name."),
+		"oracle-financials-password": {
+			Type:         framework.TypeString,
+			Required:     true,
+			Description:  "The password.",
+			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
+		},
+		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
+		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
+	}
+
+	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
+Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
+the integration has a proxy_url, the answer has the address of the proxy, and a password that
+works only there.
+
+    vault read oracle-financials/connector/gl-prod
+`)
+}
+
+func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
+	entry, err := b.served(ctx, req.name)
+	if err != nil {
+		return nil, err
+	}
+
+	server := entry.ProxyURL
+	login := entry.ProxyLogin()
+	if server == "" {
+		if entry, _, err = b.readCredential(ctx, req); err != nil {
+			return nil, err
+		}
+		server = entry.ServerURL
+		login = entry.Login()
+	}
+
+	return &logical.Response{Data: map[string]any{
+		"oracle-financials-server-url":     server,
+		"oracle-financials-username":       login.Username,
+		"oracle-financials-password":       login.Password.Reveal(),
+		"oracle-financials-timeout":        seconds(entry.Timeout),
+		"oracle-financials-retry-attempts": entry.RetryAttempts,
+	}}, nil
+}

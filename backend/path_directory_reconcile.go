@@ -1,0 +1,80 @@
+package backend
+
+import (
+	"context"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+func pathDirectoryReconcile(b *backend) *framework.Path {
+	return directoryPath("reconcile", "reconcile", reconcileFields("directory"), b.directoryReconcile,
+		"Release a hold on a directory's own logins, or name the valid password of its user.", `
+This works like reconcile/ for integrations. While it is unclear which password is valid, the
+engine does not use the directory. An identity domain accepts only action=release.
+
+    vault write oracle-financials/directories/prod/reconcile action=release
+    vault write oracle-financials/directories/prod/reconcile action=use_pending
+    vault write oracle-financials/directories/prod/reconcile action=adopt password=@password.txt
+`)
+}
+
+func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical.Response, error) {
+	if known, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
+		policy, _ := b.cache.Policy(store.DefaultPolicyName)
+		if err := b.engine.CountReset(ctx, known.Entry.Account(), policy); err != nil {
+			return nil, err
+		}
+	}
+
+	if known, _ := b.cache.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
+		return b.releaseClient(ctx, req)
+	}
+
+	known, err := b.fusionDirectory(ctx, req.name)
+	if err != nil {
+		return nil, err
+	}
+
+	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
+	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
+		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
+		return b.directoryAfter(ctx, req, outcome, err)
+	}
+
+	options := account.ReconcileOptions{Statement: account.UseCurrent} // action=release logs in with the current password
+	if get(req.fields, "action", "") != actionRelease {
+		if options, err = statementOf(req.fields); err != nil {
+			return nil, err
+		}
+	}
+
+	options.Side = account.SideCurrent
+	options.Actor = req.actor
+	remark, err := b.applyStatement(ctx, owner, options, known.Entry.URL)
+	if err != nil {
+		return nil, err
+	}
+
+	answer, err := b.directoryRead(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return withWarnings(answer, patch.DateWarnings(remark, "directories/"+req.name)), nil
+}
+
+// releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The
+// login counts against operator_login_budget.
+func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
+	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
+		return nil, err
+	}
+	return b.directoryRead(ctx, req)
+}

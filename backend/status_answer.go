@@ -1,0 +1,288 @@
+package backend
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/patch"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// status returns the response data for an integration's status.
+func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
+	shown, _ := account.StateAt(snapshot, now)
+	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
+	data["event_seq"] = shown.Seq
+	data["credential_version"] = snapshot.Integration.CredentialVersion
+	cached, _ := b.cache.Cached(snapshot.Integration.Name)
+	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
+	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
+	data["usage"] = usage
+	if last := cached.Roles.LastChange; last != nil && now.Sub(last.Time) < account.UsageWindow {
+		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Account}
+		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
+		data["roles_change"] = change
+	}
+
+	if b.cache.PasswordInvalidated(entry) {
+		data["password_invalidated"] = true
+	}
+
+	addTimes(data, map[string]time.Time{"state_since": shown.Since})
+	data["access"] = string(snapshot.Access())
+	data["server_url"] = entry.ServerURL
+	if snapshot.Token != nil {
+		data["token"] = tokenStatus(snapshot, now)
+	}
+	if entry.Disabled {
+		data["disabled"] = true
+	}
+	if until := snapshot.Integration.PausedUntil; now.Before(until) {
+		data["paused_until"] = clock.Stamp(until)
+	}
+	if !snapshot.Integration.NoPassword {
+		data["password_replaced"] = snapshot.ReplacedInOracle()
+	}
+	if entry.NoAutoRotate {
+		data["auto_rotate"] = false
+	}
+
+	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
+	addLabels(data, entry)
+	addRotation(data, snapshot, now)
+	if snapshot.Standby != nil && entry.Standby != nil {
+		other := *snapshot.Standby
+		data["standby"] = accountStatus(other, account.Judge(other, now), entry.Standby.PasswordSetSource, now)
+	}
+	return data
+}
+
+// tokenStatus returns the part of a status that describes access by tokens.
+func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
+	verdict := account.TokenVerdict(s, now)
+	record := s.TokenRecord()
+	data := map[string]any{
+		"signer":   s.Token.Name,
+		"state":    string(verdict.State),
+		"severity": string(verdict.Severity),
+		"reason":   string(verdict.Reason),
+	}
+
+	addAdvice(data, verdict.Advice)
+	addTimes(data, map[string]time.Time{
+		"last_check_time":         record.LastCheck,
+		"last_success_time":       record.LastSuccess,
+		"certificate_expiry_time": s.Token.Signer.CertificateEnds(),
+	})
+	return data
+}
+
+// accountStatus returns the status fields of one account.
+func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source string, now time.Time) map[string]any {
+	record := snapshot.Current()
+	hold := snapshot.Hold(now)
+	set, byDirectory := snapshot.PasswordSet()
+	if byDirectory {
+		source = store.SetByDirectory
+	}
+
+	data := map[string]any{
+		"state":                string(verdict.State),
+		"severity":             string(verdict.Severity),
+		"reason":               string(verdict.Reason),
+		"confidence":           string(verdict.Confidence),
+		"username":             snapshot.Integration.Username,
+		"password_set_source":  source,
+		"consecutive_failures": record.Failures,
+		"modules":              modulesAnswer(record.Modules),
+		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
+		"held":                 hold.Held,
+		"refused_logins":       hold.Refused,
+		"rules":                rulesAnswer(snapshot.Rules()),
+	}
+
+	addAdvice(data, verdict.Advice)
+	if snapshot.Refusal().Refused {
+		data["password_refused"] = true
+	}
+
+	addDirectory(data, snapshot)
+	expiry := verdict.Expiry
+	if snapshot.Integration.NoPassword {
+		expiry = time.Time{} // without a password, verdict.Expiry is the expiry of the signer's certificate, shown under "token"
+		delete(data, "password_set_source")
+	}
+	if !expiry.IsZero() {
+		data["days_until_expiry"] = account.DaysUntil(expiry, now)
+	}
+	if record.ExcessProbed {
+		data["excess_modules"] = moduleCodes(record.Excess)
+	}
+
+	addTimes(data, map[string]time.Time{
+		"password_set_time":    set,
+		"password_expiry_time": expiry,
+		"last_check_time":      record.LastCheck,
+		"last_success_time":    record.LastSuccess,
+		"next_check_time":      nextCheck(snapshot, now),
+		"held_since":           hold.Since,
+		"held_until":           hold.Until,
+	})
+
+	return data
+}
+
+// nextCheck returns the time of the next check, or zero if the engine is waiting for an operator or an unfinished rotation.
+func nextCheck(s account.Snapshot, now time.Time) time.Time {
+	if action, at := s.Due(now); action == account.ActionCheck {
+		return at
+	}
+	if s.Integration.Rotation.Open() && s.Standby == nil {
+		return time.Time{}
+	}
+	return s.DueAt(now)
+}
+
+// addRotation adds the rotation's phase, last error, warnings and times to data.
+func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
+	r := s.Integration.Rotation
+	data["rotation_phase"] = string(r.Phase)
+	if r.Error != account.NoFailure {
+		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
+	}
+
+	warnings, _ := data["warnings"].([]string)
+	if r.Method == account.MethodSelf {
+		warnings = append(warnings, patch.SelfManagedWarning)
+	}
+	if r.Shared && r.Method != account.MethodNone {
+		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
+	}
+	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
+		warnings = append(warnings, "not rotated: "+err.Error())
+	}
+
+	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning(), s.LifetimeWarning(now)} {
+		if warning != "" {
+			warnings = append(warnings, warning)
+		}
+	}
+
+	if len(warnings) > 0 {
+		data["warnings"] = warnings
+	}
+	addTimes(data, map[string]time.Time{"last_rotation_time": r.Last, "next_rotation_time": s.NextRotation(now)})
+}
+
+func modulesAnswer(findings []oracle.Finding) map[string]any {
+	modules := map[string]any{}
+	for _, f := range findings {
+		modules[string(f.Module)] = map[string]any{
+			"result":      string(f.Result),
+			"http_status": f.HTTPStatus,
+			"probe":       f.Probe,
+		}
+	}
+	return modules
+}
+
+func checklistAnswer(list account.Checklist) map[string]any {
+	return map[string]any{
+		"account_active":     string(list.AccountActive),
+		"role_assigned":      string(list.RoleAssigned),
+		"rest_privilege":     string(list.RESTPrivilege),
+		"api_tested":         string(list.APITested),
+		"modules_accessible": string(list.ModulesAccessible),
+		"base_url_confirmed": string(list.BaseURLConfirmed),
+	}
+}
+
+func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any {
+	report := cache.Usage(name, now)
+	answer := map[string]any{
+		"reads_24h":   report.Reads24h,
+		"readers_24h": report.Readers24h,
+		"since":       clock.Stamp(report.Since),
+	}
+	if !report.LastRead.IsZero() {
+		answer["last_read_time"] = clock.Stamp(report.LastRead)
+	}
+
+	readers := []any{}
+	for _, r := range cache.PasswordReaders(name) {
+		readers = append(readers, map[string]any{
+			"display_name": r.Name,
+			"entity_id":    r.Entity,
+			"time":         clock.Stamp(r.Time),
+		})
+	}
+
+	if len(readers) > 0 {
+		answer["password_readers"] = readers
+		answer["password_last_read_time"] = readers[0].(map[string]any)["time"]
+	}
+	return answer
+}
+
+// addDirectory adds the result of the user's last directory lookup to data. Unknown values are omitted.
+func addDirectory(data map[string]any, s account.Snapshot) {
+	if left, known := s.Ledger.AttemptsLeft(); known {
+		data["attempts_left"] = left
+	}
+	if others := s.Current().ForeignFailures; others != nil {
+		data["foreign_failed_logins"] = *others
+	}
+
+	user, observed, found := s.UserStatus()
+	if !found {
+		return
+	}
+
+	report := map[string]any{"observed_time": clock.Stamp(observed)}
+	for name, fact := range map[string]oracle.Fact{
+		"found":         user.Found,
+		"active":        user.Active,
+		"locked":        user.Locked,
+		"expired":       user.Expired,
+		"must_change":   user.MustChange,
+		"cannot_expire": user.CannotExpire,
+	} {
+		if fact != oracle.NotKnown {
+			report[name] = fact == oracle.Yes
+		}
+	}
+
+	addTimes(report, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
+	if user.LockReason != oracle.LockReasonNotKnown {
+		report["lock_reason"] = string(user.LockReason)
+	}
+	if user.LoginAttempts != nil {
+		report["login_attempts"] = *user.LoginAttempts
+	}
+	if user.RolesKnown {
+		report["roles"] = user.Roles
+	}
+
+	data["directory_view"] = report
+}
+
+func rulesAnswer(rules account.Rules) map[string]any {
+	answer := map[string]any{
+		"password_max_age": seconds(rules.MaxAge),
+		"expiry_warning":   seconds(rules.Warning),
+		"source":           "policy",
+	}
+	if rules.FromDirectory {
+		answer["source"] = store.SetByDirectory
+	}
+	if rules.Unenforced {
+		answer["max_age_enforced"] = false
+	}
+	if rules.LockAfter != nil {
+		answer["lock_threshold"] = *rules.LockAfter
+	}
+
+	return answer
+}
