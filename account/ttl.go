@@ -61,3 +61,12 @@ func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
 	}
 	return min(max(next.Sub(now).Truncate(time.Second), shortest), MaxCredentialTTL)
 }
+
+// VersionEndedByRotation returns the credential version whose password the next rotation ends. A pair rotates its standby,
+// whose password is one version older than the current one. For a pair at its first version the result is 0.
+func (s Snapshot) VersionEndedByRotation() int {
+	if s.Standby != nil {
+		return s.Integration.CredentialVersion - 1
+	}
+	return s.Integration.CredentialVersion
+}

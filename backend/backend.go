@@ -110,14 +110,15 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.sweeper = mount.Sweeper
 	b.store = mount.Store
 	b.cache = mount.Store.Cache()
+
 	b.Paths = b.paths()
 	for _, path := range b.Paths {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
 		path.HelpDescription += durationHelp(path.Fields)
 	}
-
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
+
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop
 	b.Invalidate = b.engine.Forget

@@ -8,12 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/internal/secret"
-	"vault-plugin-secrets-oracle-financials/internal/usererror"
-
 	"github.com/hashicorp/vault/sdk/framework"
 
 	"vault-plugin-secrets-oracle-financials/internal/input"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/patch"
 )
 
@@ -35,7 +34,7 @@ type fields map[string]any
 // readFields converts the request's values to the types in schema. It skips unknown fields. Errors never quote a value,
 // because it could be a misplaced secret.
 func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (fields, error) {
-	read := fields{}
+	parsed := fields{}
 	for name, raw := range sent {
 		definition, known := schema[name]
 		if !known || name == "name" { // the name comes from the path
@@ -47,6 +46,7 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 			return nil, usererror.BadRequest("%s must be %v", name, err)
 		}
 
+		// An alias and its original are one field.
 		target := name
 		if original, isAlias := aliases[name]; isAlias {
 			target = original
@@ -55,13 +55,13 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any) (
 			value = secret.TrimLineBreaks(text)
 		}
 
-		if other, twice := read[target]; twice && !sameValue(other, value) {
+		if other, sentTwice := parsed[target]; sentTwice && !sameValue(other, value) {
 			return nil, usererror.BadRequest("%s was sent under two names with different values: send it once", target)
 		}
-		read[target] = value
+		parsed[target] = value
 	}
 
-	return read, nil
+	return parsed, nil
 }
 
 func sameValue(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }
@@ -181,6 +181,7 @@ func instant(raw any) (any, error) {
 
 func stringList(raw any) (any, error) {
 	refused := fmt.Errorf("a list of strings, or one string with commas")
+
 	list := []string{}
 	switch value := raw.(type) {
 	case string:
@@ -213,36 +214,35 @@ type mapPatch map[string]patch.Field[string]
 // stringMap parses an object of strings, in which null removes a key. It also accepts the command line's "key=value" form.
 func stringMap(raw any) (any, error) {
 	refused := fmt.Errorf("an object of strings, or key=value")
+
 	pairs := mapPatch{}
+	var assignments []any // each should be "key=value"
 	switch value := raw.(type) {
 	case map[string]string:
 		for key, text := range value {
 			pairs[key] = patch.Set(text)
 		}
-		return pairs, nil
 	case map[string]any:
 		for key, element := range value {
-			text, isText := element.(string)
-			if !isText && element != nil {
+			switch element := element.(type) {
+			case string:
+				pairs[strings.TrimSpace(key)] = patch.Set(strings.TrimSpace(element))
+			case nil:
+				pairs[strings.TrimSpace(key)] = patch.Null[string]()
+			default:
 				return nil, refused
 			}
-			pairs[strings.TrimSpace(key)] = patch.Null[string]()
-			if isText {
-				pairs[strings.TrimSpace(key)] = patch.Set(strings.TrimSpace(text))
-			}
 		}
-		return pairs, nil
 	case string:
-		raw = []any{value}
-	}
-
-	list, ok := raw.([]any)
-	if !ok {
+		assignments = []any{value}
+	case []any:
+		assignments = value
+	default:
 		return nil, refused
 	}
 
-	for _, element := range list {
-		text, isText := element.(string)
+	for _, assignment := range assignments {
+		text, isText := assignment.(string)
 		key, value, found := strings.Cut(text, "=")
 		if !isText || !found {
 			return nil, refused

@@ -22,9 +22,10 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		return nil, nil
 	}
 
-	var fault error
+	// The passwords are random, so one bad sample proves nothing. One good sample is enough.
+	var lastFault error
 	for range policyDraws {
-		drawn, err := b.System().GeneratePasswordFromPolicy(ctx, name)
+		password, err := b.System().GeneratePasswordFromPolicy(ctx, name)
 		switch {
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("draw a password from a Vault password policy: %w", context.Cause(ctx))
@@ -33,14 +34,15 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 				"correct the name, or create a working policy under sys/policies/password/ first")
 		}
 
-		fault = generator.Check(secret.New(drawn), generator.Rules{})
-		if fault == nil && strings.ContainsAny(drawn, "0123456789") {
+		lastFault = generator.Check(secret.New(password), generator.Rules{})
+		if lastFault == nil && strings.ContainsAny(password, "0123456789") {
 			return nil, nil
 		}
 	}
 
-	if fault != nil {
-		return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: rotations cannot use the passwords of this Vault password policy: %v", fault)
+	if lastFault != nil {
+		return nil, usererror.New(usererror.BadPasswordPolicy,
+			"password_policy: rotations cannot use the passwords of this Vault password policy: %v", lastFault)
 	}
 	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion refuses unless its complexity is custom: " +
 		`add rule "charset" { charset = "0123456789" min-chars = 1 } to it`}, nil

@@ -57,7 +57,6 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 		After: get(req.fields, "after", ""),
 		Limit: get(req.fields, "limit", maxAuditLimit),
 	}
-
 	switch {
 	case query.Limit < 1 || query.Limit > maxAuditLimit:
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxAuditLimit)
@@ -84,6 +83,7 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 	return answer, nil
 }
 
+// auditRow returns an event as the audit path shows it, without the fields that do not apply to it.
 func auditRow(e account.AuditEvent) map[string]any {
 	row := map[string]any{
 		"time":       clock.Stamp(e.Time),
@@ -92,7 +92,6 @@ func auditRow(e account.AuditEvent) map[string]any {
 		"name":       e.Name,
 		"actor":      e.Actor,
 	}
-
 	addTexts(row, map[string]string{
 		"result":     string(e.Result),
 		"reason":     string(e.Reason),
@@ -100,9 +99,10 @@ func auditRow(e account.AuditEvent) map[string]any {
 		"server_url": e.ServerURL,
 		"alias":      e.Alias,
 	})
-
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
 	addEntity(row, e.Entity)
+
+	// A gap's reason takes the place of the event's.
 	addTimes(row, map[string]time.Time{"gap_from": e.Gap.From, "gap_to": e.Gap.To})
 	addTexts(row, map[string]string{"reason": string(e.Gap.Reason)})
 
@@ -111,28 +111,29 @@ func auditRow(e account.AuditEvent) map[string]any {
 		addTexts(values, e.Values)
 		row["values"] = values
 	}
-
 	if e.CredentialVersion > 0 {
 		row["credential_version"] = e.CredentialVersion
 	}
-
 	if e.Before.Policy != "" {
-		before := map[string]any{
-			"policy":            e.Before.Policy,
-			"password_max_age":  e.Before.MaxAgeSeconds,
-			"directory_limit":   e.Before.MaxAgeFromDirectory,
-			"rotation_period":   e.Before.Period,
-			"rotation_schedule": e.Before.Cron,
-			"rotation_window":   e.Before.Window,
-		}
-
-		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
-		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})
-		if len(e.Before.Users) > 0 {
-			before["users"] = userFactsAnswer(e.Before.Users)
-		}
-		row["before"] = before
+		row["before"] = beforeAnswer(e)
 	}
-
 	return row
+}
+
+// beforeAnswer returns the limits, users and password ages that applied before an event.
+func beforeAnswer(e account.AuditEvent) map[string]any {
+	before := map[string]any{
+		"policy":            e.Before.Policy,
+		"password_max_age":  e.Before.MaxAgeSeconds,
+		"directory_limit":   e.Before.MaxAgeFromDirectory,
+		"rotation_period":   e.Before.Period,
+		"rotation_schedule": e.Before.Cron,
+		"rotation_window":   e.Before.Window,
+	}
+	addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
+	addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})
+	if len(e.Before.Users) > 0 {
+		before["users"] = userFactsAnswer(e.Before.Users)
+	}
+	return before
 }

@@ -61,7 +61,10 @@ func (b *backend) check(ctx context.Context, req request) (*logical.Response, er
 // checkNow runs a check that an operator requested and returns the status.
 func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
 	options.Actor = req.actor
-	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
+
+	// A pair rotates its standby, so its current account can be checked during a rotation. A single account cannot.
+	before, found := b.cache.Snapshot(req.name)
+	if found && before.Integration.Rotation.Open() && before.Standby == nil {
 		return b.resumeNow(ctx, req, options)
 	}
 
@@ -76,13 +79,15 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 		return nil, err
 	}
 
+	// The status alone does not show whether this check produced it, so warn if the check had no result or was refused.
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != lockout.Allowed {
 		side := options.Side
 		if snapshot.Standby == nil {
 			side = account.SideCurrent
 		}
-		markNoResult(answer, "no login was sent: "+account.Owner{Kind: account.OwnerIntegration, Name: req.name}.Denied(decision, side))
+		owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+		markNoResult(answer, "no login was sent: "+owner.Denied(decision, side))
 	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
 		markNoResult(answer, why)
 	} else if options.By == lockout.ByPerson && snapshot.LastLoginRefused(options.Side) {

@@ -153,6 +153,7 @@ func mergeLookupPeriod(config *store.Settings, f fields) error {
 	return nil
 }
 
+// mergeConfig applies the request's fields to the mount's settings, and validates the result.
 func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	byDefault := store.DefaultSettings()
 	set(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
@@ -160,19 +161,21 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
 	set(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
 
-	if retention := get(f, "audit_retention", config.Retention()); retention < minAuditRetention || retention > maxAuditRetention {
+	retention := get(f, "audit_retention", config.Retention())
+	if retention < minAuditRetention || retention > maxAuditRetention {
 		return config, usererror.BadRequest("audit_retention must be from %s to %s", clock.Span(minAuditRetention), clock.Span(maxAuditRetention))
-	} else if retention != config.Retention() {
+	}
+	if retention != config.Retention() { // an unchanged default stays unset
 		config.AuditRetention = retention
 	}
 
 	if err := cmp.Or(mergeEndDate(&config, f), mergeLookupPeriod(&config, f)); err != nil {
 		return config, err
 	}
+
 	if len(config.AllowedHosts) == 0 || len(config.AllowedHosts) > maxHostPatterns {
 		return config, usererror.BadRequest("allowed_hosts must list 1 to %d hosts", maxHostPatterns)
 	}
-
 	patterns := make([]string, len(config.AllowedHosts))
 	for i, text := range config.AllowedHosts {
 		pattern, err := oracle.ParseHostPattern(text)
@@ -181,9 +184,10 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 		}
 		patterns[i] = pattern
 	}
-
 	config.AllowedHosts = slices.Compact(patterns)
-	if config.MaxChecks < 1 || config.MaxChecks > maxChecks || config.MaxChecksPerHost < 1 || config.MaxChecksPerHost > maxChecks {
+
+	inRange := func(checks int) bool { return checks >= 1 && checks <= maxChecks }
+	if !inRange(config.MaxChecks) || !inRange(config.MaxChecksPerHost) {
 		return config, usererror.BadRequest("max_concurrent_checks and max_concurrent_checks_per_host must be from 1 to %d", maxChecks)
 	}
 	return config, nil

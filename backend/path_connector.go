@@ -35,7 +35,7 @@ works only there.
 }
 
 func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.served(ctx, req.name)
+	entry, err := b.enabledEntry(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -134,8 +134,8 @@ func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, er
 	})), nil
 }
 
-// served returns the named integration, including its passwords. It returns an error if the integration is disabled.
-func (b *backend) served(ctx context.Context, name string) (store.IntegrationEntry, error) {
+// enabledEntry returns the named integration, including its passwords. It returns an error if the integration is disabled.
+func (b *backend) enabledEntry(ctx context.Context, name string) (store.IntegrationEntry, error) {
 	entry, err := b.store.Served(ctx, name)
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
@@ -143,7 +143,7 @@ func (b *backend) served(ctx context.Context, name string) (store.IntegrationEnt
 // readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
 // returns the password's state, such as rotating or refused.
 func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, watch rotation.Watch, err error) {
-	entry, err = b.served(ctx, req.name)
+	entry, err = b.enabledEntry(ctx, req.name)
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			report := reportOf(req)
@@ -206,7 +206,7 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
 	}
 
-	if watch.State != "" {
+	if watch.State != "" { // the request has watch=true
 		data["password_state"] = string(watch.State)
 		data["failed_logins"] = watch.FailedLogins
 		data["reported_logins"] = watch.ReportedLogins

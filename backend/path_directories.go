@@ -161,53 +161,54 @@ func (b *backend) directoryRead(_ context.Context, req request) (*logical.Respon
 }
 
 // readableDirectory returns the response data for a directory, without its secret.
-func (b *backend) readableDirectory(mount, name string, k store.CachedDirectory, now time.Time) map[string]any {
-	e := k.Entry
-	status := b.cache.DirectoryStatus(mount, name, k, now)
-	userField, _ := store.SecretOf(e.Kind)
+func (b *backend) readableDirectory(mount, name string, cached store.CachedDirectory, now time.Time) map[string]any {
+	entry := cached.Entry
+	status := b.cache.DirectoryStatus(mount, name, cached, now)
+	userField, _ := store.SecretOf(entry.Kind) // username or client_id
 
 	data := map[string]any{
-		"type":              string(e.Kind),
-		"url":               e.URL,
-		userField:           e.User,
-		"allowed_usernames": e.AllowedUsernames,
-		"timeout":           seconds(e.Timeout),
+		"type":              string(entry.Kind),
+		"url":               entry.URL,
+		userField:           entry.User,
+		"allowed_usernames": entry.AllowedUsernames,
+		"timeout":           seconds(entry.Timeout),
 		"secret_set":        true,
 		"state":             string(status.State),
-		"rotation_phase":    string(e.Rotation.Phase()),
+		"rotation_phase":    string(entry.Rotation.Phase()),
 	}
 
 	addAdvice(data, status.Advice)
-	if e.Kind == oracle.IdentityDomain {
-		data["allowed_server_hosts"] = e.AllowedServerHosts
+	if entry.Kind == oracle.IdentityDomain {
+		data["allowed_server_hosts"] = entry.AllowedServerHosts
 		data["own_pods"] = b.cache.OwnPods(name)
 	}
-	if len(e.AllowedIntegrations) > 0 {
-		data["allowed_integrations"] = e.AllowedIntegrations
+	if len(entry.AllowedIntegrations) > 0 {
+		data["allowed_integrations"] = entry.AllowedIntegrations
 	}
-	if e.Policy != "" {
-		data["policy"] = e.Policy
+	if entry.Policy != "" {
+		data["policy"] = entry.Policy
 	}
-	if e.CACert != "" {
-		data["ca_cert"] = e.CACert
-	}
-
-	if e.Rotation.LastError != account.NoFailure {
-		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " +
-			account.RefusedToRotate(account.Integration{
-				Directory: name,
-				Rotation:  account.RotationStatus{Detail: e.Rotation.LastErrorDetail},
-			}, e.Rotation.LastError)
+	if entry.CACert != "" {
+		data["ca_cert"] = entry.CACert
 	}
 
-	own := b.cache.DirectorySnapshot(name, k)
+	if entry.Rotation.LastError != account.NoFailure {
+		failure := entry.Rotation.LastError
+		asIntegration := account.Integration{
+			Directory: name,
+			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},
+		}
+		data["last_rotation_error"] = string(failure) + ": " + account.RefusedToRotate(asIntegration, failure)
+	}
+
+	ownUser := b.cache.DirectorySnapshot(name, cached)
 	addTimes(data, map[string]time.Time{
-		"last_rotation_time":   e.Rotation.LastRotation,
+		"last_rotation_time":   entry.Rotation.LastRotation,
 		"last_success_time":    status.LastSuccess,
 		"held_since":           status.HeldSince,
-		"password_set_time":    e.PasswordSet(),
-		"password_expiry_time": own.Expiry(),
-		"next_rotation_time":   own.NextRotation(now),
+		"password_set_time":    entry.PasswordSet(),
+		"password_expiry_time": ownUser.Expiry(),
+		"next_rotation_time":   ownUser.NextRotation(now),
 	})
 
 	return data

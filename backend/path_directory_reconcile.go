@@ -26,39 +26,43 @@ engine does not use the directory. An identity domain accepts only action=releas
 `)
 }
 
+// directoryReconcile releases a hold on a directory's own logins, or stores the password that an operator names as valid.
 func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical.Response, error) {
-	if known, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
+	// The reset comes first, because the failed logins that it drops could forbid the login below.
+	if directory, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.cache.Policy(store.DefaultPolicyName)
-		if err := b.engine.CountReset(ctx, known.Entry.Account(), policy); err != nil {
+		if err := b.engine.CountReset(ctx, directory.Entry.Account(), policy); err != nil {
 			return nil, err
 		}
 	}
 
-	if known, _ := b.cache.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
+	// An identity domain has no password, so it accepts only a release.
+	isRelease := get(req.fields, "action", "") == actionRelease
+	if directory, _ := b.cache.Directory(req.name); isRelease && directory.Entry.Kind == oracle.IdentityDomain {
 		return b.releaseClient(ctx, req)
 	}
-
-	known, err := b.fusionDirectory(ctx, req.name)
+	directory, err := b.fusionDirectory(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
 
+	// During an unfinished rotation, a release continues that rotation.
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
-	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
+	if isRelease && directory.Entry.OpenRotation() {
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: lockout.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
 
-	options := account.ReconcileOptions{Statement: account.UseCurrent} // action=release logs in with the current password
-	if get(req.fields, "action", "") != actionRelease {
+	// Any other release logs in with the current password, as use_current does.
+	options := account.ReconcileOptions{Statement: account.UseCurrent}
+	if !isRelease {
 		if options, err = statementOf(req.fields); err != nil {
 			return nil, err
 		}
 	}
-
 	options.Side = account.SideCurrent
 	options.Actor = req.actor
-	remark, err := b.applyStatement(ctx, owner, options, known.Entry.URL)
+	dateRemark, err := b.applyStatement(ctx, owner, options, directory.Entry.URL)
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +71,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	if err != nil {
 		return nil, err
 	}
-	return withWarnings(answer, patch.DateWarnings(remark, "directories/"+req.name)), nil
+	return withWarnings(answer, patch.DateWarnings(dateRemark, "directories/"+req.name)), nil
 }
 
 // releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The

@@ -30,23 +30,23 @@ of an identity domain.
 
 // fusionDirectory returns the named directory, or an error unless its type is fusion. Only that type has a password to rotate.
 func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedDirectory, error) {
-	known, found := b.cache.Directory(name)
+	directory, found := b.cache.Directory(name)
 	if !found {
 		return store.CachedDirectory{}, usererror.UnknownDirectory(name)
 	}
-	if known.Entry.Kind != oracle.FusionDirectory {
+	if directory.Entry.Kind != oracle.FusionDirectory {
 		return store.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: "+
 			"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", name)
 	}
-	return known, nil
+	return directory, nil
 }
 
 func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Response, error) {
-	known, err := b.fusionDirectory(ctx, req.name)
+	directory, err := b.fusionDirectory(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
-	if known.Entry.Rotation.Phase() == account.PhaseUnresolved {
+	if directory.Entry.Rotation.Phase() == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
 			"for the next step, run `vault read MOUNT/directories/%s`", req.name)
 	}

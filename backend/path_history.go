@@ -31,33 +31,32 @@ in status/.
 }
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
-	known, found := b.cache.Cached(req.name) // read the cache before the stored history, so that an event moving there is not missed
+	// The newest events are in the cache. Read it before the stored history, so that an event moving there is not missed.
+	cached, found := b.cache.Cached(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-
 	history, err := b.store.History(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
 
-	id := known.Entry.ID
+	id := cached.Entry.ID
 	events := []any{}
-	for _, e := range history.With(id, known.Recent.Of(id)...).Events {
+	for _, event := range history.With(id, cached.Recent.Of(id)...).Events {
 		row := map[string]any{
-			"seq":                e.Seq,
-			"time":               clock.Stamp(e.Time),
-			"kind":               string(e.Kind),
-			"to_state":           string(e.To),
-			"reason":             string(e.Reason),
-			"credential_version": e.CredentialVersion,
-			"actor":              e.Actor,
+			"seq":                event.Seq,
+			"time":               clock.Stamp(event.Time),
+			"kind":               string(event.Kind),
+			"to_state":           string(event.To),
+			"reason":             string(event.Reason),
+			"credential_version": event.CredentialVersion,
+			"actor":              event.Actor,
 		}
-
-		addTexts(row, map[string]string{"from_state": string(e.From), "result": string(e.Result), "account": e.Account})
-		addEntity(row, e.Entity)
-		if e.Roles != nil {
-			addLists(row, map[string][]string{"roles_added": e.Roles.Added, "roles_removed": e.Roles.Removed})
+		addTexts(row, map[string]string{"from_state": string(event.From), "result": string(event.Result), "account": event.Account})
+		addEntity(row, event.Entity)
+		if event.Roles != nil {
+			addLists(row, map[string][]string{"roles_added": event.Roles.Added, "roles_removed": event.Roles.Removed})
 		}
 		events = append(events, row)
 	}

@@ -49,6 +49,7 @@ passwords stay as they are. The agent's commands replace and recover use this pa
 	}
 }
 
+// invalidate lets the directory end the passwords that Vault does not hold, and returns the result for each user.
 func (r retirement) invalidate(ctx context.Context, req request) (*logical.Response, error) {
 	entry, found := r.cache.EntryOf(req.name)
 	if !found {
@@ -60,22 +61,23 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		options.Before = time.Now()
 	}
 
+	// A dry run answers with the plan. A real run first asks the identity domain whether earlier invalidations still hold.
 	resets := r.engine.PlanInvalidation(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
 		err := r.engine.ReviewInvalidations(ctx, req.name, options)
-		if err == nil {
-			resets, err = r.engine.Invalidate(ctx, req.name, options)
-		}
 		if err != nil {
+			return nil, err
+		}
+		if resets, err = r.engine.Invalidate(ctx, req.name, options); err != nil {
 			return nil, err
 		}
 	}
 
-	open := account.OpenResets(resets)
+	incomplete := account.OpenResets(resets)
 	data := map[string]any{
-		"complete":  len(open) == 0,
+		"complete":  len(incomplete) == 0,
 		"users":     resetsAnswer(req, resets),
 		"throttled": account.OnlyThrottled(resets),
 	}
-	return &logical.Response{Warnings: open, Data: data}, nil
+	return &logical.Response{Warnings: incomplete, Data: data}, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -53,52 +54,57 @@ tries a refused password again, within operator_login_budget.
 	}
 }
 
+// movePod moves the entries of a permitted move, one after the other, for about moveBatchTime. If entries remain, the answer's field
+// next says where the following request continues.
 func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
 	move, err := permittedMove(ctx, b.store, req)
 	if err != nil {
 		return nil, err
 	}
 
-	data := map[string]any{}
 	results := []any{}
-	after := get(req.fields, "after", "")
+	lastDone := get(req.fields, "after", "")
 	start := time.Now()
-	for _, ref := range toMove(b.cache, move) {
+	for _, ref := range entriesToMove(b.cache, move) {
 		position := string(ref.Kind) + ref.Name
-		if position <= after {
+		if position <= lastDone {
 			continue
 		}
+
+		// Each request handles at least one entry, so that repeating it always ends.
 		if len(results) > 0 && time.Since(start) > moveBatchTime {
-			data["next"] = after
-			break
+			return &logical.Response{Data: map[string]any{"results": results, "next": lastDone}}, nil
 		}
 
-		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
-		untested := b.writer.UntestedUsers(move, ref)
-		if get(req.fields, "dry_run", false) {
-			row["result"] = "would_move"
-			err = b.writer.CheckMove(ctx, move, ref)
-		} else {
-			row["result"] = "moved"
-			err = b.writer.Move(ctx, move, ref, req.actor)
-		}
-
-		if err != nil {
-			row["result"] = "failed"
-			row["error"] = strings.Replace(shell.Mount(req.MountPoint).Fill(err.Error()), adviceToSkipLogin, "Then repeat the move.", 1)
-		} else if len(untested) > 0 {
-			row["untested_usernames"] = untested
-		}
-
-		results = append(results, row)
-		after = position
+		results = append(results, moveEntry(ctx, b.writer, req, move, ref))
+		lastDone = position
 	}
 
-	data["results"] = results
-	if data["next"] != nil {
-		return &logical.Response{Data: data}, nil
+	return &logical.Response{Data: map[string]any{"results": results}, Warnings: authorityWarnings(b.cache, move)}, nil
+}
+
+// moveEntry moves one integration or directory, or only checks the move in a dry run. It returns the entry's row of results.
+func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move store.Move, ref store.Reference) map[string]any {
+	row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
+	untested := writer.UntestedUsers(move, ref)
+
+	var err error
+	if get(req.fields, "dry_run", false) {
+		row["result"] = "would_move"
+		err = writer.CheckMove(ctx, move, ref)
+	} else {
+		row["result"] = "moved"
+		err = writer.Move(ctx, move, ref, req.actor)
 	}
-	return &logical.Response{Data: data, Warnings: authorityWarnings(b.cache, move)}, nil
+
+	if err != nil {
+		message := shell.Mount(req.MountPoint).Fill(err.Error())
+		row["result"] = "failed"
+		row["error"] = strings.Replace(message, adviceToSkipLogin, "Then repeat the move.", 1)
+	} else if len(untested) > 0 {
+		row["untested_usernames"] = untested
+	}
+	return row
 }
 
 // permittedMove returns the move that a request may carry out.

@@ -27,8 +27,9 @@ func moveFields() map[string]*framework.FieldSchema {
 
 func pathMoves(b *backend) *framework.Path {
 	fields := moveFields()
-	content := moveFields()
 	fields["name"] = nameField("move")
+
+	content := moveFields()
 	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
 	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
 	content["new_ca_fingerprint"] = &framework.FieldSchema{
@@ -43,6 +44,7 @@ func pathMoves(b *backend) *framework.Path {
 		Type:        framework.TypeBool,
 		Description: "This name permitted the same address without these certificates in the last 7 days.",
 	}
+
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
 		return newOperation(do, primaryNode, verb, "move", summary, responses)
 	}
@@ -73,6 +75,7 @@ func pathMovesList(b *backend) *framework.Path {
 	})
 }
 
+// moveWrite stores the permission for a move. It moves nothing, but warns of what would keep the move from working.
 func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
 	f := req.fields
 	from, fromWarnings, fromErr := patch.PodURL("server_url", field[string](f, "server_url"), "", "the pod's stored address")
@@ -81,8 +84,8 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
-
 	warnings := slices.Concat(fromWarnings, toWarnings, certWarnings)
+
 	move := store.Move{
 		Name:    req.name,
 		ID:      rand.Text(),
@@ -90,10 +93,9 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		To:      to,
 		Expires: time.Now().UTC().Add(store.MoveLifetime),
 	}
-	if req.fields.has("new_ca_cert") {
+	if req.fields.has("new_ca_cert") { // without it, each entry keeps its own
 		move.CACert = &caCert
 	}
-
 	switch {
 	case move.From == move.To && move.CACert == nil:
 		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
@@ -105,11 +107,11 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	refs := toMove(b.cache, move)
+	// The permission is stored, so the remaining problems are only warnings.
+	refs := entriesToMove(b.cache, move)
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
-
 	warnings = append(warnings, authorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
 		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
@@ -156,8 +158,8 @@ func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Respons
 	return nil, b.store.SetMove(ctx, req.name, nil)
 }
 
-// toMove returns the entries whose URL or CA the move changes. Directories come first, because integrations depend on them.
-func toMove(cache *store.Cache, move store.Move) []store.Reference {
+// entriesToMove returns the entries whose URL or CA the move changes. Directories come first, because integrations depend on them.
+func entriesToMove(cache *store.Cache, move store.Move) []store.Reference {
 	return cache.Find(func(entry store.Entry) bool {
 		_, changed := move.Target(entry)
 		return changed

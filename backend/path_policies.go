@@ -166,8 +166,8 @@ func policyFields() map[string]*framework.FieldSchema {
 
 func pathPolicies(b *backend) *framework.Path {
 	content := policyFields()
-	sent := policyFields()
-	sent["name"] = nameField("policy")
+	fields := policyFields()
+	fields["name"] = nameField("policy")
 	write := func(verb, summary string) *framework.PathOperation {
 		return newOperation(b.policyWrite, activeNode, verb, "policy", summary, noAnswerOrWarnings())
 	}
@@ -176,7 +176,7 @@ func pathPolicies(b *backend) *framework.Path {
 	const summary = "Create or change a policy. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounPolicies + "/" + namePattern + "$",
-		Fields:         sent,
+		Fields:         fields,
 		ExistenceCheck: existence(b, b.cache.Policy),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
@@ -258,30 +258,31 @@ func (b *backend) nextPolicy(ctx context.Context, req request, old account.Polic
 		return old, nil, usererror.UnknownPolicy(req.name)
 	}
 
-	p := mergePolicy(old, req.fields)
-	if err := p.Validate(); err != nil {
+	next := mergePolicy(old, req.fields)
+	if err := next.Validate(); err != nil {
 		return old, nil, usererror.BadRequest("%v", err)
 	}
+
 	warnings, err := b.tryPasswordPolicy(ctx, req.fields)
 	if err != nil {
 		return old, nil, err
 	}
 
 	if req.fields.has("rotation_schedule") {
-		warnings = append(warnings, account.RotationCronWarnings(p.RotationSchedule)...)
+		warnings = append(warnings, account.RotationCronWarnings(next.RotationSchedule)...)
 	}
-	if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
-		name := "NAME"
+	if due := rotationsMadeDue(b.cache, req.name, next); len(due) > 0 {
+		name := "NAME" // a placeholder in the commands, unless there is only one integration
 		if len(due) == 1 {
 			name = due[0]
 		}
 		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
 	}
-	if single := startsInPlace(b.cache, req.name, p); len(single) > 0 {
-		warnings = append(warnings, inPlaceWarning(single...))
+	if singleAccounts := startsInPlace(b.cache, req.name, next); len(singleAccounts) > 0 {
+		warnings = append(warnings, inPlaceWarning(singleAccounts...))
 	}
 
-	return p, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, p), scheduleWarnings(b.cache, req.name, p)), nil
+	return next, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, next), scheduleWarnings(b.cache, req.name, next)), nil
 }
 
 // lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.

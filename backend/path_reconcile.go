@@ -105,12 +105,12 @@ adopt. Each of them logs in once, and changes nothing if Oracle refuses the pass
 	}
 }
 
+// reconcile releases a hold on an account's logins, or stores the password that an operator names as valid.
 func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response, error) {
 	action := get(req.fields, "action", "")
 	if !slices.Contains(reconcileActions(), action) {
 		return nil, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 	}
-
 	side, err := reconcileSide(req.fields)
 	if err != nil {
 		return nil, err
@@ -131,26 +131,27 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return b.statusOf(req)
 	}
 
+	// The reset comes first, because the failed logins that it drops could forbid the login below.
 	if err := b.countReset(ctx, req, snapshot, side); err != nil {
 		return nil, err
 	}
 	if action == actionRelease {
 		return b.release(ctx, req, snapshot, side)
 	}
+
+	// Every other action is a statement about which password is valid, which one login tests.
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"this integration has no password to reconcile: to give it one again, run `vault patch MOUNT/integrations/%s password=@FILE`", req.name)
 	}
-
 	options, err := statementOf(req.fields)
 	if err != nil {
 		return nil, err
 	}
-
 	options.Side = side
 	options.Actor = req.actor
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	remark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
+	dateRemark, err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL)
 	if err != nil {
 		return nil, err
 	}
@@ -161,14 +162,17 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 
 	after, _ := b.cache.Snapshot(req.name)
-	same := side == account.SideCurrent && after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
-	if same && options.Statement == account.Adopt {
+	sameVersion := after.Integration.CredentialVersion == snapshot.Integration.CredentialVersion
+	adoptedStoredPassword := options.Statement == account.Adopt && side == account.SideCurrent && sameVersion
+	if adoptedStoredPassword {
 		answer = withWarnings(answer, samePasswordWarnings(after, time.Now()))
 	}
+
+	// The remark on the date is about the account that was reconciled.
 	if side == account.SideStandby && after.Standby != nil {
 		after = *after.Standby
 	}
-	return withWarnings(answer, accountDateWarnings(remark, after)), nil
+	return withWarnings(answer, accountDateWarnings(dateRemark, after)), nil
 }
 
 // planRelease is the dry run of action=release.
@@ -250,6 +254,7 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))
 	}
 
+	// The guard allowed the login, so its result decides.
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		return nil
@@ -261,7 +266,7 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
 			account.CouldNotAsk(result.Findings, serverURL))
-	case oracle.LoginUnproved:
+	case oracle.LoginUnproved: // reported below
 	}
 
 	return usererror.ThrottledIf(result.Findings.Cause.Throttled(),
@@ -275,12 +280,12 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		return nil, usererror.BadRequest("password is allowed only with action=adopt")
 	}
 
-	rotates := account.SideCurrent
+	// A pair's rotation changes its standby.
+	rotatingSide := account.SideCurrent
 	if snapshot.Standby != nil {
-		rotates = account.SideStandby
+		rotatingSide = account.SideStandby
 	}
-
-	if !snapshot.Integration.Rotation.Open() || side != rotates {
+	if !snapshot.Integration.Rotation.Open() || side != rotatingSide {
 		return b.checkNow(ctx, req, rotation.CheckOptions{By: lockout.ByPerson, Kind: account.EventRelease, Side: side})
 	}
 
@@ -292,7 +297,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
-		b.reportRotation(answer, req.name, -1, outcome, err)
+		b.reportRotation(answer, req.name, unknownVersion, outcome, err)
 	}
 	return answer, statusErr
 }

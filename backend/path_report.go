@@ -98,6 +98,7 @@ held, usage) do not count as a change.
 	}
 }
 
+// report returns one page of the integrations that have changed since a revision, and the state of the whole mount.
 func (b *backend) report(_ context.Context, req request) (*logical.Response, error) {
 	limit := get(req.fields, "limit", defaultReportLimit)
 	after := get(req.fields, "after", "")
@@ -105,39 +106,41 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
 	}
 
+	// Time alone can change a state, as when a password expires. Mark those changes before listing them.
 	now := time.Now()
 	b.engine.MarkStateChanges(now)
-	all, err := b.cache.Changed(get(req.fields, "since", ""))
+	changes, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err
 	}
 
 	counts, access := b.cache.Counts(now)
+
+	// Skip the names of earlier pages. With the NUL, the search also skips the name in after itself.
+	first, _ := slices.BinarySearch(changes.Names, after+"\x00")
 	page := []any{}
-	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // skip the names of earlier pages
-	for _, name := range all.Names[begin:] {
+	for _, name := range changes.Names[first:] {
 		if len(page) == limit {
 			break
 		}
-		if k, found := b.cache.Cached(name); found {
-			page = append(page, b.reportRow(req.MountPoint, name, k, now))
+		if cached, found := b.cache.Cached(name); found {
+			page = append(page, b.reportRow(req.MountPoint, name, cached, now))
 		}
 	}
 
 	data := map[string]any{
 		"generated_time": clock.Stamp(now),
-		"revision":       all.Token,
-		"full":           all.Full,
+		"revision":       changes.Token,
+		"full":           changes.Full,
 		"counts":         counts,
 		"access":         access,
 		"integrations":   page,
 		"signers":        reportSigners(req.MountPoint, b.cache, now),
 		"directories":    b.reportDirectories(req.MountPoint, now),
-		"deleted":        all.Deleted,
+		"deleted":        changes.Deleted,
 		"sweep":          b.sweepHealth(now),
 		"version":        b.version.Version,
 	}
-
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }
@@ -154,21 +157,21 @@ func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 	return rows
 }
 
-func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now time.Time) map[string]any {
-	snapshot := b.cache.SnapshotOfCached(name, k).At(mount)
+func (b *backend) reportRow(mount, name string, cached store.CachedIntegration, now time.Time) map[string]any {
+	snapshot := b.cache.SnapshotOfCached(name, cached).At(mount)
 	integration := snapshot.Integration
-	row := b.status(snapshot, k.Entry, now)
+	row := b.status(snapshot, cached.Entry, now)
 	row["name"] = name
 	row["modules_selected"] = moduleCodes(integration.Modules)
-	row["policy"] = k.Entry.Policy
+	row["policy"] = cached.Entry.Policy
 	return row
 }
 
 func (b *backend) reportDirectories(mount string, now time.Time) []any {
 	rows := []any{}
 	for _, name := range b.cache.DirectoryNames() {
-		if known, found := b.cache.Directory(name); found {
-			row := b.readableDirectory(mount, name, known, now)
+		if directory, found := b.cache.Directory(name); found {
+			row := b.readableDirectory(mount, name, directory, now)
 			row["name"] = name
 			rows = append(rows, row)
 		}

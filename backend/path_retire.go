@@ -67,6 +67,8 @@ accounts too. The request fails if an old password may still log in after it.
 	}
 }
 
+// retire removes an integration's passwords from Vault. With invalidate, it then lets the directory end them in Oracle. It can be
+// repeated for an integration whose passwords are already removed, to finish the invalidation.
 func (r retirement) retire(ctx context.Context, req request) (*logical.Response, error) {
 	cached, found := r.cache.Cached(req.name)
 	if !found {
@@ -74,63 +76,64 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	}
 
 	now := time.Now().UTC()
-	entry := cached.Entry
-	held := !cached.Entry.NoPassword
+	hasPassword := !cached.Entry.NoPassword
 	force := get(req.fields, "force", false)
 	invalidate := get(req.fields, "invalidate", false)
 	dryRun := get(req.fields, "dry_run", false)
 
-	if held {
-		change, err := withoutPasswords(req).Apply(entry, account.Snapshot{}, now, secret.Stored{})
+	// The invalidation is planned for the entry as it will be without its passwords. Nothing is stored yet.
+	retired := cached.Entry
+	if hasPassword {
+		change, err := withoutPasswords(req).Apply(cached.Entry, account.Snapshot{}, now, secret.Stored{})
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
 			return nil, err
 		}
-		entry = change.Entry
+		retired = change.Entry
 	}
 
 	options := rotation.InvalidateOptions{Force: force}
 	if force {
-		options.Before = now
+		options.Before = now // repeat earlier invalidations
 	}
-
-	var resets []account.Reset
 	if invalidate && !dryRun {
 		if err := r.engine.ReviewInvalidations(ctx, req.name, options); err != nil {
 			return nil, err
 		}
 	}
-
+	var resets []account.Reset
 	if invalidate {
-		resets = r.engine.PlanInvalidation(req.name, entry, options)
+		resets = r.engine.PlanInvalidation(req.name, retired, options)
 	}
-	if !held && !hasWork(resets, entry) {
+
+	// Stop before the passwords are removed if there is nothing to do, or if the invalidation cannot follow.
+	if !hasPassword && !hasWork(resets, retired) {
 		return r.answer(req, "already_retired", resets, nil), nil
 	}
 	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
 		return nil, err
 	}
 
+	// An application that has read the password recently may still need it.
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := readerWarnings(req.name, readers)
-	if held && account.WatchedBriefly(cached.ReadsSince, now) {
+	if hasPassword && account.WatchedBriefly(cached.ReadsSince, now) {
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
-
 	if len(readers) > 0 && !force {
 		return r.answer(req, "recently_read", nil, warnings), nil
 	}
 
-	if held {
+	// In a dry run, removePasswords only checks the write.
+	if hasPassword {
 		if err := r.removePasswords(ctx, req); err != nil {
 			return nil, err
 		}
 	}
-
 	switch {
 	case dryRun:
 		return r.answer(req, "would_retire", resets, warnings), nil
 	case !invalidate:
-		return r.answer(req, "retired", nil, append(warnings, stillLogsIn(req.name, entry))), nil
+		return r.answer(req, "retired", nil, append(warnings, stillLogsIn(req.name, retired))), nil
 	}
 
 	resets, err := r.invalidateRetired(ctx, req.name, options)

@@ -56,16 +56,17 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
-		return nil, usererror.OtherVersion(req.name, snapshot.Integration.CredentialVersion)
-	}
 
+	versionBefore := snapshot.Integration.CredentialVersion
+	cas, hasCAS := req.fields["cas"].(int)
+	if hasCAS && cas != versionBefore {
+		return nil, usererror.OtherVersion(req.name, versionBefore)
+	}
 	if snapshot.Integration.NoPassword {
 		return nil, usererror.New(usererror.NoPassword,
 			"nothing was rotated, because this integration has no password: to replace its signer's key, run `vault write -f MOUNT/signers/%s/rotate`",
 			snapshot.Token.Name)
 	}
-
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: "+
 			"for the next step, run `vault read MOUNT/status/%s`", req.name)
@@ -81,47 +82,50 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return withWarnings(answer, harmWarnings(snapshot)), err
 	}
 
-	before := snapshot.Integration.CredentialVersion
-	ended := before // the version whose password this rotation replaces
-	if snapshot.Standby != nil {
-		ended--
-	}
+	// Readers may have cached the password that the rotation ends. Ask before the rotation changes the version.
+	endedVersion := snapshot.VersionEndedByRotation()
+	servedUntil := b.store.ServedUntil(req.name, endedVersion)
 
-	servedUntil := b.store.ServedUntil(req.name, ended)
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By:    lockout.ByPerson,
 		Actor: req.actor,
 		Permitted: func(c account.Credential) error {
-			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
+			// The version may have changed since the snapshot.
+			if hasCAS && cas != c.Integration.CredentialVersion {
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: "+
 					"to see what changed, run `vault read MOUNT/integrations/%s`", req.name)
 			}
 			return nil
 		},
 	})
-	if err != nil && !errors.Is(err, rotation.ErrRunning) {
+	alreadyRunning := errors.Is(err, rotation.ErrRunning)
+	if err != nil && !alreadyRunning {
 		return nil, err
 	}
-	if after, _ := b.cache.Snapshot(req.name); err == nil && after.Integration.Rotation.Phase == account.PhaseIdle {
+
+	// A rotation that is over and has changed nothing is an error. Any other result is a status with warnings.
+	if after, _ := b.cache.Snapshot(req.name); !alreadyRunning && after.Integration.Rotation.Phase == account.PhaseIdle {
 		if err := notRotated(owner, after.Integration, outcome); err != nil {
 			return nil, err
 		}
 	}
 
 	answer, statusErr := b.statusOf(req)
-	if statusErr == nil {
-		b.reportRotation(answer, req.name, before, outcome, err)
-		if err == nil {
-			answer.Warnings = append(answer.Warnings, harmWarnings(snapshot)...)
-		}
-		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
-			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
-				"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
-				"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
-		}
+	if statusErr != nil {
+		return nil, statusErr
+	}
+	b.reportRotation(answer, req.name, versionBefore, outcome, err)
+	if alreadyRunning {
+		return answer, nil
 	}
 
-	return answer, statusErr
+	answer.Warnings = append(answer.Warnings, harmWarnings(snapshot)...)
+	if endedVersion > 0 && time.Now().Before(servedUntil) {
+		answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: "+
+			"let applications get the new one now, as in `vault read MOUNT/creds/%s`, "+
+			"because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
+	}
+	return answer, nil
 }
 
 // harmWarnings returns a warning for each way in which a requested rotation is known to endanger applications.
@@ -136,12 +140,17 @@ func harmWarnings(s account.Snapshot) (warnings []string) {
 	return warnings
 }
 
+// unknownVersion equals no credential version. With it, reportRotation judges a rotation by its phase and outcome alone.
+const unknownVersion = -1
+
 // reportRotation marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
-func (b *backend) reportRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
+func (b *backend) reportRotation(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, err error) {
 	markRotated(answer, outcome)
+
 	snapshot, _ := b.cache.Snapshot(name)
 	phase := snapshot.Integration.Rotation.Phase
-	version := snapshot.Integration.CredentialVersion
+	sameVersion := snapshot.Integration.CredentialVersion == versionBefore
+
 	switch {
 	case errors.Is(err, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
@@ -159,10 +168,10 @@ func (b *backend) reportRotation(answer *logical.Response, name string, before i
 		if outcome.Denial != lockout.Allowed {
 			answer.AddWarning("no login was sent: " + account.Denied(lockout.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}
-	case phase == account.PhaseIdle && version == before && len(snapshot.StandbyLacks()) > 0:
+	case phase == account.PhaseIdle && sameVersion && len(snapshot.StandbyLacks()) > 0:
 		answer.AddWarning("not rotated, because the standby account " + account.LackText(snapshot.StandbyLacks()) +
 			": it keeps its new password; to make it current all the same, rotate again")
-	case phase != account.PhaseIdle || version == before:
+	case phase != account.PhaseIdle || sameVersion:
 		answer.AddWarning("the rotation continues: to see its progress, run `vault read -field=rotation_phase MOUNT/status/" + name + "`")
 	}
 }

@@ -143,44 +143,43 @@ func (b *backend) signerRead(_ context.Context, req request) (*logical.Response,
 }
 
 // readableSigner returns the response data for a signer, without its private keys.
-func readableSigner(mount, name string, e store.SignerEntry, now time.Time) map[string]any {
-	s := e.ToAccount()
+func readableSigner(mount, name string, entry store.SignerEntry, now time.Time) map[string]any {
+	signer := entry.ToAccount()
 	certificates := []any{}
-	for _, k := range s.Keys {
+	for _, key := range signer.Keys {
 		certificates = append(certificates, map[string]any{
-			"alias":     k.Alias,
-			"sha256":    k.SHA256,
-			"not_after": clock.Stamp(k.NotAfter),
-			"phase":     string(k.Phase),
+			"alias":     key.Alias,
+			"sha256":    key.SHA256,
+			"not_after": clock.Stamp(key.NotAfter),
+			"phase":     string(key.Phase),
 		})
 	}
 
 	data := map[string]any{
-		"url":                  s.URL,
-		"audience":             s.Audience,
-		"allowed_usernames":    s.AllowedUsernames,
-		"allowed_server_hosts": s.AllowedServerHosts,
-		"token_ttl":            seconds(s.TokenTTL),
-		"certificate_ttl":      seconds(s.CertificateTTL),
-		"renew_before":         seconds(s.RenewBefore),
-		"timeout":              seconds(e.Timeout),
-		"state":                string(s.State()),
+		"url":                  signer.URL,
+		"audience":             signer.Audience,
+		"allowed_usernames":    signer.AllowedUsernames,
+		"allowed_server_hosts": signer.AllowedServerHosts,
+		"token_ttl":            seconds(signer.TokenTTL),
+		"certificate_ttl":      seconds(signer.CertificateTTL),
+		"renew_before":         seconds(signer.RenewBefore),
+		"timeout":              seconds(entry.Timeout),
+		"state":                string(signer.State()),
 		"certificates":         certificates,
-		"disabled":             s.Disabled,
+		"disabled":             signer.Disabled,
 	}
 
-	addAdvice(data, account.SignerAdvice(shell.Mount(mount), name, s, now))
+	addAdvice(data, account.SignerAdvice(shell.Mount(mount), name, signer, now))
 	addTexts(data, map[string]string{
-		"client_id": s.ClientID,
-		"scope":     s.Scope,
-		"directory": s.Directory,
-		"ca_cert":   e.CACert,
+		"client_id": signer.ClientID,
+		"scope":     signer.Scope,
+		"directory": signer.Directory,
+		"ca_cert":   entry.CACert,
 	})
-
-	if len(s.AllowedIntegrations) > 0 {
-		data["allowed_integrations"] = s.AllowedIntegrations
+	if len(signer.AllowedIntegrations) > 0 {
+		data["allowed_integrations"] = signer.AllowedIntegrations
 	}
-	addTimes(data, map[string]time.Time{"state_since": e.StateSince(), "last_success_time": s.Health.LastSuccess})
+	addTimes(data, map[string]time.Time{"state_since": entry.StateSince(), "last_success_time": signer.Health.LastSuccess})
 	return data
 }
 
@@ -199,32 +198,33 @@ func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Respo
 
 // signerWarnings returns warnings about integrations that use the named signer although its allowed_* fields exclude them.
 func signerWarnings(cache *store.Cache, name string) []string {
-	var warnings, cut, withPassword, pairs []string
+	var excluded, excludedWithPassword, standbyExcluded []string
 	for _, integration := range cache.UsersOfSigner(name) {
 		switch s, _ := cache.Snapshot(integration); {
 		case s.Token == nil: // a concurrent write removed the signer
 		case s.Token.NotServed != nil:
-			cut = append(cut, integration)
+			excluded = append(excluded, integration)
 			if !s.Integration.NoPassword {
-				withPassword = append(withPassword, integration)
+				excludedWithPassword = append(excludedWithPassword, integration)
 			}
 		case s.Token.StandbyNotServed != nil:
-			pairs = append(pairs, integration)
+			standbyExcluded = append(standbyExcluded, integration)
 		}
 	}
 
-	if len(pairs) > 0 {
+	var warnings []string
+	if len(standbyExcluded) > 0 {
 		warnings = append(warnings,
-			"this signer does not allow the standby accounts of "+usererror.SomeOf(pairs)+", which need tokens after the next rotation: "+
+			"this signer does not allow the standby accounts of "+usererror.SomeOf(standbyExcluded)+", which need tokens after the next rotation: "+
 				"add them to allowed_usernames")
 	}
-
-	if len(cut) > 0 {
-		warnings = append(warnings, "this signer does not allow the integrations "+usererror.SomeOf(cut)+", so they get no tokens and their proxies stop")
-	}
-	if len(withPassword) > 0 {
+	if len(excluded) > 0 {
 		warnings = append(warnings,
-			"creds/ still serves the passwords of "+usererror.SomeOf(withPassword)+": to stop those too, deactivate the users in Oracle")
+			"this signer does not allow the integrations "+usererror.SomeOf(excluded)+", so they get no tokens and their proxies stop")
+	}
+	if len(excludedWithPassword) > 0 {
+		warnings = append(warnings,
+			"creds/ still serves the passwords of "+usererror.SomeOf(excludedWithPassword)+": to stop those too, deactivate the users in Oracle")
 	}
 	return warnings
 }

@@ -65,7 +65,7 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {
 	now := time.Now()
 	names := b.cache.Names()
-	info := map[string]any{}
+	rows := map[string]any{}
 	for _, name := range names {
 		snapshot, found := b.cache.Snapshot(name)
 		if !found {
@@ -88,8 +88,8 @@ func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, e
 			row["next_check_time"] = clock.Stamp(next)
 		}
 
-		info[name] = row
+		rows[name] = row
 	}
 
-	return logical.ListResponseWithInfo(names, info), nil
+	return logical.ListResponseWithInfo(names, rows), nil
 }

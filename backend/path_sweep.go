@@ -57,6 +57,7 @@ integrations that are not due are skipped.
 	}
 }
 
+// sweep starts a sweep or joins the running one, and returns its progress after the requested wait.
 func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, error) {
 	limit := get(req.fields, "limit", 0)
 	wait := get(req.fields, "wait", time.Duration(0))
@@ -72,6 +73,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 		return sweepAnswer(planned(plan, limit)), nil
 	}
 
+	// The sweep continues in the background if the wait ends first.
 	running := b.sweeper.Begin(plan, limit)
 	select {
 	case <-running.Done():
@@ -79,6 +81,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	case <-ctx.Done():
 	}
 
+	// The sweep does not know the due work that limit left out, so a new plan counts it.
 	progress := running.Progress()
 	if limit > 0 {
 		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(time.Now()), 0).Remaining)

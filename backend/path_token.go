@@ -74,13 +74,14 @@ func (b *backend) tokenList(_ context.Context, _ request) (*logical.Response, er
 	return logical.ListResponse(b.cache.NamesWithToken()), nil
 }
 
+// tokenRead returns an access token of the integration's user. It warns if the token expires sooner than min_ttl.
 func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response, error) {
-	atLeast := get(req.fields, "min_ttl", defaultMinTTL)
-	if atLeast > maxMinTTL {
+	minTTL := get(req.fields, "min_ttl", defaultMinTTL)
+	if minTTL > maxMinTTL {
 		return nil, usererror.BadRequest("min_ttl must be at most 1h, the longest lifetime of a token")
 	}
 
-	entry, err := b.served(ctx, req.name)
+	entry, err := b.enabledEntry(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -96,24 +97,17 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	token, err := b.engine.ReadToken(ctx, req.name, entry, atLeast)
+	token, err := b.engine.ReadToken(ctx, req.name, entry, minTTL)
 	// The integration or signer may have been disabled while ReadToken waited for the identity domain.
 	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}
 
-	left := token.Left(time.Now())
-	life, warnings := tokenLifetime(entry.Signer, b.tokens.TokenLife(entry), token.Life)
-	if left < atLeast {
-		advice := "read again later, because the engine has no newer one now"
-		if atLeast >= life {
-			advice = fmt.Sprintf("tokens live %s, so ask for less, or let them live longer with `vault patch MOUNT/signers/%s token_ttl=1h`",
-				clock.Span(life), entry.Signer)
-		}
-		if atLeast >= life && life >= patch.MaxTokenTTL {
-			advice = fmt.Sprintf("tokens live %s, so ask for less", clock.Span(life))
-		}
-		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(left), advice))
+	remaining := token.Left(time.Now())
+	lifetime, warnings := tokenLifetime(entry.Signer, b.tokens.TokenLife(entry), token.Life)
+	if remaining < minTTL {
+		advice := minTTLAdvice(entry.Signer, minTTL, lifetime)
+		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(remaining), advice))
 	}
 
 	return &logical.Response{
@@ -122,8 +116,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			"token":           token.Token.Reveal(),
 			"token_type":      "Bearer",
 			"expires_time":    clock.Stamp(token.Expires),
-			"ttl":             max(1, seconds(left*2/3)),
-			"rotation_period": seconds(life),
+			"ttl":             max(1, seconds(remaining*2/3)),
+			"rotation_period": seconds(lifetime),
 			"username":        entry.Username,
 			"server_url":      entry.ServerURL,
 			"rest_api_url":    oracle.RESTAPIURL(entry.ServerURL),
@@ -132,6 +126,18 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			"modules":         moduleCodes(entry.Modules),
 		},
 	}, nil
+}
+
+// minTTLAdvice returns the advice for a reader whose token expires sooner than minTTL. New tokens live for lifetime.
+func minTTLAdvice(signer string, minTTL, lifetime time.Duration) string {
+	switch {
+	case minTTL < lifetime:
+		return "read again later, because the engine has no newer one now"
+	case lifetime >= patch.MaxTokenTTL:
+		return fmt.Sprintf("tokens live %s, so ask for less", clock.Span(lifetime))
+	}
+	return fmt.Sprintf("tokens live %s, so ask for less, or let them live longer with `vault patch MOUNT/signers/%s token_ttl=1h`",
+		clock.Span(lifetime), signer)
 }
 
 // checkTokensEnabled returns an error if an integration or its signer is disabled.
@@ -143,14 +149,14 @@ func checkTokensEnabled(cache *store.Cache, name string) error {
 
 // tokenLifetime returns the token lifetime to show in a response. If the identity domain granted a lifetime other than the requested
 // token_ttl, it returns the granted lifetime and a warning. A difference of less than a minute is ignored as clock skew.
-func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, []string) {
-	if (granted - asked).Abs() < time.Minute {
-		return asked, nil
+func tokenLifetime(signer string, requested, granted time.Duration) (time.Duration, []string) {
+	if (granted - requested).Abs() < time.Minute {
+		return requested, nil
 	}
 
 	nearest := min(max(granted.Round(time.Minute), patch.MinTokenTTL), patch.MaxTokenTTL)
 	return granted, []string{fmt.Sprintf(
 		"the identity domain issues tokens for %s, although token_ttl is %s: "+
 			"run `vault patch MOUNT/signers/%s token_ttl=%s`, or end the signer's scope with a space and urn:opc:resource:expiry=%d",
-		clock.Span(granted.Round(time.Second)), clock.Span(asked), signer, clock.Span(nearest), seconds(asked))}
+		clock.Span(granted.Round(time.Second)), clock.Span(requested), signer, clock.Span(nearest), seconds(requested))}
 }

@@ -6,47 +6,46 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// mergePolicy applies the request's fields to a policy. A period replaces a stored cron schedule, and vice versa.
+// mergePolicy applies the request's fields to a policy. A period replaces a stored cron schedule, and vice versa. If a request has
+// both, both are kept, so that Policy.Validate reports the conflict.
 func mergePolicy(p account.Policy, f fields) account.Policy {
-	byDefault := account.DefaultPolicy()
-	schedule, scheduled := f["check_schedule"].(string)
-	period, periodic := f["check_period"].(time.Duration)
-	switch {
-	case scheduled && schedule != "" && !periodic:
-		p.CheckSchedule = schedule
-		p.CheckPeriod = 0
-	case scheduled && schedule != "":
-		p.CheckSchedule = schedule
-		p.CheckPeriod = period // both were sent: keep both, so that Policy.Validate reports the conflict
-	case periodic:
-		p.CheckSchedule = ""
-		p.CheckPeriod = period
-	default: // null, or an empty schedule, brings the default period back
-		_, periodSent := f["check_period"]
-		_, scheduleSent := f["check_schedule"]
-		if scheduleSent || (periodSent && p.CheckSchedule == "") {
-			p.CheckSchedule = ""
-			p.CheckPeriod = byDefault.CheckPeriod
-		}
-	}
+	p = mergeCheckTimes(p, f)
 
+	// Clear the stored rotation fields that the request replaces. The loop below applies the request's own values afterwards.
 	if get(f, "rotation_schedule", "") != "" {
 		p.RotationPeriod = 0
 	}
 	if get(f, "rotation_period", time.Duration(0)) != 0 {
 		p.RotationSchedule = ""
 	}
-
-	schedule = p.RotationSchedule
-	set(f, "rotation_schedule", &schedule, "")
-	if schedule == "" {
+	nextSchedule := p.RotationSchedule
+	set(f, "rotation_schedule", &nextSchedule, "")
+	if nextSchedule == "" {
 		p.RotationWindow = 0 // a window needs a schedule
 	}
 
 	for _, field := range policyRows() {
 		if field.name != "check_period" && field.name != "check_schedule" {
-			field.merge(&p, f) // Policy.Validate reports conflicting fields later
+			field.merge(&p, f)
 		}
+	}
+	return p
+}
+
+// mergeCheckTimes applies check_period and check_schedule.
+func mergeCheckTimes(p account.Policy, f fields) account.Policy {
+	schedule, _ := f["check_schedule"].(string)
+	period, hasPeriod := f["check_period"].(time.Duration)
+	_, scheduleSent := f["check_schedule"]
+	_, periodSent := f["check_period"]
+
+	switch {
+	case schedule != "" || hasPeriod: // the field that has no value becomes zero
+		p.CheckSchedule = schedule
+		p.CheckPeriod = period
+	case scheduleSent, periodSent && p.CheckSchedule == "": // null, or an empty schedule, brings the default period back
+		p.CheckSchedule = ""
+		p.CheckPeriod = account.DefaultPolicy().CheckPeriod
 	}
 	return p
 }

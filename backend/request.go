@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
-
-	"github.com/hashicorp/vault/sdk/framework"
-	"github.com/hashicorp/vault/sdk/logical"
 )
 
 // requestLimit keeps every request under 45 seconds, even if Oracle hangs. By default, Vault cancels a request only after 90 seconds,
@@ -56,35 +56,23 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 // serve parses the request's fields and runs its operation within requestLimit. A nil path means that no pattern matched.
 func (b *backend) serve(ctx context.Context, req *logical.Request, path *framework.Path) (*logical.Response, error) {
 	if path == nil {
-		if noun, rest, found := strings.Cut(req.Path, "/"); found && rest != "" && b.Route(noun+"/a") != nil {
+		// If the path would match with a valid name such as "a", the name is at fault.
+		noun, name, _ := strings.Cut(req.Path, "/")
+		if name != "" && b.Route(noun+"/a") != nil {
 			return nil, usererror.BadRequest("%s", nameRule)
 		}
 		return nil, logical.ErrUnsupportedPath
 	}
-
 	if strings.Contains(req.Path, "..") {
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
-	if err := b.checkNames(path, req); err != nil {
-		return nil, err
-	}
 
-	data := req.Data
-	if req.Operation == logical.PatchOperation {
-		data = withNulls(data)
-	}
-
-	sent, err := readFields(path.Fields, data)
+	sent, err := b.parseFields(path, req)
 	if err != nil {
 		return nil, err
 	}
 
-	if req.Operation != logical.PatchOperation {
-		if err := sent.checkNoNulls(); err != nil {
-			return nil, err
-		}
-	}
-
+	// The history and the audit record name the caller of a change. That takes a call to Vault, which reads do without.
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
 	if writes(req.Operation) || req.Operation == logical.DeleteOperation {
 		name, entity := identify(b.System(), req)
@@ -92,6 +80,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		ctx = store.WithActor(ctx, parsed.actor, entity)
 	}
 
+	// The framework gets the request without its data, so the parsed fields reach the operation in the context.
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestLimit)
 	defer cancel()
 
@@ -100,7 +89,6 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 			return nil, err
 		}
 	}
-
 	if err := b.stillExists(ctx, req); err != nil {
 		return nil, err
 	}
@@ -118,6 +106,22 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	}
 
 	return answer, err
+}
+
+// parseFields checks the names of a request's fields and converts their values. Only a patch may contain null.
+func (b *backend) parseFields(path *framework.Path, req *logical.Request) (fields, error) {
+	if err := b.checkNames(path, req); err != nil {
+		return nil, err
+	}
+	if req.Operation == logical.PatchOperation {
+		return readFields(path.Fields, withNulls(req.Data))
+	}
+
+	sent, err := readFields(path.Fields, req.Data)
+	if err != nil {
+		return nil, err
+	}
+	return sent, sent.checkNoNulls()
 }
 
 // needsCache reports whether a request must wait until all of the mount's entries are loaded into the cache. Password reads work without

@@ -70,10 +70,12 @@ func addLabels(data map[string]any, e store.IntegrationEntry) {
 	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }
 
+// addEntity adds the ID and name of a caller's entity to row, if they are known.
 func addEntity(row map[string]any, entity account.Entity) {
 	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
 }
 
+// userFactsAnswer returns a row for each user, with the facts about its password that an audit needs.
 func userFactsAnswer(users []account.UserFacts) []any {
 	answer := make([]any, len(users))
 	for i, u := range users {
@@ -83,8 +85,8 @@ func userFactsAnswer(users []account.UserFacts) []any {
 			"password_held_since": u.HeldSince,
 			"withdrawn_set_time":  u.Withdrawn,
 		})
-
 		addTexts(row, map[string]string{"password_set_source": u.SetSource})
+
 		flags := map[string]bool{
 			"directory_limit":     u.MaxAgeFromDirectory,
 			"password_unverified": u.Unverified,
@@ -102,6 +104,7 @@ func userFactsAnswer(users []account.UserFacts) []any {
 	return answer
 }
 
+// moduleCodes returns the codes of modules, such as GL.
 func moduleCodes(modules []oracle.Module) []string {
 	codes := make([]string, len(modules))
 	for i, m := range modules {
@@ -110,6 +113,7 @@ func moduleCodes(modules []oracle.Module) []string {
 	return codes
 }
 
+// resetsAnswer returns a row for each user of an invalidation.
 func resetsAnswer(req request, resets []account.Reset) []map[string]any {
 	users := []map[string]any{}
 	for _, reset := range resets {

@@ -12,27 +12,28 @@ import (
 
 // status returns the response data for an integration's status.
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
-	shown, _ := account.StateAt(snapshot, now)
+	reported, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
-	data["event_seq"] = shown.Seq
+	data["event_seq"] = reported.Seq
 	data["credential_version"] = snapshot.Integration.CredentialVersion
+	data["access"] = string(snapshot.Access())
+	data["server_url"] = entry.ServerURL
+	addTimes(data, map[string]time.Time{"state_since": reported.Since})
+
 	cached, _ := b.cache.Cached(snapshot.Integration.Name)
 	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
 	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
 	data["usage"] = usage
+
+	// These fields are absent unless they apply.
 	if last := cached.Roles.LastChange; last != nil && now.Sub(last.Time) < account.UsageWindow {
 		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Account}
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
 		data["roles_change"] = change
 	}
-
 	if b.cache.PasswordInvalidated(entry) {
 		data["password_invalidated"] = true
 	}
-
-	addTimes(data, map[string]time.Time{"state_since": shown.Since})
-	data["access"] = string(snapshot.Access())
-	data["server_url"] = entry.ServerURL
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}
@@ -52,9 +53,10 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
 	addLabels(data, entry)
 	addRotation(data, snapshot, now)
+
 	if snapshot.Standby != nil && entry.Standby != nil {
-		other := *snapshot.Standby
-		data["standby"] = accountStatus(other, account.Judge(other, now), entry.Standby.PasswordSetSource, now)
+		standby := *snapshot.Standby
+		data["standby"] = accountStatus(standby, account.Judge(standby, now), entry.Standby.PasswordSetSource, now)
 	}
 	return data
 }
@@ -80,12 +82,12 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 }
 
 // accountStatus returns the status fields of one account.
-func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source string, now time.Time) map[string]any {
+func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource string, now time.Time) map[string]any {
 	record := snapshot.Current()
 	hold := snapshot.Hold(now)
-	set, byDirectory := snapshot.PasswordSet()
+	setTime, byDirectory := snapshot.PasswordSet()
 	if byDirectory {
-		source = store.SetByDirectory
+		setSource = store.SetByDirectory
 	}
 
 	data := map[string]any{
@@ -94,7 +96,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 		"reason":               string(verdict.Reason),
 		"confidence":           string(verdict.Confidence),
 		"username":             snapshot.Integration.Username,
-		"password_set_source":  source,
+		"password_set_source":  setSource,
 		"consecutive_failures": record.Failures,
 		"modules":              modulesAnswer(record.Modules),
 		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
@@ -102,13 +104,15 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 		"refused_logins":       hold.Refused,
 		"rules":                rulesAnswer(snapshot.Rules()),
 	}
-
 	addAdvice(data, verdict.Advice)
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
 	}
-
+	if record.ExcessProbed {
+		data["excess_modules"] = moduleCodes(record.Excess)
+	}
 	addDirectory(data, snapshot)
+
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
 		expiry = time.Time{} // without a password, verdict.Expiry is the expiry of the signer's certificate, shown under "token"
@@ -117,12 +121,9 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	if !expiry.IsZero() {
 		data["days_until_expiry"] = account.DaysUntil(expiry, now)
 	}
-	if record.ExcessProbed {
-		data["excess_modules"] = moduleCodes(record.Excess)
-	}
 
 	addTimes(data, map[string]time.Time{
-		"password_set_time":    set,
+		"password_set_time":    setTime,
 		"password_expiry_time": expiry,
 		"last_check_time":      record.LastCheck,
 		"last_success_time":    record.LastSuccess,
@@ -153,6 +154,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
 	}
 
+	// The rotation's warnings follow those that addAdvice has added.
 	warnings, _ := data["warnings"].([]string)
 	if r.Method == account.MethodSelf {
 		warnings = append(warnings, patch.SelfManagedWarning)
@@ -163,16 +165,13 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+err.Error())
 	}
-
 	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning(), s.LifetimeWarning(now)} {
 		if warning != "" {
 			warnings = append(warnings, warning)
 		}
 	}
+	addLists(data, map[string][]string{"warnings": warnings})
 
-	if len(warnings) > 0 {
-		data["warnings"] = warnings
-	}
 	addTimes(data, map[string]time.Time{"last_rotation_time": r.Last, "next_rotation_time": s.NextRotation(now)})
 }
 
@@ -199,6 +198,7 @@ func checklistAnswer(list account.Checklist) map[string]any {
 	}
 }
 
+// usageAnswer returns the counts of an integration's reads, and the last readers of its password.
 func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any {
 	report := cache.Usage(name, now)
 	answer := map[string]any{
@@ -218,7 +218,6 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 			"time":         clock.Stamp(r.Time),
 		})
 	}
-
 	if len(readers) > 0 {
 		answer["password_readers"] = readers
 		answer["password_last_read_time"] = readers[0].(map[string]any)["time"]
@@ -231,8 +230,8 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	if left, known := s.Ledger.AttemptsLeft(); known {
 		data["attempts_left"] = left
 	}
-	if others := s.Current().ForeignFailures; others != nil {
-		data["foreign_failed_logins"] = *others
+	if foreign := s.Current().ForeignFailures; foreign != nil {
+		data["foreign_failed_logins"] = *foreign
 	}
 
 	user, observed, found := s.UserStatus()
@@ -240,7 +239,7 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 		return
 	}
 
-	report := map[string]any{"observed_time": clock.Stamp(observed)}
+	view := map[string]any{"observed_time": clock.Stamp(observed)}
 	for name, fact := range map[string]oracle.Fact{
 		"found":         user.Found,
 		"active":        user.Active,
@@ -250,22 +249,21 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 		"cannot_expire": user.CannotExpire,
 	} {
 		if fact != oracle.NotKnown {
-			report[name] = fact == oracle.Yes
+			view[name] = fact == oracle.Yes
 		}
 	}
-
-	addTimes(report, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
+	addTimes(view, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
 	if user.LockReason != oracle.LockReasonNotKnown {
-		report["lock_reason"] = string(user.LockReason)
+		view["lock_reason"] = string(user.LockReason)
 	}
 	if user.LoginAttempts != nil {
-		report["login_attempts"] = *user.LoginAttempts
+		view["login_attempts"] = *user.LoginAttempts
 	}
 	if user.RolesKnown {
-		report["roles"] = user.Roles
+		view["roles"] = user.Roles
 	}
 
-	data["directory_view"] = report
+	data["directory_view"] = view
 }
 
 func rulesAnswer(rules account.Rules) map[string]any {

@@ -62,32 +62,32 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 			"remove that text, save the file as UTF-8 without a byte-order mark, and send it again")
 	}
 
-	var explained, known []string
+	var explanations, accepted []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
 		if accepts(path, name) {
-			known = append(known, name)
+			accepted = append(accepted, name)
 		} else if text := b.explainField(path, name); text != "" {
-			explained = append(explained, text)
+			explanations = append(explanations, text)
 		}
 	}
-
-	if len(known) == len(sent) {
+	if len(accepted) == len(sent) {
 		return nil
 	}
 
-	hidden := len(known)+len(explained) < len(sent)
-	explained = explained[:min(len(explained), maxExplained)]
-	if hidden {
+	// A name without an explanation must not be repeated. The accepted names help the caller to find it.
+	hasUnsafeName := len(accepted)+len(explanations) < len(sent)
+	explanations = explanations[:min(len(explanations), maxExplained)]
+	if hasUnsafeName {
 		text := "one name is not repeated here, because it could be a misplaced secret."
-		if len(known) > 0 {
-			text += " It is not " + strings.Join(known, " or ") + "."
+		if len(accepted) > 0 {
+			text += " It is not " + strings.Join(accepted, " or ") + "."
 		}
-		explained = append(explained, text)
+		explanations = append(explanations, text)
 	}
 
-	text := "unknown field; " + strings.Join(explained, " Also, ")
+	text := "unknown field; " + strings.Join(explanations, " Also, ")
 	// The agent concludes that the engine lacks dry_run or retry_refused if this error does not have that name.
-	if hidden || slices.Contains(known, "dry_run") || slices.Contains(known, "retry_refused") {
+	if hasUnsafeName || slices.Contains(accepted, "dry_run") || slices.Contains(accepted, "retry_refused") {
 		text += " This path accepts " + cmp.Or(strings.Join(fieldNames(path), ", "), "no fields")
 	}
 	return usererror.New(usererror.UnknownField, "%s", text)
@@ -129,28 +129,34 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 		return ""
 	}
 
-	plain := strings.ReplaceAll(strings.ToLower(name), "-", "_")
+	normalized := strings.ReplaceAll(strings.ToLower(name), "-", "_")
+
+	// The name is another spelling of a field of this path, or a synonym.
 	for _, field := range fieldNames(path) {
-		if slices.Contains(synonyms[field], plain) || plain == field {
+		if slices.Contains(synonyms[field], normalized) || normalized == field {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)
 		}
 	}
 
-	if why, found := noSuchField[plain]; found {
+	// The engine has no such field, or this path lacks an option that others have.
+	if why, found := noSuchField[normalized]; found {
 		return fmt.Sprintf("%s: %s.", name, why)
 	}
-	if plain == "dry_run" || plain == "retry_refused" {
-		return "this path has no " + strings.ReplaceAll(plain, "_", " ") + "."
+	if normalized == "dry_run" || normalized == "retry_refused" {
+		return "this path has no " + strings.ReplaceAll(normalized, "_", " ") + "."
 	}
 
-	for _, home := range []string{"policies/NAME", "config", "integrations/NAME", "directories/NAME", "signers/NAME"} {
-		if accepts(b.Route(home), plain) && !slices.Contains(directoryReadOnly, plain) && !slices.Contains(signerReadOnly, plain) {
-			return fmt.Sprintf("%s belongs to %s: see `vault path-help MOUNT/%[2]s`.", name, home)
+	// The field can be written at another path.
+	readOnly := slices.Contains(directoryReadOnly, normalized) || slices.Contains(signerReadOnly, normalized)
+	for _, otherPath := range []string{"policies/NAME", "config", "integrations/NAME", "directories/NAME", "signers/NAME"} {
+		if accepts(b.Route(otherPath), normalized) && !readOnly {
+			return fmt.Sprintf("%s belongs to %s: see `vault path-help MOUNT/%[2]s`.", name, otherPath)
 		}
 	}
 
+	// A typo is only a guess, so it comes last.
 	for _, field := range fieldNames(path) {
-		if similar(plain, field) {
+		if similar(normalized, field) {
 			return fmt.Sprintf("%s: did you mean %s?", name, field)
 		}
 	}
