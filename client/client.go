@@ -175,13 +175,12 @@ func New(options Options) (*Client, error) {
 		if !ok {
 			return nil, errors.New("make a client: http.DefaultTransport was replaced, so Base is needed")
 		}
-		own := withoutHTTP2(base)
-		if own.OnProxyConnectResponse == nil {
-			own.OnProxyConnectResponse = netproxy.CheckConnect
+		transport := withoutHTTP2(base)
+		if transport.OnProxyConnectResponse == nil {
+			transport.OnProxyConnectResponse = netproxy.CheckConnect
 		}
-		options.Base = own
+		options.Base = transport
 	}
-
 	if options.RotationWait == 0 {
 		options.RotationWait = defaultRotationWait
 	}

@@ -104,6 +104,7 @@ func parse(answer *api.Secret) (Credential, error) {
 		return Credential{}, errNotFound
 	}
 
+	// f remembers a bad field, so one test at the end is enough.
 	f := fields{data: answer.Data}
 	c := Credential{
 		ServerURL:     f.text("server_url"),
@@ -113,13 +114,11 @@ func parse(answer *api.Secret) (Credential, error) {
 		RetryAttempts: int(f.number("retry_attempts")),
 		Modules:       f.list("modules"),
 	}
-
 	if _, byToken := answer.Data["token"]; byToken {
 		f.tokenInto(&c)
 	} else {
 		f.passwordInto(&c)
 	}
-
 	if f.err != nil {
 		return Credential{}, f.err
 	}

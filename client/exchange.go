@@ -61,37 +61,37 @@ func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (contex
 
 // untilDone runs exchange in another goroutine, and returns its result or the reason why ctx ended first.
 func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*http.Response, error) {
-	results := make(chan func() (*http.Response, error))
-	left := make(chan struct{})
+	type result struct {
+		response *http.Response
+		err      error
+		panicked any
+	}
+	results := make(chan result) // unbuffered, so that either the caller gets the response or the goroutine closes it
+	callerLeft := make(chan struct{})
+
 	go func() {
-		var (
-			response *http.Response
-			err      error
-		)
+		var r result
 		defer func() {
-			panicked := recover() // raised again in the caller's goroutine, where a server may recover from it
+			r.panicked = recover()
 			select {
-			case results <- func() (*http.Response, error) {
-				if panicked != nil {
-					panic(panicked)
-				}
-				return response, err
-			}:
-			case <-left:
-				if response != nil {
-					_ = response.Body.Close()
+			case results <- r:
+			case <-callerLeft:
+				if r.response != nil {
+					_ = r.response.Body.Close()
 				}
 			}
 		}()
-
-		response, err = exchange()
+		r.response, r.err = exchange()
 	}()
 
 	select {
-	case result := <-results:
-		return result()
+	case r := <-results:
+		if r.panicked != nil {
+			panic(r.panicked) // in the caller's goroutine, a server may recover from it
+		}
+		return r.response, r.err
 	case <-ctx.Done():
-		close(left)
+		close(callerLeft)
 		return nil, context.Cause(ctx)
 	}
 }
@@ -99,57 +99,60 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 // exchange sends a request with the credential, and records what the answer shows about the login. If the caller's context ends after the
 // whole request has left, exchange still awaits the status, because Oracle counts a failed login whether or not anybody reads it.
 func (c *Client) exchange(caller context.Context, request *http.Request, l *login) (*http.Response, error) {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(caller))
 	sender := evidence.SenderOf(caller)
-	w := &wire{}
-	w.traced.Store(sender != nil)
+	progress := &wire{}
+	progress.traced.Store(sender != nil)
 
-	stop := context.AfterFunc(caller, func() {
-		if written := w.written.Load(); written != nil && !w.judged.Load() {
+	// The request has its own context. When the caller's ends, the request is canceled at once unless its status is still awaited.
+	ctx, cancel := context.WithCancel(context.WithoutCancel(caller))
+	stopWatching := context.AfterFunc(caller, func() {
+		if written := progress.written.Load(); written != nil && !progress.judged.Load() {
 			c.abandon(l, *written, cancel)
 		} else {
 			cancel()
 		}
 	})
-
 	release := func() {
-		stop()
+		stopWatching()
 		cancel()
 	}
-	sent := request.Clone(httptrace.WithClientTrace(ctx, w.trace()))
-	if sent.URL.Host == "" {
-		sent.URL.Scheme = "https"
-		sent.URL.Host = l.credential.host()
-	}
 
-	l.credential.authorize(sent)
-	preventReplay(sent)
+	outgoing := request.Clone(httptrace.WithClientTrace(ctx, progress.trace()))
+	if outgoing.URL.Host == "" {
+		outgoing.URL.Scheme = "https"
+		outgoing.URL.Host = l.credential.host()
+	}
+	l.credential.authorize(outgoing)
+	preventReplay(outgoing)
+
+	// A panic must not leave the login in flight for ever.
 	defer func() {
-		if !w.judged.Swap(true) { // a panic must not keep the login's place for ever
-			c.end(l, w.afterPanic())
+		if !progress.judged.Swap(true) {
+			c.end(l, progress.afterPanic())
 			release()
 		}
 	}()
 
-	response, err := c.options.Base.RoundTrip(sent)
+	// Send the request, and record what it shows. Proof of an accepted login matters only to a test, or after failed logins.
+	response, err := c.options.Base.RoundTrip(outgoing)
 	skipProof := !l.test && len(l.earlier) == 0
 	x := evidence.Exchange{
-		Request:   sent,
-		Sent:      w.maybeSent(err),
+		Request:   outgoing,
+		Sent:      progress.maybeSent(err),
 		SkipProof: skipProof,
 		BodyLogin: sender != nil && sender.BodyLogin,
 	}
-
 	result := outcome{err: err}
 	if err == nil {
-		w.sent.Store(true)
+		progress.sent.Store(true)
 		result = c.judge(x, response, sender, l)
 	} else {
 		result.verdict = evidence.Judge(x)
 	}
-
-	w.judged.Store(true)
+	progress.judged.Store(true)
 	c.end(l, result)
+
+	// A caller that still waits gets the response, and releases the context by closing the body.
 	if err == nil && caller.Err() == nil {
 		response.Body = closing(response.Body, response.Body, release)
 		return response, nil
@@ -159,7 +162,6 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 		_ = response.Body.Close()
 	}
 	defer release()
-
 	return nil, cmp.Or(context.Cause(caller), err)
 }
 
@@ -176,10 +178,15 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 	x.Body = body
 	verdict := evidence.Judge(x)
 
+	// Put back the bytes that Judge has read.
 	if body.read.Len() > 0 {
 		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, func() {})
 	}
-	if hook := c.options.LoginMayHaveFailed; hook != nil && !l.test && !l.credential.byToken() && hook(response) && verdict != evidence.Refused {
+
+	// The application may know of answers that hide a refused password. It cannot overrule a clear refusal.
+	mayHaveFailed := c.options.LoginMayHaveFailed
+	isPasswordRequest := !l.test && !l.credential.byToken()
+	if mayHaveFailed != nil && isPasswordRequest && mayHaveFailed(response) && verdict != evidence.Refused {
 		verdict = evidence.Unknown
 	}
 

@@ -57,12 +57,13 @@ type outcome struct {
 // record applies the outcome of a login. It is called a second time if the answer comes after errGaveUp. The caller must hold c.mu.
 func (c *Client) record(l *login, o outcome, now time.Time) {
 	cc := l.cached
-	late := l.kind != inFlight
+	late := l.kind != inFlight // the login was already recorded as abandoned
 	if late && o.status == 0 {
 		return
 	}
-
 	endsTest := l.test && !late
+
+	// The login stays charged only if Oracle has counted it as failed, or may have.
 	switch {
 	case o.verdict == evidence.Refused:
 		c.refuse(l, o.status, now)
@@ -72,10 +73,12 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 		cc.charges.remove(l.charge)
 	}
 
-	if o.verdict == evidence.Accepted && (endsTest || !cc.refused()) { // a late success does not outweigh a refusal
+	// After a refusal only a timely test proves the credential. A late success does not outweigh the refusal.
+	if o.verdict == evidence.Accepted && (endsTest || !cc.refused()) {
 		c.accept(cc, l.earlier, now)
 	}
 
+	// A path that has answered an application is no longer held.
 	if o.success && !l.test {
 		cc.succeeded = true
 		c.lastGood = l.path
@@ -122,8 +125,10 @@ func (cc *cachedCredential) raise(next phase) {
 // refuse records a login that Oracle refused. The caller must hold c.mu.
 func (c *Client) refuse(l *login, status int, now time.Time) {
 	cc := l.cached
-	next := phaseSuspect
 	cc.charges.fail(l.charge, refused, now)
+
+	// Only a refused test proves that the credential is at fault. For any other request, the fault may be the path's.
+	next := phaseSuspect
 	switch {
 	case l.test:
 		next = phaseRefused
@@ -138,6 +143,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 		}
 	}
 
+	// If this refusal stops the requests, remember the credential, so that it is not sent when Vault returns it again.
 	if next >= phaseSuspect && !cc.refused() {
 		cc.refusedAt = now
 		cc.noReplacement = false

@@ -23,26 +23,36 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*c
 		return nil, nil, &PathHeldError{Path: path, Until: until}
 	}
 
+	// Both calls only start work in the background, if it is due.
 	c.refresh(ctx, now)
 	if c.cached.refused() {
 		c.startTest(cmp.Or(path, c.lastGood), now)
 	}
 
-	switch {
-	case c.usable(now):
+	if c.usable(now) {
 		if c.awaitsRead(now) {
 			return nil, c.wait(c.readWait.Sub(now)), nil
 		}
 		return c.cached, nil, nil
-	case c.cached.refused() && c.cached.testing(),
-		c.reading && (!c.cached.refused() || c.cached.byToken() || !c.vaultHangs(now) || c.awaitsAnother(now)):
+	}
+
+	// Nothing can be sent. Wait if a test or a read of Vault may change that. A refused password does not wait for a Vault that hangs,
+	// unless a replacement is still expected.
+	isRefused := c.cached.refused()
+	awaitsTest := isRefused && c.cached.testing()
+	givesUpOnRead := isRefused && !c.cached.byToken() && c.vaultHangs(now) && !c.awaitsAnother(now)
+	switch {
+	case awaitsTest, c.reading && !givesUpOnRead:
 		return nil, c.wait(time.Second), nil // a test may start while Vault does not answer
 	case c.awaitsAnother(now):
 		return nil, c.wait(c.next.Sub(now)), nil
-	case !c.withdrawn.IsZero(), !c.cached.refused() && !c.cached.withheld():
-		return nil, nil, fmt.Errorf("read the credential at %s: %w", c.options.Path, c.readErr)
 	}
 
+	// The error names the cause: either Vault gave no credential, or the credential must not be sent.
+	mustNotBeSent := isRefused || c.cached.withheld()
+	if !c.withdrawn.IsZero() || !mustNotBeSent {
+		return nil, nil, fmt.Errorf("read the credential at %s: %w", c.options.Path, c.readErr)
+	}
 	return nil, nil, c.refusal(now)
 }
 
@@ -181,42 +191,47 @@ func (c *Client) wait(timeout time.Duration) waitFunc {
 	}
 }
 
+// read reads the credential from Vault, caches it, and sets the time of the next read. The arguments carry the report r about failed
+// logins. startRead runs it in its own goroutine.
 func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
 	began := time.Now()
 	got, withdrawn, err := c.fetch(ctx, arguments)
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
-
 	now := time.Now()
-	switch {
-	case err == nil:
-		c.withdrawn = time.Time{}
-	case withdrawn && c.withdrawn.IsZero():
-		c.withdrawn = now
-	}
 
+	// Remember since when reads have failed, and since when Vault has denied access.
 	c.readErr = err
-	c.failsFrom = cmp.Or(c.failsFrom, now)
 	if err == nil {
 		c.failsFrom = time.Time{}
+		c.withdrawn = time.Time{}
+	} else {
+		c.failsFrom = cmp.Or(c.failsFrom, now)
+		if withdrawn && c.withdrawn.IsZero() {
+			c.withdrawn = now
+		}
 	}
 
-	taken := err == nil && c.update(got, began, now)
+	updated := err == nil && c.update(got, began, now)
+
+	// Vault has received the report, which matters only while it is about the cached credential.
 	if cc := c.cached; err == nil && cc == r.cached {
 		if r.informs() {
 			cc.reported = r.claim
 		}
-		if taken && cc.state == stateVerified {
+		if updated && cc.state == stateVerified {
 			cc.reported = claim{} // the check has cleared the reported logins
 			c.accept(cc, r.earlier, now)
 		}
 	}
 
+	// Choose the earliest time of the next read.
 	switch {
-	case taken && c.usable(now):
+	case updated && c.usable(now):
 		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
 	case c.cached.refused() && began.Before(c.cached.refusedAt) && !c.cached.noReplacement:
 		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault

@@ -138,11 +138,13 @@ func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping 
 
 	// Vault may have another credential, or the result of a check that answers the question for every process.
 	c.awaitVault()
-	if cc == c.cached && (!cc.byToken() || c.readBegan.Before(cc.refusedAt)) { // one request for a new token is enough
+	newTokenRequested := cc.byToken() && !c.readBegan.Before(cc.refusedAt) // one request for a new token is enough
+	if cc == c.cached && !newTokenRequested {
 		c.startRead(context.Background(), time.Now())
 		c.awaitVault()
 	}
 
+	// The lock was released during the wait, so the test may have become unnecessary.
 	if cc != c.cached || !c.testDue(path, time.Now()) {
 		cc.testBegan = time.Time{}
 		return

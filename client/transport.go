@@ -36,16 +36,17 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 		return response, err
 	}
 
+	// Keep the 401 unread until there is another credential, because otherwise the caller gets it.
 	second, err := c.nextLogin(request, first.cached)
 	if err != nil {
 		return response, nil //nolint:nilerr // the 401 is the answer
 	}
-
 	drain(response.Body)
+
 	again := request.Clone(request.Context())
 	if request.GetBody != nil {
 		if again.Body, err = request.GetBody(); err != nil {
-			c.end(second, outcome{})
+			c.end(second, outcome{}) // nothing was sent
 			return nil, fmt.Errorf("send the body again: %w", err)
 		}
 	}
@@ -102,15 +103,17 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 	case ctx.Err() != nil:
 		return nil, nil, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
 	case c.closed || cached != c.cached || !c.usable(now) || !c.paths.until(path, now).IsZero():
-		return nil, nil, errSuperseded
+		return nil, nil, errSuperseded // the state has changed since tryCurrent chose the credential
 	case address.Host != "" && !cached.serves(address):
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
 			address.Scheme, address.Host, cached.ServerURL, c.source())
 	case cached.blocked(c.maxInFlight(cached, now)):
+		// Failed logins leave no room for this one. A check by the engine or a test can clear them.
 		c.refresh(ctx, now)
 		c.startTest(path, now)
 		return nil, c.wait(fastPoll), c.blockedError(arrived, now)
 	case cached.charges.count(inFlight) >= cached.rampedUp(c.maxInFlight(cached, now), now):
+		// As many logins as are allowed await their answers.
 		return nil, c.wait(refusalTime - now.Sub(cached.unansweredSince)%refusalTime), nil
 	}
 

@@ -44,11 +44,13 @@ func Read(ctx context.Context, logical *api.Logical, path string, arguments map[
 	}
 	defer response.Body.Close()
 
+	// Something other than Vault may have answered, so a success counts only if the body has a field of Vault's responses.
 	body, readErr := io.ReadAll(response.Body)
 	var secret api.Secret
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	isSecret := decoder.Decode(&secret) == nil && (secret.Data != nil || secret.Warnings != nil || secret.WrapInfo != nil)
+
 	switch cause := OutageCause(err); {
 	case err == nil && readErr != nil:
 		return nil, readErr

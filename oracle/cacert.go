@@ -46,12 +46,11 @@ func rootsWith(text string) (*x509.CertPool, error) {
 	}
 
 	certificates := certificatesIn(text)
-	switch {
-	case len(certificates) > 0:
-	case strings.ContainsRune(text, unicode.ReplacementChar):
-		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), " +
-			"but this is a binary file: convert it with openssl x509 -inform der")
-	default:
+	if len(certificates) == 0 {
+		if strings.ContainsRune(text, unicode.ReplacementChar) {
+			return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----), " +
+				"but this is a binary file: convert it with openssl x509 -inform der")
+		}
 		return nil, errors.New("ca_cert must contain at least one PEM certificate (-----BEGIN CERTIFICATE-----): " +
 			"to send a file, write ca_cert=@FILE")
 	}
@@ -60,7 +59,6 @@ func rootsWith(text string) (*x509.CertPool, error) {
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
-
 	for _, certificate := range certificates {
 		roots.AddCert(certificate)
 	}

@@ -120,11 +120,12 @@ func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth c
 
 // findOne returns the ID of the resource whose attribute equals value. The outcome is NoRows if there is none.
 func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential, place, attribute, value string) (string, Answer) {
-	var id string
 	if reason := filterProblem(value); reason != "" {
 		return "", unsent(reason)
 	}
 
+	// Asking for two resources shows whether the value is ambiguous.
+	var id string
 	answer := c.do(ctx, endpoint, request{
 		method: http.MethodGet,
 		place:  place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2",
@@ -133,9 +134,9 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 		parse: func(status int, body []byte) (Outcome, string) {
 			envelope := objectFrom(body)
 			resources, _ := envelope.list("Resources")
-			total, counted := envelope.number("totalResults")
+			total, hasTotal := envelope.number("totalResults")
 			switch {
-			case status != http.StatusOK || !counted || len(resources) > 1:
+			case status != http.StatusOK || !hasTotal || len(resources) > 1:
 				return UnexpectedContent, ""
 			case total == 0:
 				return NoRows, ""
@@ -162,7 +163,6 @@ func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential,
 		auth:   auth,
 		parse:  func(int, []byte) (Outcome, string) { return UnexpectedContent, "" },
 	}
-
 	if body != nil {
 		text, err := json.Marshal(body)
 		if err != nil {
@@ -171,12 +171,16 @@ func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential,
 		req.json = secret.New(string(text))
 	}
 
+	// Only the status shows success, so parse accepts no body, and override decides.
 	req.override = func(response reply, outcome Outcome) Outcome {
-		if response.status < http.StatusMultipleChoices || (method == http.MethodPost && response.status == http.StatusConflict) ||
-			(method == http.MethodDelete && response.status == http.StatusNotFound) {
+		succeeded := response.status < http.StatusMultipleChoices
+		alreadyCreated := method == http.MethodPost && response.status == http.StatusConflict
+		alreadyDeleted := method == http.MethodDelete && response.status == http.StatusNotFound
+		if succeeded || alreadyCreated || alreadyDeleted {
 			return OK
 		}
 		return outcome
 	}
+
 	return c.do(ctx, endpoint, req)
 }

@@ -103,6 +103,7 @@ func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer 
 		return unsent("the address of the request is not a URL")
 	}
 
+	// trip records how far the last attempt got. The retries and transportFailure decide by that.
 	trip := &roundTrip{next: transport}
 	retry := &retries{trip: trip, isLogin: req.auth.isLogin(), noJitter: c.NoJitter}
 	sender := &retryablehttp.Client{
@@ -161,6 +162,7 @@ func unsent(detail string) Answer {
 	return Answer{Outcome: UnexpectedContent, Delivery: NotSent, Detail: detail}
 }
 
+// read consumes and closes a response, and returns its Answer. Unless the request succeeded, the Answer's Detail says what was wrong.
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
 
@@ -171,16 +173,18 @@ func (r request) read(response *http.Response) Answer {
 		return Answer{Outcome: UnexpectedContent, Delivery: Unanswered, HTTPStatus: status, Detail: challenge}
 	}
 
+	// One byte beyond the limit shows that the body is too large.
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer+1))
-	whole := err == nil && len(body) <= maxAnswer
-	outcome, message := classify(status, header, body, whole, r.parse)
+	complete := err == nil && len(body) <= maxAnswer
+	outcome, message := classify(status, header, body, complete, r.parse)
 	if r.override != nil {
-		outcome = r.override(reply{status, header, body, whole}, outcome)
+		outcome = r.override(reply{status, header, body, complete}, outcome)
 	}
 
+	// The first case that applies gives the detail. The body is quoted only if nothing else explains the failure.
 	answer := Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: status}
 	switch {
-	case outcome == OK || outcome == NoRows:
+	case outcome == OK || outcome == NoRows: // a success needs no detail
 	case status >= 300 && status < 400:
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):
@@ -190,7 +194,7 @@ func (r request) read(response *http.Response) Answer {
 		}
 	case err != nil:
 		answer.Detail = "the connection broke during the answer"
-	case !whole:
+	case !complete:
 		answer.Detail = "the answer was larger than 1 MiB"
 	case message != "":
 		answer.Detail = message

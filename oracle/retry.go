@@ -69,6 +69,7 @@ func fits(ctx context.Context, wait time.Duration) bool {
 
 // transportFailure converts a transport error to an Answer.
 func transportFailure(err error, trip *roundTrip, auth credential) Answer {
+	// The delivery says whether Oracle may have counted a login.
 	answer := Answer{Outcome: NoConnection, Delivery: NotSent}
 	switch {
 	case trip.status != 0: // canceled while waiting to retry
@@ -78,13 +79,14 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 		answer.Delivery = Unanswered
 	}
 
-	switch proxy := netproxy.Explain(err); {
+	// Known causes have their own wording. All others get the text of the error below.
+	switch proxyErr := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		answer.Detail = "the request was cancelled"
 		return answer
-	case answer.Delivery == Answered:
-	case proxy != nil:
-		answer.Detail = proxy.Error()
+	case answer.Delivery == Answered: // keep the outcome of the last response
+	case proxyErr != nil:
+		answer.Detail = proxyErr.Error()
 		return answer
 	case isTimeout(err):
 		answer.Outcome = Timeout
@@ -98,7 +100,6 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	if errors.As(err, &wrapped) {
 		err = wrapped.Err // omit the URL, which the operator knows
 	}
-
 	answer.Detail = sanitize(err.Error(), auth)
 	return answer
 }

@@ -44,6 +44,7 @@ func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernam
 	if !found {
 		return search, false
 	}
+
 	auth := credential{login: directory.Login, token: token}
 	users, answer := c.queryUsers(ctx, directory.Endpoint, auth, usernames)
 	if answer.Outcome == Refused {
@@ -57,6 +58,8 @@ func (c *Client) SearchByToken(ctx context.Context, directory Directory, usernam
 			search.Users[i] = statusFromDomain(user, auth)
 		}
 	}
+
+	// Only a search for a single name proves that the user does not exist.
 	if answer.Outcome == NoRows && len(usernames) == 1 {
 		search.Users[0].Found = No
 	}

@@ -41,23 +41,26 @@ func ParseServerURL(text string) (string, error) {
 	if err != nil || !strings.EqualFold(u.Scheme, "https") || u.Opaque != "" || u.Host == "" {
 		return "", ErrServerURL
 	}
-	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
+
+	hasPath := u.Path != "" && u.Path != "/"
+	hasQuery := u.RawQuery != "" || u.ForceQuery
+	hasFragment := strings.Contains(text, "#") // u does not show an empty one
+	if u.User != nil || hasPath || hasQuery || hasFragment {
 		return "", ErrServerURLPath
 	}
+
 	if !isVisibleASCII(u.Hostname()) { // check before lowercasing, which would turn the non-ASCII İ into an ASCII i
 		return "", ErrServerURL
 	}
-
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
 	ip := net.ParseIP(host)
 	if ip == nil && (len(host) > maxHostLength || !hostLabels.MatchString(host)) {
 		return "", ErrServerURL
 	}
-
 	if ip != nil {
 		host = ip.String() // converts an IPv4-mapped IPv6 address to IPv4
 	}
-	if strings.Contains(host, ":") {
+	if strings.Contains(host, ":") { // IPv6
 		host = "[" + host + "]"
 	}
 
@@ -68,7 +71,6 @@ func ParseServerURL(text string) (string, error) {
 		}
 		return "https://" + host, nil
 	}
-
 	number, err := strconv.ParseUint(port, 10, 16)
 	switch {
 	case err != nil || number == 0:

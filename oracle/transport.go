@@ -138,8 +138,10 @@ func (r *roundTrip) sent() bool { return r.passed.Load() }
 
 // RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
 func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
+	// Forget the previous attempt.
 	r.passed.Store(false)
 	r.status = 0
+
 	ctx := request.Context()
 	deadline, bounded := ctx.Deadline()
 	if err := ctx.Err(); err != nil || (bounded && isOver(deadline, time.Now())) {
@@ -149,10 +151,12 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 		return nil, cmp.Or(err, errTooLate)
 	}
 
+	// The dialer reads the deadline from this value, and sets it on the connection.
 	if bounded {
 		ctx = context.WithValue(ctx, deadlineKey{}, deadline)
 	}
 
+	// Once there is a connection, the request may reach Oracle.
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
 		GotConn: func(httptrace.GotConnInfo) { r.passed.Store(true) },
 	})

@@ -66,8 +66,10 @@ func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []
 		*list = userList{}
 		envelope := objectFrom(body)
 		resources, isList := envelope.list("Resources")
-		total, counted := envelope.number("totalResults")
-		if status != http.StatusOK || (mustCount && !counted) || (!isList && !isEmptyList(envelope)) {
+		total, hasTotal := envelope.number("totalResults")
+		lacksTotal := mustCount && !hasTotal
+		lacksList := !isList && !isEmptyList(envelope)
+		if status != http.StatusOK || lacksTotal || lacksList {
 			return UnexpectedContent, ""
 		}
 
@@ -75,12 +77,13 @@ func parseUsers(usernames []string, mustCount bool, list *userList) func(int, []
 		switch {
 		case len(resources) > len(usernames) || total > int64(len(usernames)):
 			return UnexpectedContent, ambiguousName
-		case counted && total != int64(len(resources)):
+		case hasTotal && total != int64(len(resources)):
 			return UnexpectedContent, "the directory returned another number of users than it counted"
 		case len(resources) == 0:
 			return NoRows, ""
 		}
 
+		// Put each user at the index of its name in usernames.
 		users := make([]object, len(usernames))
 		for _, resource := range resources {
 			if problem := assignUser(users, usernames, objectFrom(resource)); problem != "" {

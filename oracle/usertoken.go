@@ -78,42 +78,42 @@ func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == Ot
 // UserToken requests an access token for a user, without retries. If the identity domain refuses, the Refusal says why and the Answer has
 // Oracle's message. An empty token with NotRefused means that the request failed for another reason, such as an outage.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
+	// One assertion names the user, and the other authenticates the application.
 	began := time.Now()
-	user, err := r.assertion(r.Username, began)
+	userAssertion, err := r.assertion(r.Username, began)
+	if err != nil {
+		return UserToken{}, NotRefused, unsent(err.Error())
+	}
+	clientAssertion, err := r.assertion(r.ClientID, began)
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
 
-	client, err := r.assertion(r.ClientID, began)
-	if err != nil {
-		return UserToken{}, NotRefused, unsent(err.Error())
-	}
-
-	var grant issuedToken
-	var last reply
 	once := r.Endpoint
 	once.RetryAttempts = 0 // a retry would resend the same assertions, and a domain accepts each only once
 
+	var grant issuedToken
+	var lastReply reply // for the headers and the error code of a failure
 	answer := c.do(ctx, once, request{
 		method: http.MethodPost,
 		place:  tokenPath,
 		accept: acceptSCIM,
 		form: url.Values{
 			"grant_type":            {assertionGrant},
-			"assertion":             {user.Reveal()},
+			"assertion":             {userAssertion.Reveal()},
 			"scope":                 {r.Scope},
 			"client_id":             {r.ClientID},
 			"client_assertion_type": {assertionProof},
-			"client_assertion":      {client.Reveal()},
+			"client_assertion":      {clientAssertion.Reveal()},
 		}.Encode(),
-		auth:         credential{signed: []secret.Value{user, client}},
+		auth:         credential{signed: []secret.Value{userAssertion, clientAssertion}},
 		yieldsSecret: true,
-		parse: func(status int, body []byte) (outcome Outcome, words string) {
+		parse: func(status int, body []byte) (outcome Outcome, detail string) {
 			grant, outcome = parseToken(status, body)
 			return outcome, ""
 		},
 		override: func(response reply, outcome Outcome) Outcome {
-			last = response
+			lastReply = response
 			return outcome
 		},
 	})
@@ -122,17 +122,17 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 		return UserToken{Token: grant.token, Expires: began.Add(life), Life: life}, NotRefused, answer
 	}
 
+	// The domain's own time shows whether a wrong clock may explain a refusal, and is the base for a date in Retry-After.
 	now := time.Now()
-	domainTime, err := http.ParseTime(last.header.Get("Date"))
+	domainTime, err := http.ParseTime(lastReply.header.Get("Date"))
 	if err != nil {
 		domainTime = now
 	}
-
-	refusal := refusalOf(answer, objectFrom(last.body).text("error"))
+	refusal := refusalOf(answer, objectFrom(lastReply.body).text("error"))
 	if refusal != NotRefused {
 		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(now.Sub(domainTime)))
 	} else if answer.Outcome == Throttled || answer.Outcome == Unavailable {
-		answer.RetryAfter = parseRetryAfter(last.header.Get("Retry-After"), domainTime)
+		answer.RetryAfter = parseRetryAfter(lastReply.header.Get("Retry-After"), domainTime)
 	}
 	return UserToken{}, refusal, answer
 }
@@ -192,7 +192,6 @@ func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, er
 	if err != nil {
 		return secret.Value{}, errors.New("the signing key cannot be read")
 	}
-
 	private, err := x509.ParsePKCS8PrivateKey(der)
 	if err != nil {
 		return secret.Value{}, errors.New("the signing key cannot be read")
