@@ -56,7 +56,8 @@ func run(ctx context.Context, proc process) int {
 	list := flags.Bool("list", false, "")
 	showVersion := flags.Bool("version", false, "")
 	path := flags.String("o", "", "")
-	given := defineOptions(flags, proc.getenv)
+	options := defineOptions(flags, proc.getenv)
+
 	err := flags.Parse(proc.arguments)
 	switch {
 	case errors.Is(err, flag.ErrHelp):
@@ -71,7 +72,7 @@ func run(ctx context.Context, proc process) int {
 		fmt.Fprint(proc.out, podtest.Listing())
 		return exitAgrees
 	default:
-		from := podtest.Source{Value: given.value, Label: given.label, Stdin: proc.in, Prompt: proc.prompt}
+		from := podtest.Source{Value: options.value, Label: options.label, Stdin: proc.in, Prompt: proc.prompt}
 		err = podtest.Run(ctx, from, *path, program+" "+buildVersion(), proc.out)
 	}
 

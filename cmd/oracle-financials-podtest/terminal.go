@@ -13,7 +13,7 @@ import (
 // terminalPrompt returns a function that asks for a secret without showing it, or nil if in is not a terminal.
 func terminalPrompt(ctx context.Context, in *os.File, out io.Writer) func(question string) ([]byte, error) {
 	terminal := int(in.Fd())
-	before, err := term.GetState(terminal)
+	initialState, err := term.GetState(terminal)
 	if err != nil {
 		return nil
 	}
@@ -34,7 +34,8 @@ func terminalPrompt(ctx context.Context, in *os.File, out io.Writer) func(questi
 		case err := <-done:
 			return typed, err
 		case <-ctx.Done():
-			return nil, errors.Join(context.Cause(ctx), term.Restore(terminal, before))
+			// ReadPassword is still running, so it has not turned the echo on again.
+			return nil, errors.Join(context.Cause(ctx), term.Restore(terminal, initialState))
 		}
 	}
 }

@@ -56,22 +56,26 @@ func Judge(x Exchange) Verdict {
 
 	// SOAP 1.1 sends a fault with 500, SOAP 1.2 with 400 or 500, and some gateways change the status.
 	faultStatus := x.Status == http.StatusBadRequest || x.Status == http.StatusInternalServerError
+	mayBeSOAP := isXML(media) || (faultStatus && !isJSON(media) && media != "text/html")
+	mayBeJSON := media == "" || media == "text/plain" || isJSON(media)
+
 	switch {
-	case x.Status == 0 && x.Sent:
+	case x.Status == 0 && x.Sent: // no response arrived
 		return Unknown
 	case x.Status == 0:
 		return Nothing
 	case x.Status == http.StatusUnauthorized:
 		return Refused
-	case x.Request.Method == http.MethodPost && (isXML(media) || (faultStatus && !isJSON(media) && media != "text/html")):
+	case x.Request.Method == http.MethodPost && mayBeSOAP:
 		return judgeSOAP(readSOAP(x.ContentType, x.Body), x.BodyLogin, faultStatus)
 	case x.BodyLogin && faultStatus:
 		return Unknown
 	case x.SkipProof, !needsLogin(x.Request):
 		return Nothing
-	case success && (media == "" || media == "text/plain" || isJSON(media)) && isCollection(io.LimitReader(x.Body, jsonLimit)):
+	case success && mayBeJSON && isCollection(io.LimitReader(x.Body, jsonLimit)):
 		return Accepted
 	case x.Status == http.StatusForbidden && isJSON(media):
+		// Fusion's own 403 denies a privilege to a user that has logged in.
 		if body, err := io.ReadAll(io.LimitReader(x.Body, jsonLimit)); err == nil && IsFusionError(x.ContentType, body) {
 			return Accepted
 		}

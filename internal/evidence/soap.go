@@ -43,11 +43,13 @@ func testsLogin(element string) bool { return strings.HasPrefix(element, "valida
 
 // readSOAP reads a SOAP 1.1 or 1.2 response as far as a verdict needs it.
 func readSOAP(contentType string, body io.Reader) soapAnswer {
+	// The decoder is lenient and accepts any declared charset, because a verdict needs only a few ASCII names.
 	limited := &io.LimitedReader{R: body, N: soapLimit}
 	source := &errorRecorder{Reader: limited}
 	decoder := xml.NewDecoder(asciiReader{bufio.NewReader(envelopeOf(contentType, source))})
 	decoder.Strict = false
 	decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+
 	var (
 		answer soapAnswer
 		open   []string // the elements that have begun and not ended
@@ -68,7 +70,7 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 			if len(open) == 3 && open[1] == "Body" {
 				answer.element = open[2]
 				if answer.element != "Fault" && !testsLogin(answer.element) {
-					return answer
+					return answer // the name of any other element is all that matters
 				}
 			}
 		case xml.CharData:
@@ -80,7 +82,9 @@ func readSOAP(contentType string, body io.Reader) soapAnswer {
 				answer.codes = append(answer.codes, strings.Split(text[strings.LastIndexByte(text, ':')+1:], ".")...)
 			}
 		case xml.EndElement:
-			if answer.element != "" && (len(open) == 3 || (len(open) == 4 && (open[3] == "faultcode" || open[3] == "Code"))) {
+			endsElement := len(open) == 3 // Envelope, Body and answer.element
+			endsFaultCode := len(open) == 4 && (open[3] == "faultcode" || open[3] == "Code")
+			if answer.element != "" && (endsElement || endsFaultCode) {
 				return answer
 			}
 			open = open[:max(0, len(open)-1)]

@@ -31,8 +31,9 @@ const maxChoices = 1 << 11
 func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error) {
 	strict := rules.strict()
 	words := rules.words()
-	var passable secret.Value
-	var wrong error
+
+	var fallback secret.Value
+	var lastErr error
 	for range maxChoices {
 		password, err := ask()
 		if err != nil {
@@ -43,16 +44,16 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 		}
 
 		if err := Check(password, rules); err != nil {
-			wrong = err
-		} else if passable.IsZero() {
-			passable = password
+			lastErr = err
+		} else if fallback.IsZero() {
+			fallback = password
 		}
 	}
 
-	if passable.IsZero() {
-		return secret.Value{}, wrong
+	if fallback.IsZero() {
+		return secret.Value{}, lastErr
 	}
-	return passable, nil
+	return fallback, nil
 }
 
 // violation describes the first rule that password breaks, such as "is too short", or returns "". The words argument holds the forbidden
@@ -62,12 +63,13 @@ func (r Rules) violation(password string, words []string) string {
 		return "has a space or another character that is not printable ASCII"
 	}
 
-	has := count(password)
-	unique := has.once
-	repeated := has.most
+	// "Unique" and "repeated" each have a strict and a lenient meaning; see tally.
+	counts := count(password)
+	unique := counts.once
+	repeated := counts.most
 	if r.lenientCounts {
-		unique = has.different
-		repeated = has.run
+		unique = counts.different
+		repeated = counts.run
 	}
 
 	switch {
@@ -77,19 +79,19 @@ func (r Rules) violation(password string, words []string) string {
 		return "is longer than the identity domain allows"
 	case r.StartsWithLetter && kindOf(password[0]) != upper && kindOf(password[0]) != lower:
 		return "does not begin with a letter, as the identity domain requires"
-	case has.kinds[lower] < r.MinLower:
+	case counts.kinds[lower] < r.MinLower:
 		return "has fewer lower case letters than the identity domain requires"
-	case has.kinds[upper] < r.MinUpper:
+	case counts.kinds[upper] < r.MinUpper:
 		return "has fewer upper case letters than the identity domain requires"
-	case has.kinds[upper]+has.kinds[lower] < r.MinAlphas:
+	case counts.kinds[upper]+counts.kinds[lower] < r.MinAlphas:
 		return "has fewer letters than the identity domain requires"
-	case has.kinds[digit] < r.MinDigits:
+	case counts.kinds[digit] < r.MinDigits:
 		return "has fewer digits than the identity domain requires"
-	case len(password)-has.kinds[special] < r.MinAlphanumerics:
+	case len(password)-counts.kinds[special] < r.MinAlphanumerics:
 		return "has fewer letters and digits than the identity domain requires"
-	case has.kinds[special] < r.MinSpecial:
+	case counts.kinds[special] < r.MinSpecial:
 		return "has fewer special characters than the identity domain requires"
-	case r.MaxSpecial > 0 && has.kinds[special] > r.MaxSpecial:
+	case r.MaxSpecial > 0 && counts.kinds[special] > r.MaxSpecial:
 		return "has more special characters than the identity domain allows"
 	case unique < r.MinUnique:
 		return "has fewer unique characters than the identity domain requires"
@@ -132,9 +134,10 @@ type tally struct {
 	run       int        // length of the longest run of one character
 }
 
+// count returns the tally of an ASCII password.
 func count(password string) tally {
-	var has tally
-	var times [1 << 7]int
+	var counts tally
+	var occurrences [1 << 7]int
 	run := 0
 	for i := range len(password) {
 		char := password[i]
@@ -142,21 +145,21 @@ func count(password string) tally {
 		if i > 0 && password[i-1] != char {
 			run = 1
 		}
+		counts.run = max(counts.run, run)
+		counts.kinds[kindOf(char)]++
 
-		has.run = max(has.run, run)
-		has.kinds[kindOf(char)]++
-		times[char]++
-		has.most = max(has.most, times[char])
-		switch times[char] {
+		occurrences[char]++
+		counts.most = max(counts.most, occurrences[char])
+		switch occurrences[char] {
 		case 1:
-			has.once++
-			has.different++
-		case 2:
-			has.once--
+			counts.once++
+			counts.different++
+		case 2: // it was counted as occurring once
+			counts.once--
 		}
 	}
 
-	return has
+	return counts
 }
 
 // countNew measures how much password differs from the previous password. It returns the number of distinct characters that are new. If
@@ -178,11 +181,11 @@ func (r Rules) countNew(password string) int {
 
 // unseen returns the number of distinct characters of the ASCII string text that do not occur in earlier.
 func unseen(text, earlier string) int {
-	var seen [1 << 7]bool
+	var counted [1 << 7]bool
 	n := 0
 	for i := range len(text) {
-		if char := text[i]; !seen[char] && strings.IndexByte(earlier, char) < 0 {
-			seen[char] = true
+		if char := text[i]; !counted[char] && strings.IndexByte(earlier, char) < 0 {
+			counted[char] = true
 			n++
 		}
 	}

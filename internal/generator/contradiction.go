@@ -11,25 +11,31 @@ func (r Rules) contradiction(length int, a alphabet) error {
 		}
 	}
 
-	need, found := r.need(a, length)
+	// The minimums overlap: letters include both cases, and alphanumerics include letters and digits.
+	need, hasRequired := r.need(a, length)
 	letters := max(min(r.MinAlphas, length+1), need[upper]+need[lower])
-	total := max(min(r.MinAlphanumerics, length+1), letters+need[digit]) + need[special]
-	size := len(a.all())
+	shortestLength := max(min(r.MinAlphanumerics, length+1), letters+need[digit]) + need[special]
+	alphabetSize := len(a.all())
+
+	previous := r.Previous.Reveal()
+	tooShortToDiffer := r.MinNew > max(length, len(previous))
+	tooFewNewCharacters := !r.lenientCounts && r.MinNew > 0 && r.MinNew > min(length, unseen(a.all(), previous))
+
 	switch {
-	case !found:
+	case !hasRequired:
 		return impossible("a required character is one that the built-in generator may not use")
 	case r.MaxSpecial > 0 && r.MaxSpecial < need[special]:
 		return impossible("it needs more special characters than the %d that are allowed", r.MaxSpecial)
-	case total > length:
+	case shortestLength > length:
 		return impossible("the required letters, digits and special characters need more than the length of %d", length)
-	case r.MinUnique > min(length, size):
-		return impossible("%d characters must be different, but there are only %d, and the length is %d", r.MinUnique, size, length)
-	case r.MinNew > max(length, len(r.Previous.Reveal())), !r.lenientCounts && r.MinNew > 0 && r.MinNew > min(length, unseen(a.all(), r.Previous.Reveal())):
+	case r.MinUnique > min(length, alphabetSize):
+		return impossible("%d characters must be different, but there are only %d, and the length is %d", r.MinUnique, alphabetSize, length)
+	case tooShortToDiffer, tooFewNewCharacters:
 		return impossible("%d characters must differ from the previous password, which is impossible", r.MinNew)
-	case r.lenientCounts:
+	case r.lenientCounts: // MaxRepeated then limits only runs, so the tests below do not apply
 		return nil
-	case r.MaxRepeated > 0 && size*min(r.MaxRepeated, length) < length:
-		return impossible("%d characters may each occur %d times, which is not enough for a length of %d", size, r.MaxRepeated, length)
+	case r.MaxRepeated > 0 && alphabetSize*min(r.MaxRepeated, length) < length:
+		return impossible("%d characters may each occur %d times, which is not enough for a length of %d", alphabetSize, r.MaxRepeated, length)
 	}
 
 	for _, k := range everyKind() {

@@ -22,6 +22,7 @@ const maxStrictTries = maxTries >> 4
 // Password generates a password. It fails if the rules contradict each other or the random source fails.
 func Password(rules Rules) (secret.Value, error) { return draw(rand.Reader, rules) }
 
+// draw returns a random password for the first variant of the rules that yields one. If none does, the error is that of the last.
 func draw(random io.Reader, rules Rules) (secret.Value, error) {
 	rules = rules.builtIn()
 	length, err := rules.length()
@@ -31,20 +32,19 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 
 	source := bufio.NewReaderSize(random, 4*maxChoice)
 	variants := rules.variants()
-	for i, read := range variants {
-		alphabet := read.alphabet()
-		tries := maxStrictTries
-		if i == len(variants)-1 {
-			tries = maxTries
-		}
-
-		if err = read.contradiction(length, alphabet); err != nil {
+	for i, variant := range variants {
+		alphabet := variant.alphabet()
+		if err = variant.contradiction(length, alphabet); err != nil {
 			continue
 		}
 
-		password, failed := read.find(source, length, alphabet, tries)
-		if failed != nil || !password.IsZero() {
-			return password, failed
+		tries := maxStrictTries
+		if i == len(variants)-1 { // no variant is left to fall back on
+			tries = maxTries
+		}
+		password, findErr := variant.find(source, length, alphabet, tries)
+		if findErr != nil || !password.IsZero() {
+			return password, findErr
 		}
 		err = impossible("hardly any password of length %d satisfies all rules, and none was found in %d tries", length, tries)
 	}

@@ -34,26 +34,26 @@ func fromUTF16(text string) string {
 	if len(chars) > 1 && chars[0] == utf8.RuneError && chars[1] == utf8.RuneError {
 		chars = chars[2:]
 	}
-
 	if len(chars)%2 != 0 {
 		return text
 	}
 
+	// Decode in both byte orders. The right one is that in which every pair yields a character.
+	isASCII := func(char rune) bool { return char > 0 && char <= unicode.MaxASCII }
 	var little, big strings.Builder
 	for i := 0; i < len(chars); i += 2 {
-		for _, order := range []struct {
-			to         *strings.Builder
-			char, zero rune
-		}{{&little, chars[i], chars[i+1]}, {&big, chars[i+1], chars[i]}} {
-			if order.zero == 0 && order.char > 0 && order.char <= unicode.MaxASCII {
-				order.to.WriteRune(order.char)
-			}
+		first := chars[i]
+		second := chars[i+1]
+		switch {
+		case isASCII(first) && second == 0:
+			little.WriteRune(first)
+		case first == 0 && isASCII(second):
+			big.WriteRune(second)
 		}
 	}
-
-	for _, read := range []string{little.String(), big.String()} {
-		if len(read) == len(chars)/2 {
-			return read
+	for _, decoded := range []string{little.String(), big.String()} {
+		if len(decoded) == len(chars)/2 {
+			return decoded
 		}
 	}
 	return text

@@ -79,6 +79,7 @@ func domainChecks() []check {
 	})
 }
 
+// askToken gets a token for the domain's client, saves it for the later checks, and judges its lifetime.
 func askToken(ctx context.Context, s *session) finding {
 	client := s.client
 	client.client = true
@@ -105,11 +106,12 @@ func askToken(ctx context.Context, s *session) finding {
 
 	s.token = credential{username: s.client.username, secret: s.client.secret, token: secret.New(token)}
 	s.redactor.add(s.token)
-	life, has := object["expires_in"].(float64)
-	if !has {
+
+	lifetime, hasLifetime := object["expires_in"].(float64)
+	if !hasLifetime {
 		return judge(false, "it does not say", answer)
 	}
-	return judge(life == 3600, fmt.Sprintf("%v seconds", life), answer)
+	return judge(lifetime == 3600, fmt.Sprintf("%v seconds", lifetime), answer)
 }
 
 // fromDomain sends a request to the domain with the client's token, which does not count as a login.
@@ -133,38 +135,38 @@ type observation struct {
 var plainID = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$`)
 
 // observe looks the user up in the domain. If that fails, it returns a finding with the reason.
-func (s *session) observe(ctx context.Context) (seen observation, answer *exchange, none *finding) {
+func (s *session) observe(ctx context.Context) (observed observation, answer *exchange, failure *finding) {
 	return s.observeUser(ctx, s.user.username)
 }
 
-func (s *session) observeUser(ctx context.Context, name string) (seen observation, answer *exchange, none *finding) {
+// observeUser looks the named user up in the domain. If that fails, it returns a finding with the reason.
+func (s *session) observeUser(ctx context.Context, name string) (observed observation, answer *exchange, failure *finding) {
 	answer, err := s.fromDomain(ctx, userFilter(name)+attributesParameter())
 	if err != nil {
 		f := notAsked(err)
-		return seen, nil, &f
+		return observed, nil, &f
 	}
 
 	resources, _ := answer.object()["Resources"].([]any)
 	if answer.status != http.StatusOK || len(resources) != 1 {
 		f := inconclusive(fmt.Sprintf("not one user of this name: %s", form(answer)), answer)
-		return seen, answer, &f
+		return observed, answer, &f
 	}
 
 	user, _ := resources[0].(map[string]any)
-	seen.known = true
+	observed.known = true
 	for _, path := range stateAttributes() {
 		if valueAt(user, path) == nil {
 			_, name, _ := strings.Cut(path, "User:")
-			seen.missing = append(seen.missing, name)
+			observed.missing = append(observed.missing, name)
 		}
 	}
-
-	seen.lastLogin, _ = valueAt(user, lastLoginDate).(string)
-	seen.attempts, seen.counted = valueAt(user, userState+":loginAttempts").(float64)
+	observed.lastLogin, _ = valueAt(user, lastLoginDate).(string)
+	observed.attempts, observed.counted = valueAt(user, userState+":loginAttempts").(float64)
 	if id, _ := valueAt(user, passwordState+":applicablePasswordPolicy.value").(string); plainID.MatchString(id) {
-		seen.policyID = id
+		observed.policyID = id
 	}
-	return seen, answer, nil
+	return observed, answer, nil
 }
 
 // valueAt returns an attribute by its schema and path, or nil if it is absent.
@@ -180,15 +182,15 @@ func valueAt(user map[string]any, path string) any {
 }
 
 func askDomainUser(ctx context.Context, s *session) finding {
-	seen, answer, none := s.observe(ctx)
-	if none != nil {
-		return *none
+	observed, answer, failure := s.observe(ctx)
+	if failure != nil {
+		return *failure
 	}
-	s.observation = seen
-	if len(seen.missing) == 0 {
+	s.observation = observed
+	if len(observed.missing) == 0 {
 		return judge(true, fmt.Sprintf("all %d attributes", len(stateAttributes())), answer)
 	}
-	return judge(false, "without "+strings.Join(seen.missing, ", "), answer)
+	return judge(false, "without "+strings.Join(observed.missing, ", "), answer)
 }
 
 // askDomainSearch asks for the user among names that nobody has. The user is in the middle, because a domain might evaluate only the
@@ -202,8 +204,8 @@ func askDomainSearch(ctx context.Context, s *session) finding {
 	for i := range names {
 		names[i] = fmt.Sprintf("PODTEST_NO_SUCH_USER_%02d", i)
 	}
-
 	names[len(names)/2] = s.user.username
+
 	answer, err := s.fromDomain(ctx, userFilter(names...)+attributesParameter())
 	if err != nil {
 		return notAsked(err)
@@ -237,13 +239,13 @@ func askStore(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 
-	seen, answer, none := s.observe(ctx)
-	if none != nil {
-		return *none
+	observed, answer, failure := s.observe(ctx)
+	if failure != nil {
+		return *failure
 	}
 
-	moved := seen.lastLogin != s.observation.lastLogin
-	s.observation = seen
+	moved := observed.lastLogin != s.observation.lastLogin
+	s.observation = observed
 	if moved {
 		return judge(true, "yes, the date of the last login moved", answer)
 	}

@@ -121,34 +121,35 @@ func factWord(fact oracle.Fact) string {
 	return string(fact)
 }
 
+// askDomainEngine looks the user up with the engine's own client, which must understand every fact that the engine uses.
 func askDomainEngine(ctx context.Context, s *session) finding {
 	look, err := s.lookUp(ctx, oracle.IdentityDomain, s.domain, s.client)
 	if err != nil {
 		return notAsked(err)
 	}
 
-	view := look.Status
+	status := look.Status
 	var unknownFacts []string
 	for _, fact := range []struct {
 		name  string
 		known bool
 	}{
-		{"id", view.ID != ""},
-		{"active", view.Active != oracle.NotKnown},
-		{"locked", view.Locked != oracle.NotKnown},
-		{"expired", view.Expired != oracle.NotKnown},
-		{"must change", view.MustChange != oracle.NotKnown},
-		{"password set", !view.PasswordSet.IsZero()},
-		{"login attempts", view.LoginAttempts != nil},
+		{"id", status.ID != ""},
+		{"active", status.Active != oracle.NotKnown},
+		{"locked", status.Locked != oracle.NotKnown},
+		{"expired", status.Expired != oracle.NotKnown},
+		{"must change", status.MustChange != oracle.NotKnown},
+		{"password set", !status.PasswordSet.IsZero()},
+		{"login attempts", status.LoginAttempts != nil},
 	} {
 		if !fact.known {
 			unknownFacts = append(unknownFacts, fact.name)
 		}
 	}
 
-	said := lookUpResult(look)
+	result := lookUpResult(look)
 	if len(unknownFacts) > 0 {
-		said += "; not known: " + strings.Join(unknownFacts, ", ")
+		result += "; not known: " + strings.Join(unknownFacts, ", ")
 	}
-	return judge(look.Answer.Outcome == oracle.OK && len(unknownFacts) == 0, said, nil)
+	return judge(look.Answer.Outcome == oracle.OK && len(unknownFacts) == 0, result, nil)
 }

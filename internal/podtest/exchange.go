@@ -102,16 +102,16 @@ var errUnsent = errors.New("not sent")
 // send sends the request once. It follows no redirect, because the password would go to the new address.
 func (q question) send(ctx context.Context, transport http.RoundTripper, now func() time.Time) (*exchange, error) {
 	method := http.MethodGet
-	media := ""
+	contentType := ""
 	body := ""
 	switch {
 	case q.form != nil:
 		method = http.MethodPost
-		media = "application/x-www-form-urlencoded"
+		contentType = "application/x-www-form-urlencoded"
 		body = q.form.Encode()
 	case q.json != "":
 		method = http.MethodPost
-		media = "application/json"
+		contentType = "application/json"
 		body = q.json
 	}
 
@@ -121,11 +121,10 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 	if err != nil {
 		return nil, errors.New("the address is not a URL")
 	}
-
 	request.Header.Set("Accept", q.accept)
 	request.Header.Set("User-Agent", "vault-plugin-secrets-oracle-financials-podtest")
-	if media != "" {
-		request.Header.Set("Content-Type", media)
+	if contentType != "" {
+		request.Header.Set("Content-Type", contentType)
 	}
 	if header := q.by.header(); header != "" {
 		request.Header.Set("Authorization", header)
@@ -136,7 +135,6 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 		Timeout:       requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-
 	response, err := client.Do(request)
 	switch {
 	case err != nil && !sent:
@@ -146,9 +144,9 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 	}
 	defer response.Body.Close()
 
-	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
+	content, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
-		text = nil // the status is still valid, and only it matters for a login
+		content = nil // the status is still valid, and only it matters for a login
 	}
 
 	return &exchange{
@@ -156,7 +154,7 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 		at:       now(),
 		status:   response.StatusCode,
 		header:   response.Header,
-		body:     text,
+		body:     content,
 		tls:      response.TLS,
 	}, nil
 }

@@ -58,7 +58,7 @@ func (s *session) scim(ctx context.Context, what string, by credential) (*exchan
 }
 
 // scimUser returns the one user that SCIM found, or a finding that explains why there is none.
-func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *exchange, none *finding) {
+func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *exchange, failure *finding) {
 	answer, err := s.scim(ctx, userFilter(s.user.username), s.admin)
 	if err != nil {
 		f := notAsked(err)
@@ -106,9 +106,9 @@ func stateHints(names []string) string {
 }
 
 func askScimUser(ctx context.Context, s *session) finding {
-	user, answer, none := s.scimUser(ctx)
-	if none != nil {
-		return *none
+	user, answer, failure := s.scimUser(ctx)
+	if failure != nil {
+		return *failure
 	}
 	names := slices.Sorted(maps.Keys(user))
 	return judge(slices.Contains(names, "active") && len(stateNames(names)) == 0, listed(names, knownAttribute)+stateHints(names), answer)
@@ -120,9 +120,9 @@ var (
 )
 
 func askScimForm(ctx context.Context, s *session) finding {
-	user, answer, none := s.scimUser(ctx)
-	if none != nil {
-		return *none
+	user, answer, failure := s.scimUser(ctx)
+	if failure != nil {
+		return *failure
 	}
 
 	id, _ := user["id"].(string)

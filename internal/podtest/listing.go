@@ -8,17 +8,19 @@ import (
 // Listing returns the list of the checks and what each needs.
 func Listing() string {
 	var b strings.Builder
-	for i, t := range topics() {
+	for i, topic := range topics() {
 		if i > 0 {
 			b.WriteByte('\n')
 		}
 
-		fmt.Fprintln(&b, t.title)
-		for _, c := range t.checks {
+		fmt.Fprintln(&b, topic.title)
+		for _, c := range topic.checks {
 			question := c.question
 			if c.password {
 				question += " (needs a password)"
 			}
+
+			// Only the first line of a wrapped question has the name.
 			for j, line := range wrap(question, 76) {
 				name := c.name
 				if j > 0 {
@@ -28,7 +30,7 @@ func Listing() string {
 			}
 		}
 
-		if need := t.checks[0].needs; need != needsNothing {
+		if need := topic.checks[0].needs; need != needsNothing {
 			fmt.Fprintf(&b, "  These need %s.\n", need)
 		}
 	}

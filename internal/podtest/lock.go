@@ -164,9 +164,9 @@ func askLock(ctx context.Context, s *session) finding {
 			s.spent = "" // the one exception to the rule that no password follows a refusal
 		}
 
-		refused := s.refused
+		refusedBefore := s.refused
 		answer, err := s.wrongLogin(ctx)
-		s.mayBeLocked = s.mayBeLocked || s.refused > refused
+		s.mayBeLocked = s.mayBeLocked || s.refused > refusedBefore
 		if err != nil {
 			return notAsked(err)
 		}
@@ -204,7 +204,6 @@ func askLockSearch(ctx context.Context, s *session) finding {
 		"attributes": {"id," + userState + ":locked"},
 		"count":      {"1000"},
 	}
-
 	answer, err := s.fromDomain(ctx, "Users?"+strings.ReplaceAll(query.Encode(), "+", "%20"))
 	if err != nil {
 		return notAsked(err)

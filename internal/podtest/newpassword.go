@@ -24,31 +24,30 @@ func newPasswordCheck() check {
 
 // askNewPassword logs in at once. After a refusal it tries once more when the engine would, to tell a late password from a useless one.
 func askNewPassword(ctx context.Context, s *session) finding {
-	t := s.tried(ctx)
+	trials := s.tried(ctx)
 	switch {
-	case t.last.IsZero() && t.err != nil:
-		return notAsked(t.err)
-	case t.last.IsZero():
-		return inconclusive("not asked: "+t.directory+" accepted no password", nil)
+	case trials.last.IsZero() && trials.err != nil:
+		return notAsked(trials.err)
+	case trials.last.IsZero():
+		return inconclusive("not asked: "+trials.directory+" accepted no password", nil)
 	}
 
-	login, after, err := s.logInWithNew(ctx)
+	login, elapsed, err := s.logInWithNew(ctx)
 	refusedFirst := ""
 	if err == nil && login == oracle.LoginRefused {
-		refusedFirst = fmt.Sprintf("refused %s and ", after)
+		refusedFirst = fmt.Sprintf("refused %s and ", elapsed)
 		select {
 		case <-ctx.Done():
 			s.over = noAnswer(ctx.Err())
-		case <-time.After(time.Until(t.lastSet.Add(account.PropagationDelay))):
+		case <-time.After(time.Until(trials.lastSet.Add(account.PropagationDelay))):
 			s.spent = "" // an exception to the rule that no password follows a refusal
 		}
-		login, after, err = s.logInWithNew(ctx)
+		login, elapsed, err = s.logInWithNew(ctx)
 	}
-
 	if err != nil {
 		return notAsked(err)
 	}
-	return judgeNewPassword(login, after, fmt.Sprintf("%s%s %s after %s set it", refusedFirst, login, after, t.directory))
+	return judgeNewPassword(login, elapsed, fmt.Sprintf("%s%s %s after %s set it", refusedFirst, login, elapsed, trials.directory))
 }
 
 // judgeNewPassword returns the finding for a login that was sent the given time after the change. It compares whole seconds, because

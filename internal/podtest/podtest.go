@@ -33,7 +33,7 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 		return fmt.Errorf("the report would overwrite the file that %s names: give -o another file", setting)
 	}
 
-	set, err := readSettings(from)
+	settings, err := readSettings(from)
 	if err != nil {
 		return err
 	}
@@ -46,14 +46,14 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 		defer func() { err = errors.Join(err, file.Close()) }()
 	}
 
-	s, err := newSession(set, time.Now)
+	s, err := newSession(settings, time.Now)
 	if err != nil {
 		return err
 	}
 	defer s.close()
 
-	if set.newPasswords != "" {
-		if s.saved, err = createPasswordFile(set.newPasswords); err != nil {
+	if settings.newPasswords != "" {
+		if s.saved, err = createPasswordFile(settings.newPasswords); err != nil {
 			return err
 		}
 		defer func() { fmt.Fprint(out, s.saved.close()) }()
@@ -63,6 +63,7 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 	rows := s.run(ctx, newTable(out))
 	fmt.Fprintf(out, "\n%s\n", summary(rows, s))
 
+	// Tell the operator what the run has done to the user.
 	switch {
 	case s.unlocked:
 		fmt.Fprintln(out, "The user was locked and unlocked. The pod may refuse its logins for another hour.")

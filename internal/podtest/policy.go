@@ -72,23 +72,24 @@ func comparePolicy(sentence string, rules []rule) func(context.Context, *session
 
 		var figures []any
 		asAssumed := true
-		known := true
+		allKnown := true
 		for _, r := range rules {
-			figure, has := figureOf(s.rules.object()[r.name])
-			if !has {
+			figure, found := figureOf(s.rules.object()[r.name])
+			if !found {
 				figures = append(figures, "?")
-				known = false
+				allKnown = false
 				continue
 			}
 			figures = append(figures, fmt.Sprint(figure))
 			asAssumed = asAssumed && figure == r.assumed
 		}
 
-		said := fmt.Sprintf(sentence, figures...)
-		if asAssumed && !known {
-			return inconclusive(said, s.rules)
+		// A figure that differs is a finding even if others are missing. Agreement needs all of them.
+		result := fmt.Sprintf(sentence, figures...)
+		if asAssumed && !allKnown {
+			return inconclusive(result, s.rules)
 		}
-		return judge(asAssumed, said, s.rules)
+		return judge(asAssumed, result, s.rules)
 	}
 }
 

@@ -87,11 +87,11 @@ func askCounts(ctx context.Context, s *session) finding {
 		return inconclusive("not asked: the domain shows no loginAttempts", nil)
 	}
 
-	seen, answer, none := s.observe(ctx)
-	if none != nil {
-		return *none
+	observed, answer, failure := s.observe(ctx)
+	if failure != nil {
+		return *failure
 	}
 
-	said := fmt.Sprintf("loginAttempts was %v and is %v", s.observation.attempts, seen.attempts)
-	return judge(seen.counted && seen.attempts == s.observation.attempts+1, said, answer)
+	said := fmt.Sprintf("loginAttempts was %v and is %v", s.observation.attempts, observed.attempts)
+	return judge(observed.counted && observed.attempts == s.observation.attempts+1, said, answer)
 }

@@ -29,7 +29,6 @@ func report(program string, began time.Time, rows []row, s *session) string {
 	if s.over != "" {
 		fmt.Fprintf(&b, "The run ended because %s.\n\n", inCell(s.redactor.scrubbed(s.over)))
 	}
-
 	fmt.Fprintf(&b, "Written by `%s`.", program)
 	if isLoopback(s.pod) {
 		b.WriteString(" The pod was on the same machine, so it was probably the simulator.")

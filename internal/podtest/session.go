@@ -106,6 +106,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 
 	answer, err := q.send(ctx, s.transport, s.now)
 	if err != nil {
+		// The pod may have counted a login that it did not answer.
 		if q.by.isLogin() && !errors.Is(err, errUnsent) {
 			s.refused++
 		}
@@ -119,9 +120,10 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		s.settle(answer.status == http.StatusUnauthorized)
 	}
 
+	// Setting s.over ends the run.
 	switch answer.status {
 	case http.StatusUnauthorized:
-		s.over = oracle.ForeignChallenge(answer.header)
+		s.over = oracle.ForeignChallenge(answer.header) // empty if the refusal is Oracle's own
 	case http.StatusTooManyRequests:
 		s.over = "the pod answered 429, too many requests"
 	case http.StatusServiceUnavailable:

@@ -53,7 +53,6 @@ func readSettings(from Source) (settings, error) {
 		newPasswords: from.Value("NEW_PASSWORD_FILE"),
 		mayLock:      from.Value("LOCK_AND_UNLOCK") != "",
 	}
-
 	err := cmp.Or(set.validate(from), set.validateChanges(from))
 	if err != nil {
 		return settings{}, err
@@ -93,10 +92,9 @@ func (s settings) validate(from Source) error {
 // validateChanges returns an error if a permission to change the user is incomplete, or does not fit the other settings.
 func (s settings) validateChanges(from Source) error {
 	username := from.Value("USERNAME")
-	setLabel := from.Label("SET_PASSWORDS")
 	for _, name := range []string{"SET_PASSWORDS", "LOCK_AND_UNLOCK"} {
 		switch {
-		case from.Value(name) == "":
+		case from.Value(name) == "": // not permitted, so there is nothing to validate
 		case from.Value(name) != username:
 			return fmt.Errorf("%s must repeat the name in %s, a user that nobody needs", from.Label(name), from.Label("USERNAME"))
 		case s.spendRefused:
@@ -107,12 +105,15 @@ func (s settings) validateChanges(from Source) error {
 		}
 	}
 
-	switch setting := from.Value("SET_PASSWORDS") != ""; {
-	case setting != (s.newPasswords != ""):
+	// Each permission needs further settings.
+	setLabel := from.Label("SET_PASSWORDS")
+	setsPasswords := from.Value("SET_PASSWORDS") != ""
+	switch {
+	case setsPasswords != (s.newPasswords != ""):
 		return fmt.Errorf("set %s and %s together, or neither", setLabel, from.Label("NEW_PASSWORD_FILE"))
 	case s.newPasswords == standardInput:
 		return fmt.Errorf("%s must name a file", from.Label("NEW_PASSWORD_FILE"))
-	case setting && s.domain == "" && s.admin.username == "":
+	case setsPasswords && s.domain == "" && s.admin.username == "":
 		return fmt.Errorf("%s needs a directory: add --directory-domain-url or --directory-username", setLabel)
 	case s.mayLock && s.domain == "":
 		return fmt.Errorf("%s needs an identity domain: add --directory-domain-url", from.Label("LOCK_AND_UNLOCK"))

@@ -84,19 +84,20 @@ func (s *session) tryPasswords(ctx context.Context) error {
 		return err
 	}
 
+	// Use the identity domain if there is one, and otherwise Fusion SCIM.
 	kind := oracle.FusionDirectory
 	address := s.pod
-	by := s.admin
-	words := "Fusion SCIM"
+	login := s.admin
+	label := "Fusion SCIM"
 	if s.domain != "" {
 		kind = oracle.IdentityDomain
 		address = s.domain
-		by = s.client
-		words = "the domain"
+		login = s.client
+		label = "the domain"
 	}
+	s.trials.directory = label
 
-	s.trials.directory = words
-	look, err := s.lookUp(ctx, kind, address, by)
+	look, err := s.lookUp(ctx, kind, address, login)
 	if err != nil {
 		return err
 	}
@@ -104,20 +105,21 @@ func (s *session) tryPasswords(ctx context.Context) error {
 		return notAskedError{lookUpResult(look)}
 	}
 
-	directory := s.directory(kind, address, by)
-	control := "#"
+	directory := s.directory(kind, address, login)
+	controlSpecial := "#"
 	accepted := false
 	for _, special := range []string{"", "_", "-", "."} {
 		if accepted, err = s.tryPassword(ctx, directory, look.Status.ID, special); err != nil {
 			return err
 		}
 		if accepted && special != "" {
-			control = special
+			controlSpecial = special
 		}
 	}
 
+	// A refusal proves something only if a later password is accepted, so end with the character that is most likely to pass.
 	if !accepted {
-		_, err = s.tryPassword(ctx, directory, look.Status.ID, control)
+		_, err = s.tryPassword(ctx, directory, look.Status.ID, controlSpecial)
 	}
 	return err
 }
@@ -140,6 +142,7 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 	})
 	s.saved.settle(setting.Result)
 
+	// Only an acceptance or a refusal by the password policy says something about the character.
 	switch {
 	case err != nil:
 		return false, err
@@ -155,7 +158,6 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 		s.trials.last = password
 		s.trials.lastSet = time.Now()
 	}
-
 	s.trials.done = append(s.trials.done, trial{special, accepted})
 	return accepted, nil
 }

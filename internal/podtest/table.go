@@ -66,6 +66,7 @@ func wrap(text string, width int) []string {
 	var lines []string
 	line := ""
 	for _, word := range strings.Fields(text) {
+		// Give each full-width piece of a long word its own line. The rest is placed like any word.
 		for utf8.RuneCountInString(word) > width {
 			if line != "" {
 				lines = append(lines, line)

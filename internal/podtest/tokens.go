@@ -72,33 +72,34 @@ func askTokenModules(ctx context.Context, s *session) finding {
 		return notAsked(ErrEnded)
 	}
 
-	found := s.surveyed // already probed with this token if there is no password
+	findings := s.surveyed // already probed with this token if there is no password
 	if !s.user.alone {
-		found = s.survey(ctx, s.signed)
+		findings = s.survey(ctx, s.signed)
 	}
 
-	said := map[oracle.LoginResult]string{oracle.LoginAccepted: "token accepted", oracle.LoginRefused: "token refused"}[found.Login]
-	if said == "" {
-		return inconclusive("the token could not be tried: "+string(found.Cause.Outcome), nil)
+	if findings.Login != oracle.LoginAccepted && findings.Login != oracle.LoginRefused {
+		return inconclusive("the token could not be tried: "+string(findings.Cause.Outcome), nil)
 	}
 
-	asAssumed := found.Login == oracle.LoginAccepted
+	asAssumed := findings.Login == oracle.LoginAccepted
+	result := "token accepted"
 	if !asAssumed {
+		result = "token refused"
 		s.spent = "a token of the user was refused, which may count as a refused login"
 	}
 
-	for _, f := range found.Modules {
-		said += fmt.Sprintf(", %s %s", f.Module, f.Result)
+	for _, f := range findings.Modules {
+		result += fmt.Sprintf(", %s %s", f.Module, f.Result)
 		asAssumed = asAssumed && f.Result != oracle.ModuleInError
 	}
-	return judge(asAssumed, said, nil)
+	return judge(asAssumed, result, nil)
 }
 
 // askRefusedToken saves the domain's count of failed logins for the token's user, and sends the token once.
 func askRefusedToken(ctx context.Context, s *session) finding {
 	if s.domain != "" {
-		if seen, _, none := s.observeUser(ctx, s.ended.username); none == nil {
-			s.before = seen
+		if observed, _, failure := s.observeUser(ctx, s.ended.username); failure == nil {
+			s.before = observed
 		}
 	}
 
@@ -131,11 +132,11 @@ func askTokenCounts(ctx context.Context, s *session) finding {
 		return inconclusive("not asked: the domain shows no loginAttempts", nil)
 	}
 
-	seen, answer, none := s.observeUser(ctx, s.ended.username)
-	if none != nil {
-		return *none
+	observed, answer, failure := s.observeUser(ctx, s.ended.username)
+	if failure != nil {
+		return *failure
 	}
 
-	said := fmt.Sprintf("loginAttempts was %v and is %v", s.before.attempts, seen.attempts)
-	return judge(seen.counted && seen.attempts == s.before.attempts, said, answer)
+	said := fmt.Sprintf("loginAttempts was %v and is %v", s.before.attempts, observed.attempts)
+	return judge(observed.counted && observed.attempts == s.before.attempts, said, answer)
 }
