@@ -189,7 +189,7 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 		text = []byte(shell.Mount(c.mount).WithoutNamespace(string(text), namespace))
 	}
 
-	// Only a write may be answered without a body, or without data.
+	// Only a write may be answered without a body.
 	var decoded reply
 	if readErr == nil && (len(text) > 0 || body == nil) {
 		readErr = json.Unmarshal(text, &decoded)

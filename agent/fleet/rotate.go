@@ -130,7 +130,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 
-	// The rotation has succeeded only if it has ended without an error, and has itself stored a new password.
+	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
 	switch {
 	case err != nil:
 		return s, Failure(err)

@@ -31,7 +31,8 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 		}
 	}
 
-	// A byte order mark decides, and otherwise the zero bytes do.
+	// UTF-32 and UTF-16 show in a byte order mark, and UTF-16 also in its zero bytes. Other text is UTF-8 if it has that mark or is
+	// valid, and otherwise Windows-1252.
 	var charset encoding.Encoding
 	switch {
 	case hasPrefix("PK\x03\x04"), hasPrefix("\xd0\xcf\x11\xe0"):

@@ -118,7 +118,7 @@ func (o Options) newUser(r record) User {
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
 
-	// A login of another site is skipped, whatever else is wrong with it.
+	// That the login belongs to another site overrides any mistake in its fields.
 	if u.serverURL() != "" {
 		pod = oracle.Host(u.serverURL())
 		u.disallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())

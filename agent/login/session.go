@@ -69,7 +69,7 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 		return nil, err
 	}
 
-	// Logins and renewals get a client of their own, because they set and clear its token.
+	// Logins, renewals and lookups get a client of their own, with its own connections; see Session.
 	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err

@@ -71,10 +71,9 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifeOf(r row, events []estate.Event, now time.Time) *chart {
-	// A password that is already out of use has no lifetime to show.
-	inUse := r.PasswordFault(now) == estate.NoPasswordFault
+	expiryApplies := r.PasswordFault(now) == estate.NoPasswordFault
 	var expires *time.Time
-	if inUse {
+	if expiryApplies {
 		expires = r.Expiry
 	}
 
@@ -104,7 +103,7 @@ func lifeOf(r row, events []estate.Event, now time.Time) *chart {
 		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)),
 		Caption: lifeWords(r, now),
 	}
-	if r.PasswordSet != nil && inUse {
+	if r.PasswordSet != nil && expiryApplies {
 		c.addLifeBars(a, r, now)
 	}
 	return c.layout()

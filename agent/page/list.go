@@ -152,7 +152,7 @@ func headings(q query) []heading {
 		{"Rotation", byRotation},
 	}
 
-	// The view of the move to tokens has other columns after the first three, which cannot be sorted.
+	// In the view of the move to tokens, columns that cannot be sorted follow the first three.
 	if q.Step != "" {
 		all = append(all[:3:3], named{"Access", ""}, named{"Password read by", ""}, named{"Next step", ""})
 	}

@@ -47,7 +47,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		}
 	}
 
-	// After a 401, the request waits for a second attempt.
+	// After a 401, a second attempt may follow, and the queue limits the wait for it.
 	if err == nil && response.StatusCode == http.StatusUnauthorized {
 		x.ticket.rejoin()
 	}

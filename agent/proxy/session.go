@@ -196,7 +196,7 @@ func (t *sessionTable) add(s *session, ids []secret.Value) {
 		t.groups = map[sessionGroup]*list.List{}
 	}
 
-	// The largest group loses its least recently used session, so that one busy program displaces no other's.
+	// The largest group loses its least recently used session; see sessionGroup.
 	if t.count >= maxSessions {
 		largest := list.New()
 		for _, group := range t.groups {
