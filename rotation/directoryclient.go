@@ -15,14 +15,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// A directory logs in to Oracle with a secret of its own, and a wrong secret can lock its account like any other. So a request
-// to a directory takes one of two ways:
+// A directory logs in to Oracle with a secret of its own. A wrong one can lock a fusion directory's user. An OAuth client
+// cannot be locked, but its logins pass the same guard. So a request to a directory takes one of two ways:
 //
 //   - With a cached token, which only an identity domain issues, it carries no secret and is sent at once.
 //   - Otherwise it is a login. The Verifier locks the directory's account, and sends it only if the lockout guard allows.
 //     The directory is loaded again under that lock, because its secret may have changed during the wait.
 //
-// The answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
+// A lookup's answer is also stored as the directory's health. This file looks up one user. setpassword.go sets passwords in the
 // same two ways, and lookup_search.go sends the requests of a round.
 
 // LookUps looks up users in directories.

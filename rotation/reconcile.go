@@ -122,7 +122,7 @@ func (r *Rotator) saveReconciled(
 		return remark, err
 	}
 
-	// Any other password is stored on the operator's word, and ends a rotation of this account.
+	// Oracle has accepted another password. Store it, and end any rotation of this account.
 	setAt, remark := cred.DateOf(o, password, step.At)
 	generated := password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password)
 	next := cred.Stated(o.Side, password, generated, setAt, result.Began, step.At)

@@ -86,7 +86,7 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 	return nil
 }
 
-// releaseAccount sends one login for the account s of the named integration.
+// releaseAccount tries to release the hold on the account s of the named integration, by a check or by resuming its rotation.
 func (e *Engine) releaseAccount(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
 	if err := ctx.Err(); err != nil {
 		return err
@@ -129,7 +129,7 @@ func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o Rel
 	return nil
 }
 
-// releaseDirectory sends one login for the named fusion directory, whose own account is s.
+// releaseDirectory is like releaseAccount for the named fusion directory, whose own account is s.
 func (e *Engine) releaseDirectory(ctx context.Context, name string, s account.Snapshot, o ReleaseOptions) error {
 	if o.CountReset {
 		if err := e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy); err != nil {

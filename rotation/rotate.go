@@ -19,7 +19,7 @@ import (
 // A rotation runs down this file: Rotate, prepare, send and sendOnce. Oracle's answer then decides:
 //
 //	the password is set   verifyNew (rotate_verify.go) logs in with it, and promote makes it current
-//	it is not set         notSet tries another password, or gives up
+//	it is not set         notSet tries another password or gives up; after a repeated request, it settles by login
 //	no answer             recordLostAnswer; settle.go later finds out which password is valid
 //
 // The package comment of account lists the phases that are stored on the way.
@@ -110,7 +110,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 }
 
 // send looks up the user, checks that the password may be replaced now, and then sends the prepared one. Until that last
-// step nothing has changed in Oracle, so a failure simply abandons the rotation.
+// step nothing has changed in Oracle, so any failure other than one of storage abandons the rotation.
 func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, error) {
 	ledgerBefore, err := r.loadLedger(ctx, cred)
 	if err != nil {
@@ -331,7 +331,8 @@ func (r *Rotator) recordLostAnswer(ctx context.Context, cred account.Credential,
 	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
-// rotationStep returns a step that the history records as an event of the rotation. The result is nil if it sent no login.
+// rotationStep returns a step that the history records as an event of the rotation. The result is the login to store as
+// the account's check, or nil to store none.
 func (r *Rotator) rotationStep(cred account.Credential, result *account.Verification, failed bool) store.Step {
 	actor := cred.Progress.Actor
 	if actor == "" {

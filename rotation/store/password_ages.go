@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// For the audit, a password is at least as old as the time for which Vault has held it. No write may make it younger: not
+// For the audit, a password is at least as old as the time for which Vault has held it. No write resets that time: not
 // a new date, a new address, a swap of a pair, or deleting the integration and creating it again.
 //
 // So each stored password has an account.AuditAge, which only carryAges sets. The age follows the password, which is
@@ -22,7 +22,8 @@ import (
 //  2. another integration of the same user name, at another address
 //  3. the passwords that have left an integration (former_passwords.go)
 //
-// A password that is in none of them is new, and its age begins with this write. password_facts.go reports the ages.
+// A password that is in none of them is new, and its age begins with this write. One that the running rotation has generated
+// is not looked for in 2 and 3. password_facts.go reports the ages.
 
 // An agedPassword is a password of the entry that a write replaces, with its age at that time.
 type agedPassword struct {
