@@ -158,7 +158,7 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 		d = t.replaced(d).after(sentence(ended))
 	}
 
-	// Only these actions log in with this account. The rotation of a pair uses the other one.
+	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
 	logins := []string{target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset)}
 	rotates := d.action == t.rotateCommand() && t.Standby == nil
 	if !rotates && !slices.Contains(logins, d.action) {

@@ -22,7 +22,7 @@ func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
 }
 
 // guardedSlot returns the time of the next scheduled check, moved by the lockout guard's decision and by a pause. It returns zero
-// if an operator must act first.
+// if an operator must act first and there is no directory to ask.
 func (s Snapshot) guardedSlot(now time.Time) time.Time {
 	if s.Ledger.HasFutureTimestamps(now) {
 		return now // check at once, to correct the times written by a clock that was ahead

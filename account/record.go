@@ -42,7 +42,7 @@ type Record struct {
 	Failures    int       `json:"failures,omitempty"`
 	Cause       Reason    `json:"cause,omitempty"`
 	CauseDetail string    `json:"cause_detail,omitempty"`
-	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that hit the rate limit on token requests
+	RetryAt     time.Time `json:"retry_at,omitzero"`   // when a token check is due outside the schedule
 	AtDomain    bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
 	// Slot is the time of the next scheduled check. SlotBase is when it was computed, and SlotKey identifies the schedule used.

@@ -10,7 +10,7 @@ import (
 //
 //  1. judgePassword and tokenReason each find one reason for their credential, the first of the most severe.
 //  2. problem picks the first problem of the whole integration, from those two and the others.
-//  3. visible replaces that problem if a pause hides it.
+//  3. visible looks further if there is no problem, or if a pause or a rotation hides it.
 //
 // The conditions of the rules are in verdict_rules.go, and the meaning of each reason is in reason.go.
 

@@ -57,7 +57,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	loginLeft := !lastAttempt && (s.Ledger.NewPassword || !s.Ledger.EngineBudgetSpent(s.Policy.Limits))
 	awaitsRetry := !s.Ledger.Lifted.IsZero() && loginLeft
 
-	// Even if no login was refused yet, the next one would be so soon after an unlock.
+	// No login was refused yet, but one so soon after an unlock may be.
 	if r.Login != LoginRefused {
 		failsSinceUnlock := lastAttempt && s.Ledger.WaitsAfterUnlock(s.Policy.Limits, now)
 		if awaitsRetry || failsSinceUnlock {

@@ -2,7 +2,7 @@
 // row. A [Ledger] records the logins that Oracle may count, and [Allow], the guard, decides from it whether to send another.
 //
 // All functions are pure. They take the time as an argument, and a method that changes a ledger returns a copy. Package rotation
-// locks the account, asks the guard, stores the ledger and sends the login.
+// takes the account's mutex, asks the guard, stores the ledger and sends the login.
 //
 // # Terms
 //
@@ -22,8 +22,9 @@
 //
 //  1. Another login may still reach Oracle: it has no answer, and its deadline is not yet five seconds past (DenyInFlight).
 //  2. The directory shows that the account is locked (DenyLocked), or that one more refusal would lock it (DenyLastAttempt).
-//  3. The ledger has [MaxInARow] charges since the last lock ended (DenyInARow). This limit does not apply if the directory
-//     counted a refusal and shows the lock threshold, because case 2 then has Oracle's own numbers.
+//  3. The ledger has [MaxInARow] charges, not counting those before the end of a lock that the directory still shows (DenyInARow).
+//     This limit does not apply if the directory counted a refusal and shows the lock threshold, because case 2 then has Oracle's
+//     own numbers.
 //
 // An operator may otherwise log in, even during a hold, unless:
 //
@@ -32,42 +33,48 @@
 // The engine may otherwise log in, unless:
 //
 //  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyUnable).
-//  6. The engine has caused LoginFailureBudget charges (DenyWaits, or DenyUnanswered if some got no answer).
+//  6. The engine has caused LoginFailureBudget charges (DenyWaits, or DenyUnanswered if the ledger has fewer refusals than that).
 //  7. The charges and the failed logins of readers add up to more than MaxInARow, and no unlock or release has followed
-//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough (DenyUnanswered). Readers' failures are ignored
-//     once the directory has counted a refusal.
+//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnanswered). Readers'
+//     failures are ignored once the directory has counted a refusal.
 //  8. An unlock, a reactivation or a refused release was less than UnlockDelay ago, so Oracle may still refuse the right password
 //     (DenyUnlocked). One login follows that delay, without waiting for the hold.
 //  9. Oracle refused the stored password less than HoldPeriod ago (DenyHeld). The hold lasts at most an hour if the directory
-//     counted the refusal and shows more than three attempts left. It has no end if HoldPeriod is zero, or if the sum of case 7
-//     is MaxInARow (DenyWaits). A refusal of another password starts no hold, and no hold stops a rotation that is settling.
+//     counted the refusal and shows more than three attempts left, unless the retry after an unlock was refused. It has no end if
+//     HoldPeriod is zero, or if the sum of case 7 is MaxInARow (DenyWaits). The refusal of another password or of a token counts
+//     here only while the stored password is one that Oracle has refused. No hold stops a rotation that is settling.
 //
-// There is one exception to cases 6, 7 and 9. After an operator has written a new password, the engine may try it once on the
-// operators' budget.
+// There is one exception to cases 6, 7 and 9. After an operator has written a new password that Oracle has not just refused, the
+// engine may try it once on the operators' budget.
 //
 // After an unanswered login, an allowed login starts with a ping.
 //
-// Callers deny some logins that the guard would allow. Package rotation does not send a password that Oracle refused recently
-// (DenyRejected), that a rotation has replaced (DenyReplaced), or that a running rotation may have replaced (DenyRotating).
-// The ledger remembers the first two.
+// Callers deny some logins that the guard would allow. Unless the operator insists, a write does not send a password that Oracle
+// refused recently (DenyRejected) or that a rotation has replaced (DenyReplaced); the ledger remembers both. A check does not send
+// a password that a running rotation may have replaced (DenyRotating).
 //
 // # When a token is allowed
 //
-// Oracle may count a refused access token too, so [AllowToken] guards each fresh one. It denies a token while another login is
-// in flight, if the directory shows one attempt left, and after MaxInARow charges since the last accepted token, unless the
-// directory shows more than two attempts left. A refused token counts towards MaxInARow, but uses no budget and starts no hold.
+// Oracle may count a refused access token too, so [AllowToken] guards each one that a check sends. It denies a token while
+// another login is in flight, if the directory shows one attempt left, and after MaxInARow charges since the last accepted token,
+// unless a directory that counts this user's logins shows more than two attempts left. A lock or a hold denies no token. A refused
+// token counts towards MaxInARow, but uses no budget.
 //
 // # When a charge is added and removed
 //
 // Each login is stored as a charge before it is sent, so that a crash cannot hide it. A reader's refused test of the password is
-// a charge on the engine's budget too. Charges never expire. They are removed only in these cases:
+// a charge on the engine's budget too, unless the ledger has two already. Charges never expire. This package removes them in these
+// cases:
 //
 //   - Nothing was sent, or Oracle answered anything but 401: that charge is removed ([WithOutcome]). So is the charge of a token
 //     or of a password change that got no answer.
 //   - Oracle accepted a login: all earlier charges are removed. An accepted token removes only those of tokens.
-//   - A directory that is known to count this user's logins shows an unlock, or a count of 0 outside a hold: the charges above
-//     its count are removed ([Ledger.Observed]).
+//   - A directory that is known to count this user's logins shows an unlock, or, outside a hold, a count of 0 after it has
+//     counted the refusals: the charges above its count are removed ([Ledger.Observed]).
+//   - More than MaxInARow tokens were refused: the oldest is removed.
 //   - An operator states that Oracle's count is 0 again: the charges that use no budget any more are removed ([Ledger.CountReset]).
+//
+// Package rotation also clears the charges at an address that a move has left, and before it checks a client secret.
 //
 // # When a directory is believed
 //

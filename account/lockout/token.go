@@ -27,7 +27,7 @@ func (l Ledger) TokenNeedsLookup() bool {
 	return l.ObservedDenial() == DenyLastAttempt || l.chargesSinceToken() >= MaxInARow
 }
 
-// FailureStopsTokens reports whether one more failed login would reach the limit at which AllowToken denies tokens.
+// FailureStopsTokens reports whether one more failed login would reach MaxInARow, and no directory shows attempts to spare.
 func (l Ledger) FailureStopsTokens() bool {
 	return l.chargesSinceToken()+1 >= MaxInARow && !l.farFromLock()
 }

@@ -139,7 +139,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	}
 }
 
-// deliverMessage makes one attempt to send m, once that is stored. It returns the updated queue.
+// deliverMessage makes one attempt to send m, after waiting for it to be stored. It returns the updated queue.
 func (n *Notifier) deliverMessage(ctx context.Context, to To, m receiver.Message, q queue) queue {
 	name := to.Settings.Name
 	n.awaitStored(ctx, name, m.ID)

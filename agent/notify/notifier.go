@@ -258,7 +258,7 @@ func (n *Notifier) enqueue(updates []update, now time.Time) {
 		return
 	}
 
-	// New messages are sent only once they are stored, so their write is urgent.
+	// New messages wait for their write before they are sent, so it is urgent.
 	n.state = next
 	n.requestWrite(hasMessages)
 	for _, u := range updates {

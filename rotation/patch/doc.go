@@ -6,7 +6,7 @@
 // and stores it; for signers, package tokens does.
 //
 //	integration.go             Integration.Apply, with the order of its steps
-//	integration_settings.go    the fields that do not affect a password, such as labels, modules and the pause
+//	integration_settings.go    the endpoint, and fields such as labels, modules, policy and the pause
 //	integration_accounts.go    the users and passwords of the current account and the standby
 //	integration_rotation.go    what a write does to a rotation, to earlier passwords and to credential_version
 //	integration_conditions.go  required and read-only fields, cas, if_refused and dry_run

@@ -58,7 +58,7 @@ type IntegrationChange struct {
 	RemovesPassword bool         // the integration keeps only token access
 	Retried         account.Side // the account whose stored and refused password the operator wants tried again, or empty
 	ModulesAssumed  bool         // the write creates the integration, and names no modules
-	Import          bool         // the write imports an existing user, and so never tries a password that Oracle is known to have refused
+	Import          bool         // the write imports an existing user, and tries a password that Oracle has refused only with Retry
 	MayRestore      bool         // the operator has confirmed by cas that the write may restore a password that a rotation has replaced
 	Moves           bool         // the write is part of a move, and has the new address without the passwords being sent again
 

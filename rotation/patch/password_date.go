@@ -16,7 +16,7 @@ const clockSkew = 5 * time.Minute
 // A StatedDate is the field password_set_time, with which an operator says when a password was set in Oracle.
 type StatedDate struct {
 	Field[time.Time]
-	Alone bool // the write has no other field, except for cas and dry_run
+	Alone bool // the write has no other field, except for cas, dry_run and a directory's read-only fields
 }
 
 // dateRequest returns what decides the date of the password that replaces old. Set otherAccount if it is for another user or pod.

@@ -6,7 +6,7 @@ import "vault-plugin-secrets-oracle-financials/internal/usererror"
 type Field[T any] struct {
 	Value T    // zero if the field is omitted or null
 	Sent  bool // the request has the field, with a value or as null
-	Null  bool // the request restores the field's default
+	Null  bool // the field is null, which usually restores its default
 }
 
 // Set returns a field with a value.
