@@ -23,9 +23,10 @@ type change struct {
 	person Person
 
 	resumed  bool // the integration was already disabled
-	troubled bool // the status has shown a refusal or a lock, or a login of this run has met one
 	verified bool // Oracle has accepted the stored password in this run
 	enabled  bool // this run has enabled the integration
+
+	sawRefusalOrLock bool // the status has shown a refusal or a lock, or a login of this run has met one
 
 	locked   bool      // the directory has shown a lock, and the wait after its unlock has not begun
 	waitEnds time.Time // until when Oracle may refuse the right password after an unlock, or zero
@@ -70,7 +71,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	}
 
 	c.resumed = s.Disabled // an earlier run may have stopped halfway
-	c.noteTrouble()
+	c.noteRefusalOrLock()
 
 	c.person.Step("1. Stop applications")
 	c.sayf("%s is the user %s on %s.", c.name, c.entry.Username, s.ServerURL)
@@ -188,7 +189,7 @@ func cachedFor(s estate.Status, now time.Time) time.Duration {
 
 // setInFusion waits until the person has set the password.
 func (c *change) setInFusion(ctx context.Context) (step, error) {
-	c.noteTrouble()
+	c.noteRefusalOrLock()
 
 	c.person.Step("3. Set the password in Fusion")
 	how := "with Reset Password"
@@ -196,7 +197,7 @@ func (c *change) setInFusion(ctx context.Context) (step, error) {
 		how = "by signing in as that user"
 	}
 	c.sayf("Give %s a new password %s, unless it has a valid one that you want to store. Unlock the user if it is locked.", c.entry.Username, how)
-	if c.troubled {
+	if c.sawRefusalOrLock {
 		c.sayf("Then sign in to Fusion once with that password, so that Oracle counts failed logins from 0 again.")
 	}
 
@@ -210,9 +211,9 @@ func (c *change) setInFusion(ctx context.Context) (step, error) {
 		return c.withdraw, nil
 	}
 
-	c.noteTrouble()
+	c.noteRefusalOrLock()
 	c.setAt = c.now()
-	if c.troubled || c.resumed { // the password may have been set before this run
+	if c.sawRefusalOrLock || c.resumed { // the password may have been set before this run, so askHistory asks for its date
 		c.setAt = time.Time{}
 	}
 	return c.enter, nil

@@ -93,11 +93,11 @@ func (c *change) store(ctx context.Context, verify bool) (differed bool, err err
 func (c *change) afterFailure(ctx context.Context, failure error) (step, error) {
 	c.sayf("That failed: %s", strings.TrimSuffix(failure.Error(), usererror.FileHint))
 
-	dateAssumed := !c.troubled && !c.resumed
+	dateAssumed := !c.sawRefusalOrLock && !c.resumed
 	if c.refresh(ctx) == nil {
-		c.noteTrouble()
+		c.noteRefusalOrLock()
 	}
-	if c.troubled {
+	if c.sawRefusalOrLock {
 		c.sayf(stopBeforeUnlock)
 		if dateAssumed {
 			c.setAt = time.Time{}

@@ -77,9 +77,9 @@ func (t *Terminal) AskSecret(ctx context.Context, question string) (secret.Value
 	return secret.New(text), err
 }
 
-// Wait implements Person.
+// Wait implements Person. It counts down, and returns early if the person enters skip or the input fails.
 func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
-	const lineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
+	const rewriteLineAbove = "\x1b7\x1b[A\r\x1b[K%s\x1b8" // keeps the cursor, and what the person has typed
 	end := time.Now().Add(length)
 	timeUp := time.After(length)
 	tick := time.Tick(time.Second)
@@ -94,14 +94,14 @@ func (t *Terminal) Wait(ctx context.Context, length time.Duration) error {
 			waiting = false
 		case <-tick:
 		case line := <-t.nextLine():
-			t.pending = nil
+			t.pending = nil // this line is taken, so that nextLine starts another read
 			if line.err != nil || strings.EqualFold(strings.TrimSpace(line.text), "skip") {
 				return line.err
 			}
 		}
 
 		if t.redraw {
-			fmt.Fprintf(t.out, lineAbove, timeLeft())
+			fmt.Fprintf(t.out, rewriteLineAbove, timeLeft())
 		}
 	}
 

@@ -13,12 +13,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// noteTrouble remembers a refusal, a lock or an unlock that the status shows. Later statuses may not: the reason of a disabled
+// noteRefusalOrLock remembers a refusal, a lock or an unlock that the status shows. Later statuses may not: the reason of a disabled
 // integration is always disabled_in_vault, and a directory shows a lock only until the unlock.
-func (c *change) noteTrouble() {
+func (c *change) noteRefusalOrLock() {
 	s := c.status
 	if s.PasswordRefused || s.Refused > 0 || s.Held || s.View.Locked {
-		c.troubled = true
+		c.sawRefusalOrLock = true
 	}
 
 	if s.View.Locked && s.Held && s.HeldUntil == nil { // a directory may still show a lock that has ended by time
@@ -34,7 +34,7 @@ func (c *change) mustWait() bool { return c.now().Before(c.waitEnds) }
 
 // askUnlock begins the wait if the user was unlocked within unlock_delay. It asks only after a refusal or a lock.
 func (c *change) askUnlock(ctx context.Context) error {
-	if !c.troubled || c.unlockDelay == 0 {
+	if !c.sawRefusalOrLock || c.unlockDelay == 0 {
 		return nil
 	}
 
@@ -57,7 +57,8 @@ func (c *change) askUnlock(ctx context.Context) error {
 	}
 
 	if unlocked {
-		c.waitEnds = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second) // a pause has whole seconds
+		// Round up to a whole second, because Vault gets the end of the wait in paused_until, which is written without fractions.
+		c.waitEnds = c.now().Add(c.unlockDelay + time.Second).Truncate(time.Second)
 		c.locked = false
 	}
 	return nil
@@ -99,7 +100,8 @@ func (c *change) awaitUnlock(ctx context.Context) (step, error) {
 		return nil, errors.New("somebody else has changed the integration during the wait")
 	}
 
-	// The new pause covers the login. Its reason keeps a later run from repeating a login that fails.
+	// Keep the checks paused during the login, but no longer with pauseForUnlock: a later run would take that for a wait to resume, and
+	// could repeat a failed login without asking.
 	if err := c.patchDisabled(ctx, c.pause(c.now().Add(estate.PlannedFor), pauseForChange)); err != nil {
 		return nil, err
 	}

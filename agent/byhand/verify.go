@@ -15,7 +15,7 @@ func (c *change) decide(ctx context.Context) (step, error) {
 	if err := c.refresh(ctx); err != nil {
 		return nil, err
 	}
-	c.noteTrouble()
+	c.noteRefusalOrLock()
 
 	if set := c.status.PasswordSet; set != nil {
 		c.sayf("The password in Vault is dated %s.", clock.Readable(*set))
@@ -50,7 +50,7 @@ func (c *change) testStored(ctx context.Context) (step, error) { return c.verify
 
 // verify logs in once with the stored password. If unlocked is set, an unlock has reset Oracle's count of failed logins.
 func (c *change) verify(ctx context.Context, unlocked bool) (step, error) {
-	// If the guard allows no login, the engine's warning names the field that stands in the way.
+	// Try without count_reset first. If the guard allows no login, the engine's warning names the field that stands in the way.
 	warnings, err := c.release(ctx, false)
 	if namesField(warnings, "count_reset") {
 		if !unlocked {

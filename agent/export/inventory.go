@@ -123,9 +123,9 @@ func (v *inventory) addGap(gap account.Gap) {
 	}
 }
 
-// checkVersion records a gap if credential_version has grown by more than step since the last event.
-func (v *inventory) checkVersion(t *timeline, version, step int64, at time.Time) {
-	if t.version > 0 && version > t.version+step {
+// checkVersion records a gap if credential_version has grown by more than allowedGrowth since the last event.
+func (v *inventory) checkVersion(t *timeline, version, allowedGrowth int64, at time.Time) {
+	if t.version > 0 && version > t.version+allowedGrowth {
 		v.addGap(account.Gap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
 	}
 	if version > 0 {
@@ -187,11 +187,11 @@ func (v *inventory) addToRow(r *row, e Event) {
 func (v *inventory) addChange(t *timeline, e Event) {
 	// Only a new password or user raises credential_version. Any other growth shows that events are missing.
 	version, _ := e.Version.Int64() // zero if the event has none
-	var step int64
+	var allowedGrowth int64
 	if e.Kind == account.AuditRotation || e.changes("password", "username") {
-		step = 1
+		allowedGrowth = 1
 	}
-	v.checkVersion(t, version, step, e.Time)
+	v.checkVersion(t, version, allowedGrowth, e.Time)
 
 	// What the event does not change was the same before it.
 	if t.username == "" && !e.changes("username") {
@@ -230,7 +230,7 @@ func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated s
 
 	t.serverURL = cmp.Or(facts.ServerURL, t.serverURL)
 	for i, r := range t.active {
-		r.learn(users[i], t.held)
+		r.learn(users[i], t.allHeldSince)
 		r.Policy = facts.Policy
 	}
 
@@ -239,11 +239,11 @@ func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated s
 			v.judge(t, change.Before, change.Time)
 		}
 	}
-	v.judge(t, &account.PasswordFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: ownLimit}, until)
+	v.judge(t, &account.PasswordFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: eachUsersMaxAge}, until)
 }
 
-// ownLimit stands for the age limit in the facts about each user.
-const ownLimit = -1
+// eachUsersMaxAge, as a policy's MaxAgeSeconds, tells judge to take the age limit from the facts about each user.
+const eachUsersMaxAge = -1
 
 // judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
 func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time.Time) {
@@ -274,7 +274,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 		}
 
 		maxAge := limits.MaxAgeSeconds
-		if maxAge == ownLimit || r.password.MaxAgeFromDirectory {
+		if maxAge == eachUsersMaxAge || r.password.MaxAgeFromDirectory {
 			maxAge = r.password.MaxAgeSeconds
 		}
 		r.cover(end, maxAge, t.schedule)
@@ -285,7 +285,7 @@ func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time
 // judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
 func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
 	p := t.active[0].password
-	since := cmp.Or(p.HeldSince, clock.Later(p.SetTime, t.current)) // earlier releases did not record HeldSince
+	since := cmp.Or(p.HeldSince, clock.Later(p.SetTime, t.currentSince)) // earlier releases did not record HeldSince
 	switch {
 	case p.SetTime.IsZero() || p.Retired || t.schedule == account.RotationSchedule{}:
 		return NoPassword // the mildest reason

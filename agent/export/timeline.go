@@ -18,8 +18,8 @@ type timeline struct {
 	rows   []*row // a row for each time that a user joined the integration
 	active []*row // the users at the time judged: the current one, and then a pair's standby
 
-	judged  time.Time // compliance has been evaluated up to this time
-	current time.Time // when applications first got the current password; zero if no audit event shows that
+	judged       time.Time // compliance has been evaluated up to this time
+	currentSince time.Time // when applications first got the current password; zero if no audit event shows that
 
 	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
 	scheduleStart time.Time
@@ -29,7 +29,7 @@ type timeline struct {
 
 	// The remaining fields replace facts that earlier releases did not record.
 	username, serverURL string
-	held                time.Time // Vault has held every password of the integration since this time
+	allHeldSince        time.Time // Vault has held every password of the integration since this time
 }
 
 // A row accumulates the inventory row of one Oracle user.
@@ -54,8 +54,8 @@ type password struct {
 func (t *timeline) begin(e Event) {
 	t.created = e.Time
 	t.judged = e.Time
-	t.current = e.Time
-	t.held = e.Time
+	t.currentSince = e.Time
+	t.allHeldSince = e.Time
 	t.username = e.Account
 	t.serverURL = e.ServerURL
 	t.version, _ = e.Version.Int64()
@@ -133,10 +133,10 @@ func (t *timeline) apply(e Event) {
 	rotated := e.Kind == account.AuditRotation && (verified || e.Result == account.ResultUnverified)
 	anyChanged := rotated || e.changes("password", "standby_password", "username")
 	if anyChanged {
-		t.held = e.Time
+		t.allHeldSince = e.Time
 	}
 	if verified || e.changes("password") {
-		t.current = e.Time
+		t.currentSince = e.Time
 	}
 
 	for i, r := range t.active {
@@ -181,14 +181,15 @@ func (r *row) setInvalidated(invalidated bool) {
 	}
 }
 
-// learn records the facts about the user's password in the next interval. The argument held is timeline.held.
-func (r *row) learn(facts account.UserFacts, held time.Time) {
+// learn records the facts about the user's password in the next interval. Vault has held every password of the
+// integration since allHeldSince, which stands in for a HeldSince that earlier releases did not record.
+func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
 	switch {
 	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
 		facts.SetTime = r.lastSet
 		facts.Retired = true
-	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero(): // it is at least as old as Vault has held it
-		facts.SetTime = clock.Earlier(facts.SetTime, held)
+	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !allHeldSince.IsZero(): // it is at least as old as Vault has held it
+		facts.SetTime = clock.Earlier(facts.SetTime, allHeldSince)
 	}
 
 	// A password that Vault holds is not invalidated.

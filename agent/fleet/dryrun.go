@@ -11,7 +11,7 @@ import (
 // A Send is the Write or Patch method of an engine.Engine.
 type Send func(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 
-const notChecked = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
+const noDryRunWarning = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
 
 // DryRun returns a Send that lets the engine check a request without carrying it out. The path and the capability stay the same, so
 // Vault's policies decide as for the real request. An older engine refuses the field dry_run. The result is then a warning, and out
@@ -22,7 +22,7 @@ func DryRun(send Send) Send {
 		maps.Copy(body, fields)
 		warnings, err := send(ctx, mount, path, body, out)
 		if engine.LacksField(err, "dry_run") {
-			return []string{notChecked}, nil
+			return []string{noDryRunWarning}, nil
 		}
 		return warnings, err
 	}

@@ -187,9 +187,9 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	}
 
 	checked, result := r.check(ctx, s)
-	hasStatus := result.Outcome.Succeeded() || checked.NoResult
+	engineAnswered := result.Outcome.Succeeded() || checked.NoResult
 	switch {
-	case hasStatus && !r.tokenVerified(checked.Token, s.Disabled):
+	case engineAnswered && !r.tokenVerified(checked.Token, s.Disabled):
 		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).
 			withWarnings(result.Warnings...).
 			WithAction(checked.Token.Action).

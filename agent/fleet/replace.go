@@ -17,9 +17,11 @@ import (
 // Replace returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
 // password of each account. The action warns about credentials that it cannot revoke.
 func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
-	replaced := map[string]map[string]bool{}
+	// A proxy password that was set after the cutoff is newer than the leak. It stays, so that a second run does not make the proxy's
+	// clients change it again.
+	proxyAlreadyReplaced := map[string]map[string]bool{} // by mount, and then by integration
 	for _, mount := range mounts {
-		replaced[mount] = r.newProxyPasswords(ctx, mount)
+		proxyAlreadyReplaced[mount] = r.findReplacedProxyPasswords(ctx, mount)
 	}
 
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
@@ -30,7 +32,7 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 
 		// The proxy's password comes first, because it can be replaced even while Oracle is down.
 		proxy := Result{Outcome: Unchanged}
-		if settings.ProxyURL != "" && !replaced[s.Mount][s.Name] {
+		if settings.ProxyURL != "" && !proxyAlreadyReplaced[s.Mount][s.Name] {
 			proxy = r.replaceProxyPassword(ctx, s, dryRun)
 		}
 
@@ -73,11 +75,12 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 		withWarnings("programs that log in to the proxy need its new password, which `" + shell.Mount(s.Mount).Read("connector/"+s.Name) + "` shows")
 }
 
-// newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read, it
-// returns the names found so far. At worst a password is then replaced twice, which is safer than keeping a leaked password.
-func (r Rotator) newProxyPasswords(ctx context.Context, mount string) map[string]bool {
+// findReplacedProxyPasswords returns the names of the integrations for which the audit record shows a new proxy password after the
+// cutoff. If the record cannot be read, it returns the names found so far. At worst a password is then replaced twice, which is safer than
+// keeping a leaked password.
+func (r Rotator) findReplacedProxyPasswords(ctx context.Context, mount string) map[string]bool {
 	names := map[string]bool{}
-	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}}
+	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}} // the cutoff stands for its whole second
 	for {
 		var page struct {
 			Events []struct {

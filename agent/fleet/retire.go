@@ -42,7 +42,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		case response.Result == "recently_read":
 			return notRetired(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
 				withWarnings(warnings...)
-		case response.Result == "already_retired", s.Access == account.AccessToken:
+		case response.Result == "already_retired", s.Access == account.AccessToken: // the engine also says retired if it has only invalidated
 			result = Resultf(Unchanged, "has no password")
 		case response.Result == "would_retire":
 			result = Resultf(Planned, "would remove the password from Vault")

@@ -131,6 +131,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 
 	// The rotation must have ended without an error. One that this call started must also have stored the new password itself.
+	// For a resumed one, ensureRotations finds that out from the history.
+	resumed := before.RotationOpen()
 	switch {
 	case err != nil:
 		return s, Failure(err)
@@ -144,11 +146,11 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
 	case s.Version == before.Version && s.Reason == account.ReasonStandby:
 		return s, Resultf(Failed, "not rotated: %s", s.Message).WithAction(s.Action).withWarnings(warnings...)
-	case s.Version == before.Version && !before.RotationOpen():
+	case s.Version == before.Version && !resumed:
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
-	case !before.RotationOpen() && once.OutcomeOf(before, s, waited) != once.Rotated: // after a resumed rotation, the history decides
+	case !resumed && once.OutcomeOf(before, s, waited) != once.Rotated:
 		return s, Resultf(Unfinished, "not rotated, because somebody stored another password in the meantime: to replace it, run the command again")
-	case waited: // the warnings describe the open rotation
+	case waited: // the warnings are from when the rotation was still open
 		warnings = nil
 	}
 

@@ -67,6 +67,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	slots := make(chan struct{}, max(r.Limits.Total, 1))
 	var workers sync.WaitGroup
 	for _, indexes := range byPod {
+		// The oldest rotation comes first, so that a rerun begins with the work that remains.
 		slices.SortStableFunc(indexes, func(a, b int) int { return tasks[a].Rotated.Compare(tasks[b].Rotated) })
 		queue := make(chan int, len(indexes))
 		for _, i := range indexes {

@@ -110,7 +110,7 @@ func parseSite(text string, r role) (site, bool) {
 		return s, hostName.MatchString(s.host) && webHost.MatchString(s.host)
 	}
 
-	isWordWithPort := s.port != "" && hostName.MatchString(s.host+".com")
+	isWordWithPort := s.port != "" && hostName.MatchString(s.host+".com") // such as db01:1521; hostName needs a suffix
 	return s, hostName.MatchString(s.host) || net.ParseIP(s.host) != nil || isWordWithPort
 }
 
@@ -153,9 +153,9 @@ func (o Options) isOtherSite(s site) bool {
 }
 
 // chooseAddress returns the pod among the addresses of a server_url cell. It prefers the pod of --set, and then a host that the mount
-// allows. The ambiguous result is true if another host was as good as the chosen one.
+// allows. The ambiguous result is true if another allowed host was as good as the chosen one.
 func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
-	found := sites(c.text, max(c.role, roleAddress))
+	found := sites(c.text, max(c.role, roleAddress)) // a cell that is read as server_url holds addresses, whatever its label
 	pod := o.defaultURL()
 	switch {
 	case len(found) == 0, len(found) == 1 && c.role != roleExportAddress:

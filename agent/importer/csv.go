@@ -228,7 +228,8 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		where := fmt.Sprintf("row %d", s.row)
 		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, brokenCell, width))
 		if brokenCell >= 0 {
-			s.noteBroken(unread[:len(unread)-len(s.text)], brokenCell)
+			rowText := unread[:len(unread)-len(s.text)]
+			s.noteBroken(rowText, brokenCell)
 		}
 
 		switch {

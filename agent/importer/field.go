@@ -91,11 +91,13 @@ func (o Options) match(labels []string) map[string][]int {
 		}
 	}
 
-	// A label that is mapped to one field is no longer available to the others.
 	found := map[string][]int{}
 	for name, label := range o.Map {
 		found[name] = indexes[fold(label)]
 	}
+
+	// A mapped label is not available to the fields without a mapping. It is removed in a loop of its own, because several fields may be
+	// mapped to the same label.
 	for _, label := range o.Map {
 		delete(indexes, fold(label))
 	}

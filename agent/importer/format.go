@@ -49,7 +49,8 @@ func findFormat(header []string) format {
 	}
 }
 
-// exportFormats returns the formats of password managers, in the order in which they are tried.
+// exportFormats returns the formats of password managers, in the order in which they are tried. Each string of labels is a list:
+// "loginname website" stands for the two columns "Login Name" and "Web Site".
 func exportFormats() []format {
 	return []format{
 		{name: keePass, headers: []string{"loginname website"}, addresses: "website", usernames: "loginname"},

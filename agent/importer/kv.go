@@ -55,8 +55,8 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 		return Source{}, err
 	}
 
-	// The root path may itself be a secret. If so, and nothing is listed below it, drop any listing error from r.source.Users. Importing a
-	// single secret needs no permission to list.
+	// The root path may itself be a secret. If so, and nothing is listed below it, drop the errors of the listing, which are all that
+	// r.source.Users holds so far. Importing a single secret needs no permission to list.
 	foundNothing := len(secrets)+len(r.source.Users) == 0
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.entries == 0 {
@@ -208,17 +208,17 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	matches := r.options.match(keys)
 	fields := fieldsByIndex(matches)
 	rec := record{where: where, path: defaultName}
-	var unread []leaf
+	var notImported []leaf
 	for i, key := range keys {
 		values := leaves(key, key, data[key], 0)
 		if roleOf(key, fields[i]) != roleNone {
 			rec.others = append(rec.others, addressCells(key, fields[i], values)...)
 		}
 		if fields[i] == "" {
-			unread = append(unread, values...)
+			notImported = append(notImported, values...)
 		}
 	}
-	otherLogin := findLoginKeys(unread)
+	otherLogin := findLoginKeys(notImported)
 
 	if matches[fieldUsername] == nil && matches[fieldPassword] == nil {
 		hasSigner := r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil
@@ -239,8 +239,8 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	user := r.options.newUser(rec)
 	user.Err = cmp.Or(err, user.Err)
 
-	hasPair := len(otherLogin.usernames) > 0 && len(otherLogin.passwords) > 0
-	if hasPair || len(otherLogin.texts) > 0 {
+	hasUsernameAndPassword := len(otherLogin.usernames) > 0 && len(otherLogin.passwords) > 0
+	if hasUsernameAndPassword || len(otherLogin.texts) > 0 {
 		user.Warnings = append(user.Warnings, "the secret also "+otherLogin.describe(data))
 	}
 	r.source.Users = append(r.source.Users, user)

@@ -78,7 +78,7 @@ func (s *sheet) newRecord(where string, cells []string) record {
 		r.fields[fieldURL] = c
 	}
 
-	// A title in a password manager is free text, such as AP/AR.
+	// A title in a password manager is free text, such as AP/AR. It is made a valid name, unless it may be a password or would lose letters.
 	if c := r.fields[fieldName]; s.format.isExport() && !resemblesWeakPassword(c.text) && !losesLetters(c.text) {
 		if _, err := checkTitle(c.text); err != nil {
 			c.text = slug(transliterate(c.text))

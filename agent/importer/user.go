@@ -131,7 +131,7 @@ func (o Options) newUser(r record) User {
 	}
 	u.mentions = mentionsIn(r.fields, pod)
 
-	title := joinTitle(transliterate(u.name())) // setName replaces it
+	title := joinTitle(transliterate(u.name())) // kept for checkName, because setName overwrites the name field
 	o.setName(&u, r.path)
 	u.checkName(title, trim(r.fields[fieldPassword].text))
 	return u

@@ -202,9 +202,8 @@ func (e Estate) perfData() string {
 	}
 
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
-
 		// A negative number of days is critical, unless Oracle does not expire the password.
-		critical := "0:"
+		critical := "0:" // the Nagios threshold for under 0
 		if s.OutlivesMaxAge() {
 			critical = ""
 		}

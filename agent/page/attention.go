@@ -73,7 +73,7 @@ func problemsOf(rows []row, signers []signerLine) (problems []estate.Problem, bl
 
 // itemOf returns the view of a problem: its first integration in full, and up to maxNamed others and owners by name.
 func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
-	advice, forAll := p.Advice()
+	advice, adviceFitsAll := p.Advice()
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first := row{&p[0], mount}
 	owners := p.Owners()
@@ -82,7 +82,7 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	it := item{
 		line:       lineOf(first, now),
 		diagnosis:  diagnosisOf(advice.Message, advice.Action, rowWarnings(first, advice.Warnings)),
-		Example:    !forAll,
+		Example:    !adviceFitsAll,
 		Since:      momentOf(badgeSince(row{&oldest, mount}), now),
 		Owners:     owners[:min(len(owners), maxNamed)],
 		MoreOwners: max(0, len(owners)-maxNamed),

@@ -98,7 +98,8 @@ func guardFacts(r row, s details, now time.Time) panel {
 		}
 	}
 
-	if r.Refused > 0 || loginWorks(r) { // beside a refusal, a count of 0 would read as a denial of it
+	// A count of 0 is left out unless the login works, because it would seem to contradict a state such as locked.
+	if r.Refused > 0 || loginWorks(r) {
 		facts = append(facts, fact{Term: "Failed in a row", Text: count(r.Refused, "login", "logins")})
 	}
 

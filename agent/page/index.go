@@ -114,7 +114,10 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	v.Tallies = talliesOf(all, q)
 	v.List = listOf(s, all, q, now)
 	v.Next = nextExpiry(all, now)
+
+	// If the mounts were read and are empty, the page shows how to add the first integration.
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
+
 	if !q.filtered() { // these summarize all integrations, and would stand between a search and its results
 		v.Expiries = expiriesOf(all, q, now)
 		v.Move = moveOf(v.Mounts, all, q, now)

@@ -84,7 +84,8 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 	// If the engine supports tokens, the page shows the next step of the move to them.
 	if r.Access != "" {
 		step := adviceOf(r, now, len(r.Usage.Readers))
-		step.Action.Plain = step.Action.Plain || r.Action != "" || needsAttention(r) // a repair comes before the move
+		repairComesFirst := r.Action != "" || needsAttention(r)
+		step.Action.Plain = step.Action.Plain || repairComesFirst // a plain command is not highlighted
 		if step.aboutToken() && r.Token.Reason == r.Reason {
 			step.diagnosis = diagnosis{Message: "The cause and its repair are at the top of this page."}
 		}
@@ -101,7 +102,7 @@ func integrationOf(r row, history historyResult, now time.Time, f frame) integra
 		v.Standby = standbyOf(r, s, now)
 	}
 	if v.Step != nil && v.Standby != nil && v.Standby.Action.Line != "" {
-		v.Step.Action.Plain = true // so does a repair of the standby
+		v.Step.Action.Plain = true // the repair of the standby comes before the move to tokens
 	}
 
 	v.Frame.Title = r.Name + ": " + v.Line.Mark.Word

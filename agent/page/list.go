@@ -160,12 +160,13 @@ func headings(q query) []heading {
 	var heads []heading
 	for _, h := range all {
 		head := heading{Word: h.word}
-		if h.by != byUrgency {
+		sortable := h.by != ""
+		if sortable {
 			head.Link = q.sorted(h.by).link()
 		}
 
 		switch {
-		case h.by == byUrgency || h.by != q.Sort:
+		case !sortable || h.by != q.Sort: // the list is not sorted by this column
 		case q.Down:
 			head.Sort = "descending"
 		default:

@@ -81,7 +81,8 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 		total++
 		step := stepOf(r, now)
 		counts[step]++
-		if needsWorkingToken(step) || (step == stepRepair && aboutPassword(r.Reason)) {
+		onlyPasswordNeedsRepair := step == stepRepair && aboutPassword(r.Reason) // stepRepair replaces a step at which the token has worked
+		if needsWorkingToken(step) || onlyPasswordNeedsRepair {
 			withToken++
 		}
 

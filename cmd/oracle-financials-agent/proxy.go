@@ -60,6 +60,7 @@ settings. Flags override them.`,
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
 	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
 
+	// The command run has flags of these names, which override keys of the configuration. Here they apply to the proxy alone.
 	for _, flag := range []string{"listen", "web-config-file"} {
 		_ = flags.SetAnnotation(flag, localFlag, []string{"proxy"}) // fails only for an unknown flag
 	}
@@ -68,7 +69,7 @@ settings. Flags override them.`,
 
 // proxy runs one proxy until ctx ends.
 func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
-	outliveLog()
+	ignoreBrokenPipe()
 	loaded, err := s.load()
 	if err != nil {
 		return err
@@ -86,7 +87,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 		return err
 	}
 
-	session.Remember(cacheDir())
+	session.Remember(cacheDir()) // keeps the count of refused AppRole logins between runs
 	vault := &sessionReader{}
 	vault.session.Store(session)
 

@@ -59,7 +59,7 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 
 // run runs the daemon with its notifier, HTTP server and proxies until ctx ends.
 func (s *settings) run(ctx context.Context) error {
-	outliveLog()
+	ignoreBrokenPipe()
 	loaded, err := s.load()
 	if err != nil {
 		return err
@@ -182,8 +182,8 @@ func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context
 	return err
 }
 
-// outliveLog keeps the process running when the program that reads its log has ended. The next line would otherwise end it by SIGPIPE.
-func outliveLog() { signal.Ignore(syscall.SIGPIPE) }
+// ignoreBrokenPipe keeps the process running when the program that reads its log has ended. The next line would otherwise end it by SIGPIPE.
+func ignoreBrokenPipe() { signal.Ignore(syscall.SIGPIPE) }
 
 // hangups returns a channel that receives each SIGHUP until ctx ends.
 func hangups(ctx context.Context) <-chan os.Signal {

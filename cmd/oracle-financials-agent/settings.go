@@ -176,7 +176,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		return nil, nil, nil, err
 	}
 
-	session.Remember(cacheDir())
+	session.Remember(cacheDir()) // keeps the count of refused AppRole logins between runs
 	if s.timeout < 0 {
 		return nil, nil, nil, errors.New("--timeout must be a positive duration, such as 90s")
 	}
