@@ -68,7 +68,9 @@ type Version struct {
 // backend handles Vault's requests for one mount.
 type backend struct {
 	*framework.Backend
-	local   *framework.Backend // serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby
+	// noStandbyCheck serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby.
+	noStandbyCheck *framework.Backend
+
 	engine  *rotation.Engine
 	writer  *rotation.Writer
 	tokens  *tokens.Manager
@@ -116,8 +118,8 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
 		path.HelpDescription += durationHelp(path.Fields)
 	}
-	b.local = &framework.Backend{Paths: b.Paths}
-	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
+	b.noStandbyCheck = &framework.Backend{Paths: b.Paths}
+	b.noStandbyCheck.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 
 	b.InitializeFunc = b.engine.Start
 	b.Clean = b.engine.Stop

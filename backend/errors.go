@@ -65,9 +65,9 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 		"do not set disabled=false yourself, because a repair may be under way", ref.Noun(), ref.Name)
 }
 
-// notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
-// notRotated returns nil if the password changed or may have changed.
-func notRotated(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
+// notRotatedError returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
+// notRotatedError returns nil if the password changed or may have changed.
+func notRotatedError(owner account.Owner, i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
 	}

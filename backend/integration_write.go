@@ -32,7 +32,8 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	}
 
 	now := time.Now().UTC()
-	w := writtenIntegration{patch: p, result: result, snapshot: snapshot.At(req.MountPoint), now: now}
+	snapshot = snapshot.At(req.MountPoint) // so that commands in the advice name this mount
+	w := writtenIntegration{patch: p, result: result, snapshot: snapshot, now: now}
 	_, w.verdict = account.StateAt(w.snapshot, now)
 	if result.Change.RemovesPassword {
 		w.readers = b.cache.RecentReaders(req.name, now)

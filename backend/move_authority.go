@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// authorityWarnings returns a warning for each directory and signer of an identity domain that does not trust a move's new certificate
+// certAuthorityWarnings returns a warning for each directory and signer of an identity domain that does not trust a move's new certificate
 // authority. A move changes neither, but a network that inspects TLS presents the same authority for a pod and for its domain.
-func authorityWarnings(cache *store.Cache, move store.Move) (warnings []string) {
+func certAuthorityWarnings(cache *store.Cache, move store.Move) (warnings []string) {
 	if move.CACert == nil {
 		return nil
 	}

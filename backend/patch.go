@@ -43,6 +43,7 @@ func integrationPatch(req request) patch.Integration {
 		RotateProxyPassword:  get(f, "rotate_proxy_password", false),
 		ForgetFormerUsers:    get(f, "forget_former_users", []string{}),
 
+		// These fields are read-only. A client may write back their values, but not change them.
 		PasswordSet:       field[bool](f, "password_set"),
 		PasswordSetSource: field[string](f, "password_set_source"),
 		CredentialVersion: field[int](f, "credential_version"),

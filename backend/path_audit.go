@@ -114,7 +114,7 @@ func auditRow(e account.AuditEvent) map[string]any {
 	if e.CredentialVersion > 0 {
 		row["credential_version"] = e.CredentialVersion
 	}
-	if e.Before.Policy != "" {
+	if hasEarlierFacts := e.Before.Policy != ""; hasEarlierFacts {
 		row["before"] = beforeAnswer(e)
 	}
 	return row

@@ -82,6 +82,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	// The status alone does not show whether this check produced it, so warn if the check had no result or was refused.
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != lockout.Allowed {
+		// An empty side does not say which account was denied. For a single account that is known, so the advice can name a command for it.
 		side := options.Side
 		if snapshot.Standby == nil {
 			side = account.SideCurrent

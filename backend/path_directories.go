@@ -194,6 +194,7 @@ func (b *backend) readableDirectory(mount, name string, cached store.CachedDirec
 
 	if entry.Rotation.LastError != account.NoFailure {
 		failure := entry.Rotation.LastError
+		// RefusedToRotate takes an integration, so this one carries the directory's name and the detail of the failure.
 		asIntegration := account.Integration{
 			Directory: name,
 			Rotation:  account.RotationStatus{Detail: entry.Rotation.LastErrorDetail},

@@ -58,7 +58,7 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 
 	options := rotation.InvalidateOptions{Before: get(req.fields, "before", time.Time{})}
 	if options.Before.IsZero() {
-		options.Before = time.Now()
+		options.Before = time.Now() // repeat earlier invalidations
 	}
 
 	// A dry run answers with the plan. A real run first asks the identity domain whether earlier invalidations still hold.

@@ -66,6 +66,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 	lastDone := get(req.fields, "after", "")
 	start := time.Now()
 	for _, ref := range entriesToMove(b.cache, move) {
+		// The entries are sorted by kind and name, so this skips those that earlier requests have handled.
 		position := string(ref.Kind) + ref.Name
 		if position <= lastDone {
 			continue
@@ -80,7 +81,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		lastDone = position
 	}
 
-	return &logical.Response{Data: map[string]any{"results": results}, Warnings: authorityWarnings(b.cache, move)}, nil
+	return &logical.Response{Data: map[string]any{"results": results}, Warnings: certAuthorityWarnings(b.cache, move)}, nil
 }
 
 // moveEntry moves one integration or directory, or only checks the move in a dry run. It returns the entry's row of results.

@@ -79,6 +79,7 @@ func pathMovesList(b *backend) *framework.Path {
 func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
 	f := req.fields
 	from, fromWarnings, fromErr := patch.PodURL("server_url", field[string](f, "server_url"), "", "the pod's stored address")
+	// new_server_url defaults to the old address, for a move that changes just the certificate authority.
 	to, toWarnings, toErr := patch.PodURL("new_server_url", field[string](f, "new_server_url"), from, "")
 	caCert, certWarnings, certErr := patch.CACert(field[string](f, "new_ca_cert"), "")
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
@@ -112,7 +113,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
-	warnings = append(warnings, authorityWarnings(b.cache, move)...)
+	warnings = append(warnings, certAuthorityWarnings(b.cache, move)...)
 	for _, ref := range refs {
 		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())

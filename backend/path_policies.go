@@ -23,10 +23,11 @@ import (
 type policyField struct {
 	name        string
 	at          func(*account.Policy) any // returns a pointer to the field
-	absent      bool                      // if true, responses omit the field when its value is zero
+	omitZero    bool                      // if true, responses omit the field when its value is zero
 	description string
 }
 
+// policyRows returns the fields of a policy. The boolean in each row is omitZero.
 func policyRows() []policyField {
 	return []policyField{
 		{
@@ -140,7 +141,7 @@ func mergeField[T any](sent fields, f policyField, target *T, byDefault *account
 func (f policyField) read(p account.Policy) any {
 	switch value := f.at(&p).(type) {
 	case *time.Duration:
-		if *value != 0 || !f.absent {
+		if *value != 0 || !f.omitZero {
 			return seconds(*value)
 		}
 	case *int:
@@ -148,7 +149,7 @@ func (f policyField) read(p account.Policy) any {
 	case *bool:
 		return *value
 	case *string:
-		if *value != "" || !f.absent {
+		if *value != "" || !f.omitZero {
 			return *value
 		}
 	}
@@ -278,7 +279,7 @@ func (b *backend) nextPolicy(ctx context.Context, req request, old account.Polic
 		}
 		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
 	}
-	if singleAccounts := startsInPlace(b.cache, req.name, next); len(singleAccounts) > 0 {
+	if singleAccounts := singleAccountsGainingSchedule(b.cache, req.name, next); len(singleAccounts) > 0 {
 		warnings = append(warnings, inPlaceWarning(singleAccounts...))
 	}
 
@@ -333,8 +334,8 @@ func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []
 	})
 }
 
-// startsInPlace returns the single accounts that would get a rotation schedule if next replaced the named policy.
-func startsInPlace(cache *store.Cache, policy string, next account.Policy) []string {
+// singleAccountsGainingSchedule returns the single accounts that would get a rotation schedule if next replaced the named policy.
+func singleAccountsGainingSchedule(cache *store.Cache, policy string, next account.Policy) []string {
 	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
 	return slices.DeleteFunc(names, func(name string) bool {
 		before, _ := cache.Snapshot(name)

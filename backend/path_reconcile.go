@@ -249,6 +249,7 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: "+
 			"for the next step, run `vault read MOUNT/%s`, or set a password by hand in Oracle and send it with action=adopt", owner.StatusPath())
 	case result.Decision.Denial != lockout.Allowed && result.Writable:
+		// A write could store this new password without a login, and DeniedAdoption can advise that.
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.DeniedAdoption(result.Decision, o.Side))
 	case result.Decision.Denial != lockout.Allowed:
 		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", owner.Denied(result.Decision, o.Side))

@@ -84,7 +84,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	// The invalidation is planned for the entry as it will be without its passwords. Nothing is stored yet.
 	retired := cached.Entry
 	if hasPassword {
-		change, err := withoutPasswords(req).Apply(cached.Entry, account.Snapshot{}, now, secret.Stored{})
+		change, err := passwordRemovalPatch(req).Apply(cached.Entry, account.Snapshot{}, now, secret.Stored{})
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
 			return nil, err
 		}
@@ -106,7 +106,7 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	}
 
 	// Stop before the passwords are removed if there is nothing to do, or if the invalidation cannot follow.
-	if !hasPassword && !hasWork(resets, retired) {
+	if !hasPassword && !invalidationHasWork(resets, retired) {
 		return r.answer(req, "already_retired", resets, nil), nil
 	}
 	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
@@ -143,8 +143,8 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	return r.answer(req, "retired", resets, warnings), nil
 }
 
-// withoutPasswords returns the write that removes the passwords of an integration, and so ends a pair.
-func withoutPasswords(req request) patch.Integration {
+// passwordRemovalPatch returns the write that removes the passwords of an integration, and so ends a pair.
+func passwordRemovalPatch(req request) patch.Integration {
 	options := writeOptions(req)
 	options.MustExist = true
 	return patch.Integration{
@@ -157,7 +157,7 @@ func withoutPasswords(req request) patch.Integration {
 
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
 func (r retirement) removePasswords(ctx context.Context, req request) error {
-	_, err := r.writer.WriteIntegration(ctx, withoutPasswords(req))
+	_, err := r.writer.WriteIntegration(ctx, passwordRemovalPatch(req))
 	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
 		reworded := *refusal
 		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)
@@ -176,8 +176,8 @@ func (r retirement) invalidateRetired(ctx context.Context, name string, options 
 	return resets, err
 }
 
-// hasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
-func hasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
+// invalidationHasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.
+func invalidationHasWork(resets []account.Reset, entry store.IntegrationEntry) bool {
 	return slices.ContainsFunc(resets, func(r account.Reset) bool { return r.Result == account.ResetPlanned || !r.Complete }) ||
 		(account.AllInvalidated(resets) && !entry.Invalidated)
 }

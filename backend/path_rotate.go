@@ -75,7 +75,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if get(req.fields, "dry_run", false) {
 		outcome, err := b.engine.PlanRotation(ctx, owner)
-		if err := cmp.Or(err, notRotated(owner, snapshot.Integration, outcome)); err != nil {
+		if err := cmp.Or(err, notRotatedError(owner, snapshot.Integration, outcome)); err != nil {
 			return nil, err
 		}
 		answer, err := b.statusOf(req)
@@ -83,7 +83,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 
 	// Readers may have cached the password that the rotation ends. Ask before the rotation changes the version.
-	endedVersion := snapshot.VersionEndedByRotation()
+	endedVersion := snapshot.VersionEndedByRotation() // 0 for a pair at its first version
 	servedUntil := b.store.ServedUntil(req.name, endedVersion)
 
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
@@ -105,7 +105,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 
 	// A rotation that is over and has changed nothing is an error. Any other result is a status with warnings.
 	if after, _ := b.cache.Snapshot(req.name); !alreadyRunning && after.Integration.Rotation.Phase == account.PhaseIdle {
-		if err := notRotated(owner, after.Integration, outcome); err != nil {
+		if err := notRotatedError(owner, after.Integration, outcome); err != nil {
 			return nil, err
 		}
 	}
@@ -144,7 +144,7 @@ func harmWarnings(s account.Snapshot) (warnings []string) {
 const unknownVersion = -1
 
 // reportRotation marks a finished rotation in the answer, or warns that the rotation failed, is unfinished or was already running.
-func (b *backend) reportRotation(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, err error) {
+func (b *backend) reportRotation(answer *logical.Response, name string, versionBefore int, outcome rotation.Outcome, rotateErr error) {
 	markRotated(answer, outcome)
 
 	snapshot, _ := b.cache.Snapshot(name)
@@ -152,11 +152,12 @@ func (b *backend) reportRotation(answer *logical.Response, name string, versionB
 	sameVersion := snapshot.Integration.CredentialVersion == versionBefore
 
 	switch {
-	case errors.Is(err, rotation.ErrRunning):
+	case errors.Is(rotateErr, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
 		why := account.RefusedToRotate(snapshot.Integration, outcome.Error)
-		if phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0 {
+		setButUntested := phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0
+		if setButUntested {
 			why = "Oracle reported that it set the new password, but no login could test it"
 			if outcome.Detail != "" {
 				why += " (" + outcome.Detail + ")"

@@ -63,22 +63,22 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 // importSteps returns the steps with which an operator imports key's certificate in Oracle's console. For a signer's first certificate, the
 // steps include creating the OAuth application.
 func importSteps(mount shell.Mount, name string, s store.SignerEntry, key store.SigningKey) []string {
-	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. "+
+	partnerStep := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. "+
 		"It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. "+
 		"Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
-	check := mount.Write(nounSigners + "/" + name + "/check")
-	if _, trusted := s.ToAccount().Key(account.KeyCurrent); trusted {
+	checkStep := mount.Write(nounSigners + "/" + name + "/check")
+	if _, isRenewal := s.ToAccount().Key(account.KeyCurrent); isRenewal {
 		return []string{
-			partner,
+			partnerStep,
 			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. "+
 				"In its OAuth configuration, import the same certificate with the same alias. Do this second: "+
 				"the upload may replace the old certificate, and the engine then changes to the new key at once.", s.Signer.ClientID),
-			check + " (otherwise the engine notices it within an hour).",
+			checkStep + " (otherwise the engine notices it within an hour).",
 		}
 	}
 
 	return []string{
-		partner,
+		partnerStep,
 		fmt.Sprintf("Under Integrated applications, add a confidential application, and edit its OAuth configuration. "+
 			"Configure it as a client with the grant type JWT assertion only and the client type Trusted. "+
 			"Import the same certificate with the same alias %s. As network perimeter, choose Vault's outgoing addresses.", key.Alias),
@@ -87,6 +87,6 @@ func importSteps(mount shell.Mount, name string, s store.SignerEntry, key store.
 		mount.Patch(nounSigners+"/"+name, "client_id=…", "scope=…") +
 			" with the client ID of the application, and the scope as the console shows it.",
 		"Make sure that the integration users exist in this domain, with the same spelling.",
-		check,
+		checkStep,
 	}
 }

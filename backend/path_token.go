@@ -104,7 +104,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 
 	remaining := token.Left(time.Now())
-	lifetime, warnings := tokenLifetime(entry.Signer, b.tokens.TokenLife(entry), token.Life)
+	requestedLife := b.tokens.TokenLife(entry)
+	lifetime, warnings := tokenLifetime(entry.Signer, requestedLife, token.Life)
 	if remaining < minTTL {
 		advice := minTTLAdvice(entry.Signer, minTTL, lifetime)
 		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", clock.Span(remaining), advice))

@@ -63,7 +63,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		}
 		return nil, logical.ErrUnsupportedPath
 	}
-	if strings.Contains(req.Path, "..") {
+	if strings.Contains(req.Path, "..") { // namePattern allows this, but Vault refuses it in storage keys
 		return nil, usererror.BadRequest("%s", nameRule)
 	}
 
@@ -74,7 +74,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 
 	// The history and the audit record name the caller of a change. That takes a call to Vault, which reads do without.
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
-	if writes(req.Operation) || req.Operation == logical.DeleteOperation {
+	if isWrite(req.Operation) || req.Operation == logical.DeleteOperation {
 		name, entity := identify(b.System(), req)
 		parsed.actor = cmp.Or(name, parsed.actor)
 		ctx = store.WithActor(ctx, parsed.actor, entity)
@@ -89,13 +89,13 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 			return nil, err
 		}
 	}
-	if err := b.stillExists(ctx, req); err != nil {
+	if err := b.checkStillExists(ctx, req); err != nil {
 		return nil, err
 	}
 
 	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
 	switch {
-	case !writes(req.Operation):
+	case !isWrite(req.Operation):
 		return answer, err
 	case err == nil:
 		return withWarnings(answer, unitWarnings(path.Fields, req.Data, sent)), nil
@@ -138,11 +138,11 @@ func needsCache(req *logical.Request) bool {
 
 // frameworkFor returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
 // standby, which costs a quarter of a read's time. It is therefore used only for operations that a standby must forward to the active node.
-// All other operations use b.local, which skips that call.
+// All other operations use b.noStandbyCheck, which skips that call.
 func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation) *framework.Backend {
 	if handler, found := path.Operations[operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
-			return b.local
+			return b.noStandbyCheck
 		}
 	}
 	return b.Backend
@@ -174,9 +174,9 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 	return true, true, nil
 }
 
-// stillExists refuses an update request for an entry that does not exist. The handler would create the entry, although the caller may lack
+// checkStillExists refuses an update request for an entry that does not exist. The handler would create the entry, although the caller may lack
 // the permission to create. Vault sends such a request if the entry was just deleted, or if storage failed during the existence check.
-func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
+func (b *backend) checkStillExists(ctx context.Context, req *logical.Request) error {
 	if req.Operation != logical.UpdateOperation {
 		return nil
 	}
@@ -210,7 +210,7 @@ func (b *backend) path(req *logical.Request) (path *framework.Path, checked bool
 	return nil, false
 }
 
-func writes(operation logical.Operation) bool {
+func isWrite(operation logical.Operation) bool {
 	return operation == logical.CreateOperation || operation == logical.UpdateOperation || operation == logical.PatchOperation
 }
 

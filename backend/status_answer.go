@@ -12,6 +12,7 @@ import (
 
 // status returns the response data for an integration's status.
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
+	// StateAt knows when the state began and the number of its event. Its verdict lacks the advice, so the verdict comes from Judge.
 	reported, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"] = reported.Seq
@@ -83,7 +84,7 @@ func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 
 // accountStatus returns the status fields of one account.
 func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource string, now time.Time) map[string]any {
-	record := snapshot.Current()
+	checkResults := snapshot.Current()
 	hold := snapshot.Hold(now)
 	setTime, byDirectory := snapshot.PasswordSet()
 	if byDirectory {
@@ -97,8 +98,8 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource
 		"confidence":           string(verdict.Confidence),
 		"username":             snapshot.Integration.Username,
 		"password_set_source":  setSource,
-		"consecutive_failures": record.Failures,
-		"modules":              modulesAnswer(record.Modules),
+		"consecutive_failures": checkResults.Failures,
+		"modules":              modulesAnswer(checkResults.Modules),
 		"checklist":            checklistAnswer(account.ChecklistOf(snapshot)),
 		"held":                 hold.Held,
 		"refused_logins":       hold.Refused,
@@ -108,8 +109,8 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
 	}
-	if record.ExcessProbed {
-		data["excess_modules"] = moduleCodes(record.Excess)
+	if checkResults.ExcessProbed {
+		data["excess_modules"] = moduleCodes(checkResults.Excess)
 	}
 	addDirectory(data, snapshot)
 
@@ -125,8 +126,8 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource
 	addTimes(data, map[string]time.Time{
 		"password_set_time":    setTime,
 		"password_expiry_time": expiry,
-		"last_check_time":      record.LastCheck,
-		"last_success_time":    record.LastSuccess,
+		"last_check_time":      checkResults.LastCheck,
+		"last_success_time":    checkResults.LastSuccess,
 		"next_check_time":      nextCheck(snapshot, now),
 		"held_since":           hold.Since,
 		"held_until":           hold.Until,
@@ -159,7 +160,8 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Method == account.MethodSelf {
 		warnings = append(warnings, patch.SelfManagedWarning)
 	}
-	if r.Shared && r.Method != account.MethodNone {
+	canSetPassword := r.Method != account.MethodNone
+	if r.Shared && canSetPassword { // a directory logs in as this user, too
 		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
 	}
 	if err := s.Integration.DirectoryForbids(); err != nil && !s.Integration.NoPassword {

@@ -86,8 +86,10 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 	}
 
 	text := "unknown field; " + strings.Join(explanations, " Also, ")
-	// The agent concludes that the engine lacks dry_run or retry_refused if this error does not have that name.
-	if hasUnsafeName || slices.Contains(accepted, "dry_run") || slices.Contains(accepted, "retry_refused") {
+
+	// If the error left out an accepted dry_run or retry_refused, the agent would conclude that the engine lacks it. The list names it.
+	agentNeedsList := slices.Contains(accepted, "dry_run") || slices.Contains(accepted, "retry_refused")
+	if hasUnsafeName || agentNeedsList {
 		text += " This path accepts " + cmp.Or(strings.Join(fieldNames(path), ", "), "no fields")
 	}
 	return usererror.New(usererror.UnknownField, "%s", text)
@@ -95,7 +97,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 
 // checkNames returns an error if a write or a deletion has a field that it would ignore.
 func (b *backend) checkNames(path *framework.Path, req *logical.Request) error {
-	if writes(req.Operation) {
+	if isWrite(req.Operation) {
 		return b.checkFieldNames(path, withoutRedundantFields(path, req))
 	}
 

@@ -69,6 +69,7 @@ func Judge(x Exchange) Verdict {
 	case x.Request.Method == http.MethodPost && mayBeSOAP:
 		return judgeSOAP(readSOAP(x.ContentType, x.Body), x.BodyLogin, faultStatus)
 	case x.BodyLogin && faultStatus:
+		// Oracle documents no fault for the refusal of a login in the body, so this error may be one.
 		return Unknown
 	case x.SkipProof, !needsLogin(x.Request):
 		return Nothing

@@ -12,6 +12,7 @@ func (r Rules) contradiction(length int, a alphabet) error {
 	}
 
 	// The minimums overlap: letters include both cases, and alphanumerics include letters and digits.
+	// Each is capped at length+1, which is still too many, so that the sums cannot overflow.
 	need, hasRequired := r.need(a, length)
 	letters := max(min(r.MinAlphas, length+1), need[upper]+need[lower])
 	shortestLength := max(min(r.MinAlphanumerics, length+1), letters+need[digit]) + need[special]

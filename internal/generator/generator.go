@@ -30,7 +30,7 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		return secret.Value{}, err
 	}
 
-	source := bufio.NewReaderSize(random, 4*maxChoice)
+	source := bufio.NewReaderSize(random, 4*maxLengthSetting)
 	variants := rules.variants()
 	for i, variant := range variants {
 		alphabet := variant.alphabet()

@@ -42,17 +42,17 @@ type Rules struct {
 
 // Lengths of a password, in characters.
 const (
-	shortest        = 8  // minimum at every predefined complexity level (Oracle Applications, password policy of a user category)
-	minChoice       = 16 // smallest password_length
-	maxChoice       = 64
-	maxDomainLength = 500 // the most that a domain's policy allows (OCI IAM, modify a custom password policy)
+	shortest         = 8  // minimum at every predefined complexity level (Oracle Applications, password policy of a user category)
+	minLengthSetting = 16 // smallest password_length
+	maxLengthSetting = 64
+	maxDomainLength  = 500 // the most that a domain's policy allows (OCI IAM, modify a custom password policy)
 )
 
 // length returns r.Length, clamped to the identity domain's limits.
 func (r Rules) length() (int, error) {
 	switch {
-	case r.Length < minChoice || r.Length > maxChoice:
-		return 0, fmt.Errorf("password_length is %d: choose one from %d to %d", r.Length, minChoice, maxChoice)
+	case r.Length < minLengthSetting || r.Length > maxLengthSetting:
+		return 0, fmt.Errorf("password_length is %d: choose one from %d to %d", r.Length, minLengthSetting, maxLengthSetting)
 	case r.MinLength > maxDomainLength:
 		return 0, impossible("it must have %d characters, but Oracle accepts at most %d", r.MinLength, maxDomainLength)
 	case r.MaxLength > 0 && r.MaxLength < shortest:

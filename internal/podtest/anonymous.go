@@ -61,15 +61,15 @@ func askAnswering(ctx context.Context, s *session) finding {
 	}
 	s.opening = answer
 	isREST := answer.status == http.StatusUnauthorized || (answer.status == http.StatusOK && answer.isJSON())
-	if !isREST && s.over == "" {
-		s.over = "Oracle's REST API did not answer, so no password or token was sent (maintenance, a sign-on page, or this address is barred)"
+	if !isREST && s.endReason == "" {
+		s.endReason = "Oracle's REST API did not answer, so no password or token was sent (maintenance, a sign-on page, or this address is barred)"
 	}
 	return judge(isREST, form(answer), answer)
 }
 
 // askCatalogueOpen reuses the response of the first check.
 func askCatalogueOpen(_ context.Context, s *session) finding {
-	if s.opening == nil || s.over != "" {
+	if s.opening == nil || s.endReason != "" {
 		return notAsked(ErrEnded)
 	}
 	return judge(s.opening.status == http.StatusOK || s.opening.status == http.StatusUnauthorized, form(s.opening), s.opening)

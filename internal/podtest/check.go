@@ -44,11 +44,11 @@ func (s *session) has(n need) bool {
 	case needsBoth:
 		return s.domain != "" && s.spendRefused
 	case needsToken:
-		return !s.signed.token.IsZero()
+		return !s.signerToken.token.IsZero()
 	case needsEndedToken:
-		return !s.ended.token.IsZero()
+		return !s.expiredToken.token.IsZero()
 	case needsEndedAndDomain:
-		return !s.ended.token.IsZero() && s.domain != ""
+		return !s.expiredToken.token.IsZero() && s.domain != ""
 	case needsPasswords:
 		return s.newPasswords != ""
 	case needsLock:
@@ -133,7 +133,7 @@ func (s *session) run(ctx context.Context, t *table) []row {
 	for _, topic := range topics() {
 		need := topic.checks[0].needs
 		switch {
-		case s.over != "":
+		case s.endReason != "":
 		case s.has(need):
 			t.heading(topic.title)
 		default:
@@ -141,7 +141,7 @@ func (s *session) run(ctx context.Context, t *table) []row {
 		}
 
 		for _, c := range topic.checks {
-			shown := s.over == "" && s.has(need)
+			shown := s.endReason == "" && s.has(need)
 			r := s.row(c, s.find(ctx, c))
 			if shown || r.verdict == differs {
 				t.row(r)
@@ -155,7 +155,7 @@ func (s *session) run(ctx context.Context, t *table) []row {
 
 func (s *session) find(ctx context.Context, c check) finding {
 	switch {
-	case c.password && s.user.alone:
+	case c.password && s.user.tokenOnly:
 		return inconclusive("not asked: needs a password of the user (--password-file)", nil)
 	case !s.has(c.needs):
 		return inconclusive("not asked: needs "+string(c.needs), nil)

@@ -82,7 +82,7 @@ func domainChecks() []check {
 // askToken gets a token for the domain's client, saves it for the later checks, and judges its lifetime.
 func askToken(ctx context.Context, s *session) finding {
 	client := s.client
-	client.client = true
+	client.isOAuthClient = true
 	answer, err := s.rightLogin(ctx, question{
 		base:   s.domain,
 		path:   "/oauth2/v1/token",
@@ -98,8 +98,8 @@ func askToken(ctx context.Context, s *session) finding {
 	token, _ := object["access_token"].(string)
 	if answer.status != http.StatusOK || token == "" {
 		if object["error"] == "invalid_client" { // some servers report this with a 400
-			s.settle(true)
-			s.over = refusedRight
+			s.recordLoginAnswer(true)
+			s.endReason = refusedRight
 		}
 		return inconclusive("no token: "+form(answer), answer)
 	}
@@ -157,12 +157,14 @@ func (s *session) observeUser(ctx context.Context, name string) (observed observ
 	observed.known = true
 	for _, path := range stateAttributes() {
 		if valueAt(user, path) == nil {
-			_, name, _ := strings.Cut(path, "User:")
-			observed.missing = append(observed.missing, name)
+			_, attribute, _ := strings.Cut(path, "User:")
+			observed.missing = append(observed.missing, attribute)
 		}
 	}
 	observed.lastLogin, _ = valueAt(user, lastLoginDate).(string)
 	observed.attempts, observed.counted = valueAt(user, userState+":loginAttempts").(float64)
+
+	// askPolicy puts the ID into a URL path unescaped, so an ID with unusual characters is dropped.
 	if id, _ := valueAt(user, passwordState+":applicablePasswordPolicy.value").(string); plainID.MatchString(id) {
 		observed.policyID = id
 	}

@@ -27,17 +27,17 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 	login, answer := ask()
 	switch login {
 	case oracle.LoginRefused:
-		s.settle(true)
-		s.over = refusedRight
+		s.recordLoginAnswer(true)
+		s.endReason = refusedRight
 	case oracle.LoginUnanswered:
 		s.refused++
-		s.over = underWay
+		s.endReason = underWay
 	case oracle.LoginAccepted, oracle.LoginUnproved:
-		s.settle(false)
+		s.recordLoginAnswer(false)
 	}
 
 	if answer.Delivery != oracle.Answered || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Unavailable {
-		s.over = "the engine's request failed with " + string(answer.Outcome)
+		s.endReason = "the engine's request failed with " + string(answer.Outcome)
 		s.detail = s.redactor.printable(answer.Detail)
 	}
 	return nil

@@ -33,17 +33,17 @@ const (
 
 // credential is a name with a secret or a token.
 type credential struct {
-	username string
-	secret   secret.Value
-	token    secret.Value
-	ends     time.Time // the token's own expiry claim, or zero
-	alone    bool      // the token is used because no password was given
-	client   bool      // an OAuth client, whose name and secret are form-encoded (RFC 6749, 2.3.1)
+	username      string
+	secret        secret.Value
+	token         secret.Value
+	ends          time.Time // the token's own expiry claim, or zero
+	tokenOnly     bool      // the token is used because no password was given
+	isOAuthClient bool      // an OAuth client, whose name and secret are form-encoded (RFC 6749, 2.3.1)
 }
 
 // isLogin reports whether a server may count a request with this credential against an account. A token that replaces the
 // password counts as a login, because it is unknown whether a pod counts refused tokens.
-func (c credential) isLogin() bool { return c.username != "" && (c.token.IsZero() || c.alone) }
+func (c credential) isLogin() bool { return c.username != "" && (c.token.IsZero() || c.tokenOnly) }
 
 func (c credential) header() string {
 	switch {
@@ -52,7 +52,7 @@ func (c credential) header() string {
 	case c.isLogin():
 		name := c.username
 		word := c.secret.Reveal()
-		if c.client {
+		if c.isOAuthClient {
 			name = url.QueryEscape(name)
 			word = url.QueryEscape(word)
 		}

@@ -13,7 +13,7 @@ import (
 // maxLockLogins limits the failed logins that may lock the user. It is twice the assumed threshold.
 const maxLockLogins = 10
 
-// What the domain is assumed to show, in the words of lockState.since.
+// What the domain is assumed to show, in the words of lockState.describeSince.
 const (
 	assumedLock   = "locked.on true, lockDate new, reason 0, loginAttempts 5, lastFailedLoginDate new, lastModified kept"
 	assumedUnlock = "locked.on false, lockDate absent, reason absent, loginAttempts 0, lastFailedLoginDate kept, lastModified kept"
@@ -76,8 +76,8 @@ func (l lockState) attempts() int {
 	return *l.State.LoginAttempts
 }
 
-// since describes the state, and says of each date whether it has changed since before.
-func (l lockState) since(before lockState) string {
+// describeSince describes the state, and says of each date whether it has changed since before.
+func (l lockState) describeSince(before lockState) string {
 	lock := l.State.Locked
 	return fmt.Sprintf("locked.on %s, lockDate %s, reason %s, loginAttempts %s, lastFailedLoginDate %s, lastModified %s",
 		orAbsent(lock.On), dateChange(before.State.Locked.LockDate, lock.LockDate), orAbsent(lock.Reason), orAbsent(l.State.LoginAttempts),
@@ -161,7 +161,7 @@ func askLock(ctx context.Context, s *session) finding {
 	s.lock = before
 	for sent := 1; sent <= maxLockLogins; sent++ {
 		if sent > 1 {
-			s.spent = "" // the one exception to the rule that no password follows a refusal
+			s.noLoginReason = "" // an exception to the rule that no password follows a refusal
 		}
 
 		refusedBefore := s.refused
@@ -183,13 +183,13 @@ func askLock(ctx context.Context, s *session) finding {
 		s.lock = state
 		switch {
 		case state.isLocked():
-			return judge(state.since(before) == assumedLock, state.since(before), nil)
+			return judge(state.describeSince(before) == assumedLock, state.describeSince(before), nil)
 		case !counted:
 			return inconclusive("stopped, because the domain did not count a failed login, or not at once", nil)
 		}
 	}
 
-	return judge(false, fmt.Sprintf("no lock after %d failed logins: %s", maxLockLogins, s.lock.since(before)), nil)
+	return judge(false, fmt.Sprintf("no lock after %d failed logins: %s", maxLockLogins, s.lock.describeSince(before)), nil)
 }
 
 // askLockSearch asks for all locked users, in the largest page that a domain gives. A domain that ignores the filter returns the user
@@ -252,5 +252,5 @@ func askUnlock(ctx context.Context, s *session) finding {
 	}
 
 	s.unlocked = !state.isLocked()
-	return judge(state.since(s.lock) == assumedUnlock, state.since(s.lock), answer)
+	return judge(state.describeSince(s.lock) == assumedUnlock, state.describeSince(s.lock), answer)
 }

@@ -119,7 +119,7 @@ func TestRefusedTokenPreventsLock(t *testing.T) {
 	s := p.session(t)
 	askSurvey(t.Context(), s)
 	askToken(t.Context(), s)
-	s.spent = "a token of the user was refused"
+	s.noLoginReason = "a token of the user was refused"
 	if f := askLock(t.Context(), s); f.verdict != untested || p.refusedLogins() > 0 || s.mayBeLocked {
 		t.Errorf("%d logins were refused: %+v", p.refusedLogins(), f)
 	}
@@ -133,7 +133,7 @@ func TestTracesOfLockAreDescribed(t *testing.T) {
 	must(t, json.Unmarshal([]byte(`{"meta":{"lastModified":"a"},`+state+`}`), &before))
 	must(t, json.Unmarshal([]byte(`{"meta":{"lastModified":"b"},`+state+`}`), &after))
 	want := "locked.on false, lockDate kept, reason 0, loginAttempts 5, lastFailedLoginDate absent, lastModified new"
-	if got := after.since(before); got != want {
+	if got := after.describeSince(before); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

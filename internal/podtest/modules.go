@@ -141,7 +141,7 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 		s.remember(candidate, answer)
 		asAssumed = asAssumed && (answer.status == http.StatusNotFound) == isAbsentName(candidate)
 		said = append(said, fmt.Sprintf("%s %d", nameOf(candidate), answer.status))
-		if s.over != "" {
+		if s.endReason != "" {
 			return inconclusive(strings.Join(said, ", "), answer)
 		}
 	}

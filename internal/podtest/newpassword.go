@@ -24,7 +24,7 @@ func newPasswordCheck() check {
 
 // askNewPassword logs in at once. After a refusal it tries once more when the engine would, to tell a late password from a useless one.
 func askNewPassword(ctx context.Context, s *session) finding {
-	trials := s.tried(ctx)
+	trials := s.runTrialsOnce(ctx)
 	switch {
 	case trials.last.IsZero() && trials.err != nil:
 		return notAsked(trials.err)
@@ -38,9 +38,9 @@ func askNewPassword(ctx context.Context, s *session) finding {
 		refusedFirst = fmt.Sprintf("refused %s and ", elapsed)
 		select {
 		case <-ctx.Done():
-			s.over = noAnswer(ctx.Err())
+			s.endReason = noAnswer(ctx.Err()) // the call below then sends nothing, and returns ErrEnded
 		case <-time.After(time.Until(trials.lastSet.Add(account.PropagationDelay))):
-			s.spent = "" // an exception to the rule that no password follows a refusal
+			s.noLoginReason = "" // an exception to the rule that no password follows a refusal
 		}
 		login, elapsed, err = s.logInWithNew(ctx)
 	}
@@ -82,7 +82,7 @@ func (s *session) logInWithNew(ctx context.Context) (login oracle.LoginResult, a
 	})
 
 	if login == oracle.LoginRefused {
-		s.over = "" // this refusal is a finding, and ends only the logins
+		s.endReason = "" // this refusal is a finding, and ends only the logins
 	}
 	return login, after, err
 }

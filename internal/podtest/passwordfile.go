@@ -33,13 +33,13 @@ func (f *passwordFile) add(password secret.Value) error {
 		err = f.file.Sync()
 	}
 	if err != nil {
-		f.settle(oracle.SetNotDone)
+		f.keepOrRemove(oracle.SetNotDone)
 	}
 	return err
 }
 
-// settle keeps the added password, unless the directory certainly did not take it.
-func (f *passwordFile) settle(result oracle.SetResult) {
+// keepOrRemove keeps the added password, unless the directory certainly did not take it.
+func (f *passwordFile) keepOrRemove(result oracle.SetResult) {
 	if result == oracle.SetAccepted || result == oracle.SetUnknown {
 		f.size += f.added
 		f.unsure = result == oracle.SetUnknown

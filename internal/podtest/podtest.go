@@ -69,7 +69,7 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 		fmt.Fprintln(out, "The user was locked and unlocked. The pod may refuse its logins for another hour.")
 	case s.mayBeLocked:
 		fmt.Fprintln(out, "The user has failed logins and may still be locked: look at it in Oracle's console.")
-	case s.refused > 0 && s.over == "":
+	case s.refused > 0 && s.endReason == "":
 		fmt.Fprintln(out, "Log in once with the right password: that clears the pod's count of refused logins.")
 	}
 
@@ -87,9 +87,9 @@ func Run(ctx context.Context, from Source, path, program string, out io.Writer) 
 func outcome(rows []row, s *session) error {
 	switch {
 	case s.detail != "":
-		return fmt.Errorf("%w: %s (%s)", ErrEnded, s.over, s.detail)
-	case s.over != "":
-		return fmt.Errorf("%w: %s", ErrEnded, s.over)
+		return fmt.Errorf("%w: %s (%s)", ErrEnded, s.endReason, s.detail)
+	case s.endReason != "":
+		return fmt.Errorf("%w: %s", ErrEnded, s.endReason)
 	case len(withVerdict(rows, differs)) > 0:
 		return ErrDiffers
 	}

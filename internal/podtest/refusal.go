@@ -45,7 +45,7 @@ func askOwnSCIM(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
-	if s.user.alone && answer.status == http.StatusUnauthorized {
+	if s.user.tokenOnly && answer.status == http.StatusUnauthorized {
 		return inconclusive("SCIM may take no tokens at all: "+form(answer), answer)
 	}
 
@@ -63,7 +63,7 @@ func askRefusedLogin(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
-	s.spent = "the one refused login is spent"
+	s.noLoginReason = "the one refused login is spent"
 	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
 }
 

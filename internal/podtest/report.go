@@ -13,7 +13,7 @@ func summary(rows []row, s *session) string {
 	different := withVerdict(rows, differs)
 	result := "No differences found"
 	switch {
-	case s.over != "":
+	case s.endReason != "":
 		result = "Ended early"
 	case len(different) > 0:
 		result = "Differences found"
@@ -26,8 +26,8 @@ func summary(rows []row, s *session) string {
 func report(program string, began time.Time, rows []row, s *session) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## Pod test of %s\n\n**%s**\n\n", began.UTC().Format("2006-01-02 15:04 UTC"), summary(rows, s))
-	if s.over != "" {
-		fmt.Fprintf(&b, "The run ended because %s.\n\n", inCell(s.redactor.scrubbed(s.over)))
+	if s.endReason != "" {
+		fmt.Fprintf(&b, "The run ended because %s.\n\n", inCell(s.redactor.scrubbed(s.endReason)))
 	}
 	fmt.Fprintf(&b, "Written by `%s`.", program)
 	if isLoopback(s.pod) {

@@ -215,7 +215,7 @@ func TestNewPasswordIsScrubbed(t *testing.T) {
 	s.saved, err = createPasswordFile(s.newPasswords)
 	must(t, err)
 	askSurvey(t.Context(), s)
-	s.tried(t.Context())
+	s.runTrialsOnce(t.Context())
 	known := p.knownPasswords(t, result{shown: s.saved.close()})
 	if len(known) != 5 {
 		t.Errorf("%d passwords were set, want 4", len(known)-1)

@@ -20,11 +20,11 @@ type session struct {
 	now       func() time.Time
 	redactor  redactor
 
-	over    string // why no more requests are sent, or empty
-	detail  string // the network's error behind over; it may name hosts, so the report omits it
-	spent   string // why no more passwords are sent, or empty
-	refused int    // logins that were refused or not answered
-	journal []*exchange
+	endReason     string // why no more requests are sent, or empty
+	detail        string // the network's error behind endReason; it may name hosts, so the report omits it
+	noLoginReason string // why no more passwords are sent, or empty
+	refused       int    // logins that were refused or not answered
+	journal       []*exchange
 
 	// Results that later checks reuse.
 	opening     *exchange // the first response
@@ -36,8 +36,8 @@ type session struct {
 	rules       *exchange // the password policy
 	surveyed    oracle.Findings
 
-	before       observation // the state of the expired token's user before its refusal
-	tokenRefused bool
+	beforeTokenRefusal observation // the state of the expired token's user before its refusal
+	tokenRefused       bool
 
 	saved  *passwordFile // nil unless passwords may be set
 	trials *trials       // nil until they were tried
@@ -59,7 +59,7 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 		engine:    oracle.NewClient(),
 		now:       now,
 		sample:    ledgers,
-		redactor:  newRedactor(set.user, set.admin, set.client, set.signed, set.ended),
+		redactor:  newRedactor(set.user, set.admin, set.client, set.signerToken, set.expiredToken),
 	}, nil
 }
 
@@ -70,19 +70,19 @@ type notAskedError struct{ because string }
 
 func (e notAskedError) Error() string { return e.because }
 
-// underWay is the value of spent from just before a login is sent until it is answered.
+// underWay is the value of noLoginReason from just before a login is sent until it is answered.
 const underWay = "a login got no answer, so it may count as refused"
 
 // mayAsk returns an error if a request must not be sent. It counts a login before the login is sent, so that no second one
 // follows until the first has a response other than 401.
 func (s *session) mayAsk(isLogin bool) error {
 	switch {
-	case s.over != "":
+	case s.endReason != "":
 		return ErrEnded
-	case isLogin && s.spent != "":
-		return notAskedError{s.spent}
+	case isLogin && s.noLoginReason != "":
+		return notAskedError{s.noLoginReason}
 	case isLogin:
-		s.spent = underWay
+		s.noLoginReason = underWay
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (s *session) mayAsk(isLogin bool) error {
 // mayChange returns an error unless the pod has accepted the user's password. So a mistyped name changes nobody else's account.
 func (s *session) mayChange() error {
 	switch {
-	case s.over != "":
+	case s.endReason != "":
 		return ErrEnded
 	case s.surveyed.Login != oracle.LoginAccepted:
 		return notAskedError{"no answer has proved the user's password"}
@@ -110,27 +110,27 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		if q.by.isLogin() && !errors.Is(err, errUnsent) {
 			s.refused++
 		}
-		s.over = noAnswer(err)
+		s.endReason = noAnswer(err)
 		s.detail = s.redactor.printable(err.Error())
-		return nil, notAskedError{s.over}
+		return nil, notAskedError{s.endReason}
 	}
 
 	s.journal = append(s.journal, answer)
 	if q.by.isLogin() {
-		s.settle(answer.status == http.StatusUnauthorized)
+		s.recordLoginAnswer(answer.status == http.StatusUnauthorized)
 	}
 
-	// Setting s.over ends the run.
+	// Some answers end the run.
 	switch answer.status {
 	case http.StatusUnauthorized:
-		s.over = oracle.ForeignChallenge(answer.header) // empty if the refusal is Oracle's own
+		s.endReason = oracle.ForeignChallenge(answer.header) // empty if the refusal is Oracle's own
 	case http.StatusTooManyRequests:
-		s.over = "the pod answered 429, too many requests"
+		s.endReason = "the pod answered 429, too many requests"
 	case http.StatusServiceUnavailable:
-		s.over = "the pod answered 503, unavailable"
+		s.endReason = "the pod answered 503, unavailable"
 	case http.StatusForbidden:
 		if evidence.FirewallMark(answer.body) != "" {
-			s.over = "Oracle's firewall (WAF for SaaS) blocks this address, which says nothing about a password"
+			s.endReason = "Oracle's firewall (WAF for SaaS) blocks this address, which says nothing about a password"
 		}
 	}
 
@@ -154,12 +154,12 @@ func noAnswer(err error) string {
 	return "a request got no answer"
 }
 
-// settle records that a login was answered.
-func (s *session) settle(refused bool) {
-	s.spent = ""
+// recordLoginAnswer records that a login was answered.
+func (s *session) recordLoginAnswer(refused bool) {
+	s.noLoginReason = ""
 	if refused {
 		s.refused++
-		s.spent = "a login was refused, and a run spends no second one"
+		s.noLoginReason = "a login was refused, and a run spends no second one"
 	}
 }
 
@@ -172,7 +172,7 @@ func (s *session) get(ctx context.Context, resource, accept string) (*exchange, 
 func (s *session) rightLogin(ctx context.Context, q question) (*exchange, error) {
 	answer, err := s.send(ctx, q)
 	if err == nil && answer.status == http.StatusUnauthorized {
-		s.over = refusedRight
+		s.endReason = refusedRight
 	}
 	return answer, err
 }

@@ -120,7 +120,7 @@ func TestClientRefusedBy400(t *testing.T) {
 func TestSettle(t *testing.T) {
 	t.Parallel()
 	s := start(t, oraclesim.Switches{}).session(t)
-	s.settle(true)
+	s.recordLoginAnswer(true)
 	if err := s.mayAsk(true); err == nil || s.refused != 1 {
 		t.Errorf("after a refused login: %v, %d refused", err, s.refused)
 	}

@@ -18,8 +18,8 @@ type settings struct {
 	admin        credential // the user of Fusion SCIM; the name is empty if none was given
 	domain       string     // the identity domain's address; empty when none was given
 	client       credential // the identity domain's client
-	signed       credential // a signer's token for the user, if one was given
-	ended        credential // an expired token of another user, which may be refused
+	signerToken  credential // a signer's token for the user, if one was given
+	expiredToken credential // an expired token of another user, which may be refused
 	newPasswords string     // the file for the passwords that may be set; empty if none may
 	mayLock      bool       // the user may be locked by failed logins, and unlocked
 }
@@ -35,9 +35,9 @@ func readSettings(from Source) (settings, error) {
 	roots, errRoots := from.file("CA_CERT")
 	admin, errAdmin := from.credential("DIRECTORY_USERNAME", "DIRECTORY_PASSWORD")
 	client, errClient := from.credential("DIRECTORY_CLIENT_ID", "DIRECTORY_CLIENT_SECRET")
-	signed, errSigned := from.token("TOKEN")
-	ended, errEnded := from.token("ENDED_TOKEN")
-	if err := cmp.Or(errPod, errRoots, errAdmin, errDomain, errClient, errSigned, errEnded); err != nil {
+	signerToken, errSignerToken := from.token("TOKEN")
+	expiredToken, errExpiredToken := from.token("ENDED_TOKEN")
+	if err := cmp.Or(errPod, errRoots, errAdmin, errDomain, errClient, errSignerToken, errExpiredToken); err != nil {
 		return settings{}, err
 	}
 
@@ -47,8 +47,8 @@ func readSettings(from Source) (settings, error) {
 		admin:        admin,
 		domain:       domain,
 		client:       client,
-		signed:       signed,
-		ended:        ended,
+		signerToken:  signerToken,
+		expiredToken: expiredToken,
 		spendRefused: from.Value("SPEND_ONE_REFUSED_LOGIN") != "",
 		newPasswords: from.Value("NEW_PASSWORD_FILE"),
 		mayLock:      from.Value("LOCK_AND_UNLOCK") != "",
@@ -58,7 +58,7 @@ func readSettings(from Source) (settings, error) {
 		return settings{}, err
 	}
 
-	set.user, err = from.user(signed) // last, so that nobody types a password for a run that cannot start
+	set.user, err = from.user(signerToken) // last, so that nobody types a password for a run that cannot start
 	return set, err
 }
 
@@ -72,14 +72,14 @@ func (s settings) validate(from Source) error {
 	case s.spendRefused && from.Value("SPEND_ONE_REFUSED_LOGIN") != username:
 		return fmt.Errorf("%s must repeat the name in %s: it permits one login of that user with a wrong password",
 			from.Label("SPEND_ONE_REFUSED_LOGIN"), userLabel)
-	case !s.signed.token.IsZero() && !strings.EqualFold(s.signed.username, username):
+	case !s.signerToken.token.IsZero() && !strings.EqualFold(s.signerToken.username, username):
 		return fmt.Errorf("%s must be one of the user in %s", from.secretLabel("TOKEN"), userLabel)
-	case !from.hasSecret("PASSWORD") && !s.signed.ends.IsZero() && s.signed.ends.Before(time.Now()):
+	case !from.hasSecret("PASSWORD") && !s.signerToken.ends.IsZero() && s.signerToken.ends.Before(time.Now()):
 		return fmt.Errorf("%s has ended, and the pod would refuse it: read a new one from token/NAME", from.secretLabel("TOKEN"))
-	case !s.ended.token.IsZero() && strings.EqualFold(s.ended.username, username):
+	case !s.expiredToken.token.IsZero() && strings.EqualFold(s.expiredToken.username, username):
 		return fmt.Errorf("%s must be one of another user than %s, whom nobody needs: it is there to be refused",
 			from.secretLabel("ENDED_TOKEN"), userLabel)
-	case strings.ContainsAny(username+s.ended.username, `"\`):
+	case strings.ContainsAny(username+s.expiredToken.username, `"\`):
 		return fmt.Errorf(`%s must hold no " or \: it could not be looked up`, userLabel)
 	}
 
@@ -138,7 +138,7 @@ func (s Source) missing() []string {
 
 // user returns the integration user with its password or, if there is none, with the signer's token. If neither is given, it asks
 // for the password on the terminal.
-func (s Source) user(signed credential) (credential, error) {
+func (s Source) user(signerToken credential) (credential, error) {
 	if s.hasSecret("PASSWORD") {
 		return s.credential("USERNAME", "PASSWORD")
 	}
@@ -147,8 +147,8 @@ func (s Source) user(signed credential) (credential, error) {
 	if err != nil {
 		return credential{}, err
 	}
-	if !signed.token.IsZero() {
-		return credential{username: username, token: signed.token, ends: signed.ends, alone: true}, nil
+	if !signerToken.token.IsZero() {
+		return credential{username: username, token: signerToken.token, ends: signerToken.ends, tokenOnly: true}, nil
 	}
 
 	typed, err := s.Prompt("Password of " + username)

@@ -23,7 +23,7 @@ func specialChecks() []check {
 			needs:    needsPasswords,
 			password: true,
 			assumes:  "it is allowed, and counts",
-			ask:      func(ctx context.Context, s *session) finding { return s.tried(ctx).judge(c.special) },
+			ask:      func(ctx context.Context, s *session) finding { return s.runTrialsOnce(ctx).judge(c.special) },
 		})
 	}
 
@@ -46,8 +46,8 @@ type trials struct {
 	lastSet time.Time
 }
 
-// tried returns the trials, and makes them on the first call.
-func (s *session) tried(ctx context.Context) *trials {
+// runTrialsOnce returns the trials, and makes them on the first call.
+func (s *session) runTrialsOnce(ctx context.Context) *trials {
 	if s.trials == nil {
 		s.trials = &trials{}
 		s.trials.err = s.tryPasswords(ctx)
@@ -130,24 +130,24 @@ func (s *session) tryPassword(ctx context.Context, directory oracle.Directory, i
 	password := newPassword(special)
 	s.redactor.add(credential{username: s.user.username, secret: password})
 	if err := s.saved.add(password); err != nil {
-		s.over = "a new password could not be saved, so it was not set"
+		s.endReason = "a new password could not be saved, so it was not set"
 		s.detail = err.Error()
 		return false, ErrEnded
 	}
 
-	setting := oracle.Setting{Result: oracle.SetNotDone}
+	setting := oracle.Setting{Result: oracle.SetNotDone} // the result if byEngine allows no login
 	err = s.byEngine(func() (oracle.LoginResult, oracle.Answer) {
 		setting = s.engine.SetPassword(ctx, directory, id, s.user.username, password)
 		return setting.Login, setting.Answer
 	})
-	s.saved.settle(setting.Result)
+	s.saved.keepOrRemove(setting.Result)
 
 	// Only an acceptance or a refusal by the password policy says something about the character.
 	switch {
 	case err != nil:
 		return false, err
 	case setting.Result == oracle.SetUnknown:
-		s.over = cmp.Or(s.over, "it is unknown whether a password was set")
+		s.endReason = cmp.Or(s.endReason, "it is unknown whether a password was set")
 		return false, ErrEnded
 	case setting.Result != oracle.SetAccepted && setting.Result != oracle.SetPolicy:
 		return false, notAskedError{s.trials.directory + " set no password: " + string(setting.Answer.Outcome)}

@@ -68,13 +68,13 @@ func readToken(token string) (subject string, ends time.Time) {
 // askTokenModules probes the modules with the token, as the engine does. After a refusal no password is sent, because refused
 // tokens may count as failed logins. A later check tests that with an unused user.
 func askTokenModules(ctx context.Context, s *session) finding {
-	if s.over != "" {
+	if s.endReason != "" {
 		return notAsked(ErrEnded)
 	}
 
 	findings := s.surveyed // already probed with this token if there is no password
-	if !s.user.alone {
-		findings = s.survey(ctx, s.signed)
+	if !s.user.tokenOnly {
+		findings = s.survey(ctx, s.signerToken)
 	}
 
 	if findings.Login != oracle.LoginAccepted && findings.Login != oracle.LoginRefused {
@@ -85,7 +85,7 @@ func askTokenModules(ctx context.Context, s *session) finding {
 	result := "token accepted"
 	if !asAssumed {
 		result = "token refused"
-		s.spent = "a token of the user was refused, which may count as a refused login"
+		s.noLoginReason = "a token of the user was refused, which may count as a refused login"
 	}
 
 	for _, f := range findings.Modules {
@@ -98,8 +98,8 @@ func askTokenModules(ctx context.Context, s *session) finding {
 // askRefusedToken saves the domain's count of failed logins for the token's user, and sends the token once.
 func askRefusedToken(ctx context.Context, s *session) finding {
 	if s.domain != "" {
-		if observed, _, failure := s.observeUser(ctx, s.ended.username); failure == nil {
-			s.before = observed
+		if observed, _, failure := s.observeUser(ctx, s.expiredToken.username); failure == nil {
+			s.beforeTokenRefusal = observed
 		}
 	}
 
@@ -107,7 +107,7 @@ func askRefusedToken(ctx context.Context, s *session) finding {
 		base:   s.pod,
 		path:   resourcesPath + ledgers + "?onlyData=true&limit=1",
 		accept: acceptADF,
-		by:     s.ended,
+		by:     s.expiredToken,
 	})
 	if err != nil {
 		return notAsked(err)
@@ -118,8 +118,8 @@ func askRefusedToken(ctx context.Context, s *session) finding {
 		return inconclusive("the token was not refused: "+form(answer), answer)
 	}
 
-	if s.user.alone { // a run without a password allows one refusal in total
-		s.spent = "a token was refused, which may count as a refused login"
+	if s.user.tokenOnly { // a run without a password allows one refusal in total
+		s.noLoginReason = "a token was refused, which may count as a refused login"
 	}
 	return judge(isUsualRefusal(answer), refusalForm(answer), answer)
 }
@@ -128,15 +128,15 @@ func askTokenCounts(ctx context.Context, s *session) finding {
 	switch {
 	case !s.tokenRefused:
 		return inconclusive("not asked: no token was refused", nil)
-	case !s.before.counted:
+	case !s.beforeTokenRefusal.counted:
 		return inconclusive("not asked: the domain shows no loginAttempts", nil)
 	}
 
-	observed, answer, failure := s.observeUser(ctx, s.ended.username)
+	observed, answer, failure := s.observeUser(ctx, s.expiredToken.username)
 	if failure != nil {
 		return *failure
 	}
 
-	said := fmt.Sprintf("loginAttempts was %v and is %v", s.before.attempts, observed.attempts)
-	return judge(observed.counted && observed.attempts == s.before.attempts, said, answer)
+	said := fmt.Sprintf("loginAttempts was %v and is %v", s.beforeTokenRefusal.attempts, observed.attempts)
+	return judge(observed.counted && observed.attempts == s.beforeTokenRefusal.attempts, said, answer)
 }
