@@ -62,7 +62,7 @@ func New(options Options) (*Agent, error) {
 	}
 
 	a := &Agent{options: options, phase: rand.Float64(), reloadOK: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
-	loaded, err := a.open(nil)
+	loaded, err := a.openGeneration(nil)
 	if err != nil {
 		return nil, err
 	}

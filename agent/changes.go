@@ -21,11 +21,11 @@ type change struct {
 
 // changes returns the log entries for the differences between two polls. A fault is logged once for each cause.
 func changes(before, after mountState) []change {
-	if after.fault != "" {
-		if before.fault == after.fault && sameCause(before.mount.Fault, after.mount.Fault) {
+	if after.faultKind != "" {
+		if before.faultKind == after.faultKind && sameCause(before.mount.Fault, after.mount.Fault) {
 			return nil
 		}
-		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.fault}}}
+		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.faultKind}}}
 	}
 
 	var entries []change
@@ -35,7 +35,7 @@ func changes(before, after mountState) []change {
 			"integrations", len(after.mount.Statuses), "directories", len(after.mount.Directories),
 			"states", formatCounts(after.mount.Counts), "version", after.mount.Version,
 		}})
-	case before.fault != "":
+	case before.faultKind != "":
 		entries = append(entries, change{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
 	}
 
@@ -45,12 +45,12 @@ func changes(before, after mountState) []change {
 		}})
 	}
 
-	switch after.sweep {
-	case before.sweep:
+	switch after.sweepFaultKind {
+	case before.sweepFaultKind:
 	case "":
 		entries = append(entries, change{hclog.Info, "sweeps can be started again", nil})
 	default:
-		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweep}})
+		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweepFaultKind}})
 	}
 	return entries
 }

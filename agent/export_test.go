@@ -28,7 +28,7 @@ type MountState = mountState
 
 // NewMountState returns the state of a mount whose last poll and sweep ended with the given kinds of error.
 func NewMountState(mount estate.Mount, fault, sweep engine.Kind) MountState {
-	return mountState{mount: mount, fault: fault, sweep: sweep}
+	return mountState{mount: mount, faultKind: fault, sweepFaultKind: sweep}
 }
 
 // ApplyPoll returns the state after a poll with the given result, and the lines that the daemon logs about it.

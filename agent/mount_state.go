@@ -12,10 +12,10 @@ import (
 
 // mountState is the daemon's data about one mount.
 type mountState struct {
-	mount estate.Mount
-	fault engine.Kind // why the last poll failed, or empty
-	sweep engine.Kind // why the sweep failed to start, or empty; updated only by polls that read a report
-	busy  bool        // a poll is running
+	mount          estate.Mount
+	faultKind      engine.Kind // why the last poll failed, or empty
+	sweepFaultKind engine.Kind // why the sweep failed to start, or empty; updated only by polls that read a report
+	busy           bool        // a poll is running
 }
 
 type pollResult struct {
@@ -28,7 +28,7 @@ type pollResult struct {
 // after returns the state updated with the result of a poll.
 func (m mountState) after(result pollResult) mountState {
 	m.busy = false
-	m.fault = kindOf(result.fault)
+	m.faultKind = kindOf(result.fault)
 	if result.fault != nil {
 		m.mount = m.mount.Down(faultText(result.fault))
 		return m
@@ -37,7 +37,7 @@ func (m mountState) after(result pollResult) mountState {
 	m.mount = m.mount.With(result.pages...)
 	m.mount.ReadAt = result.at
 	m.mount.SweepFault = faultText(result.sweep)
-	m.sweep = kindOf(result.sweep)
+	m.sweepFaultKind = kindOf(result.sweep)
 	return m
 }
 

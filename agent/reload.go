@@ -33,7 +33,7 @@ func (a *Agent) Reload() error {
 	defer a.reloadMu.Unlock()
 
 	before := a.current()
-	loaded, err := a.open(before)
+	loaded, err := a.openGeneration(before)
 	if err != nil {
 		a.mu.Lock()
 		a.reloadOK = false
@@ -61,9 +61,9 @@ func (a *Agent) Reload() error {
 	return nil
 }
 
-// open loads the configuration and prepares its connection. Files named in the configuration are validated only on a reload, because
+// openGeneration loads the configuration and prepares its connection. Files named in the configuration are validated only on a reload, because
 // a token file may not exist yet at startup.
-func (a *Agent) open(before *generation) (*generation, error) {
+func (a *Agent) openGeneration(before *generation) (*generation, error) {
 	loaded, err := a.options.Load()
 	if err != nil {
 		return nil, err

@@ -162,7 +162,7 @@ func isHostPort(text string) bool {
 	return err == nil
 }
 
-const bareAddress = "must not have a user, password, query or fragment, because they are often secrets"
+const possibleSecretInURL = "must not have a user, password, query or fragment, because they are often secrets"
 
 // addressProblem describes why text is not a valid URL, or returns "". URLs with one of socketSchemes have a path but no host.
 func addressProblem(text string, socketSchemes ...string) string {
@@ -171,7 +171,7 @@ func addressProblem(text string, socketSchemes ...string) string {
 	case err != nil:
 		return "is not a URL: write it as https://host.example.com:8200"
 	case address.User != nil, address.RawQuery != "", address.Fragment != "":
-		return bareAddress
+		return possibleSecretInURL
 	case slices.Contains(socketSchemes, address.Scheme) && address.Host == "" && address.Path != "":
 		return ""
 	case address.Scheme != "https" && address.Scheme != "http", address.Hostname() == "":

@@ -47,13 +47,15 @@ func (r Receiver) typeFaults(key string) []Fault {
 		faults = r.urlFaults(key, rules)
 	}
 
+	// Here url and url_file are at most optional, because urlFaults checks whether one of them is required.
+	urlRule := min(rules.url, optional)
 	for _, field := range []struct {
 		name   string
 		set    bool
 		demand keyRule
 	}{
-		{"url", r.URL != "", min(rules.url, optional)}, // urlFaults says which of the two is required
-		{"url_file", r.URLFile != "", min(rules.url, optional)},
+		{"url", r.URL != "", urlRule},
+		{"url_file", r.URLFile != "", urlRule},
 		{"secret_file", r.SecretFile != "", rules.secret},
 		{"routing_key_file", r.RoutingKeyFile != "", rules.routingKey},
 		{"smtp_server", r.SMTPServer != "", rules.email},
@@ -88,26 +90,28 @@ func (r Receiver) typeFaults(key string) []Fault {
 
 // urlFaults returns the mistake in url and url_file, if any. The rules of the type say which of the two it takes.
 func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
+	urlIsPublic := rules.url == optional // PagerDuty, whose secret is the routing key
+	bothOrNeither := (r.URL == "") == (r.URLFile == "")
 	switch {
-	case rules.urlFile && r.URL != "":
+	case rules.urlIsSecret && r.URL != "":
 		return []Fault{{
 			Key: join(key, "url"),
 			Text: fmt.Sprintf("is a secret for a receiver of the type %s: "+
 				"put it into a file that only the agent can read, and name that file in url_file", r.Type),
 		}}
-	case rules.urlFile && r.URLFile == "":
+	case rules.urlIsSecret && r.URLFile == "":
 		return []Fault{{
 			Key:       join(key, "url_file"),
 			secondary: true,
 			Text:      fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
 		}}
-	case rules.url == optional && r.URLFile != "":
+	case urlIsPublic && r.URLFile != "":
 		return []Fault{{
 			Key:       join(key, "url_file"),
 			secondary: true,
 			Text:      fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
 		}}
-	case rules.url == required && (r.URL == "") == (r.URLFile == ""):
+	case rules.url == required && bothOrNeither:
 		return []Fault{{Key: key, secondary: true, Text: fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type)}}
 	}
 
@@ -115,7 +119,7 @@ func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	switch {
 	case r.URL == "" || problem == "":
 		return nil
-	case problem == bareAddress && rules.url == required:
+	case problem == possibleSecretInURL && rules.url == required:
 		problem += ": put the whole address into a file that only the agent can read, and name that file in url_file"
 	}
 	return []Fault{{Key: join(key, "url"), Text: problem}}

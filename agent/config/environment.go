@@ -39,7 +39,7 @@ func (c *Config) readFlags(flags []Flag) []Fault {
 
 // set assigns text to key. It returns a description of the problem, or "" on success.
 func (c *Config) set(key, text string) string {
-	into := map[string]*string{
+	textFields := map[string]*string{
 		"listen":             &c.Listen,
 		"external_url":       &c.ExternalURL,
 		"web_config_file":    &c.WebConfigFile,
@@ -67,7 +67,7 @@ func (c *Config) set(key, text string) string {
 		}
 		c.Interval = interval
 	default:
-		*into[key] = text
+		*textFields[key] = text
 	}
 
 	return ""

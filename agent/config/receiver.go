@@ -81,11 +81,11 @@ const (
 
 // typeRules holds the rules for the keys that depend on the receiver's type.
 type typeRules struct {
-	url        keyRule // whether a URL is needed, from either url or url_file
-	urlFile    bool    // the URL is a secret, so only url_file is allowed
-	secret     keyRule
-	routingKey keyRule
-	email      keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
+	url         keyRule // whether a URL is needed, from either url or url_file
+	urlIsSecret bool    // only url_file is allowed
+	secret      keyRule
+	routingKey  keyRule
+	email       keyRule // the keys from smtp_server to scope; emailFaults says which of them are required
 }
 
 func (t ReceiverType) rules() (typeRules, bool) {
@@ -95,7 +95,7 @@ func (t ReceiverType) rules() (typeRules, bool) {
 	case ReceiverWebhook:
 		return typeRules{url: required, secret: required}, true
 	case ReceiverSlack, ReceiverTeams:
-		return typeRules{url: required, urlFile: true}, true
+		return typeRules{url: required, urlIsSecret: true}, true
 	case ReceiverPagerDuty:
 		return typeRules{url: optional, routingKey: required}, true
 	case ReceiverAlertmanager:

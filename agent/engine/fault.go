@@ -132,6 +132,8 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	fail := func(kind Kind, format string, values ...any) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
+
+	pathNamesEntry := c.name != ""
 	switch {
 	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: if you ran a command, log in to Vault and run it again")
@@ -141,7 +143,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 			c.capability, c.fullPath(), c.policy())
 	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
 		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
-	case response.StatusCode == http.StatusNotFound && c.name != "" && message != "":
+	case response.StatusCode == http.StatusNotFound && pathNamesEntry && message != "":
 		return fail(NotFound, "%s (mount %s)", message, c.mount)
 	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
 		return fail(NotFound, "%s answered, but not like this engine: "+

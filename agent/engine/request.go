@@ -167,7 +167,8 @@ func (e *Engine) send(ctx context.Context, req call, query url.Values, body Fiel
 func (c call) exchange(ctx context.Context, client *api.Client, query url.Values, body Fields) (reply, error) {
 	request := client.NewRequest(http.MethodGet, "/v1/"+c.fullPath())
 	maps.Copy(request.Params, query)
-	if body != nil {
+	isWrite := body != nil
+	if isWrite {
 		request.Method = http.MethodPut
 		if err := request.SetJSONBody(body); err != nil {
 			return reply{}, err
@@ -186,15 +187,16 @@ func (c call) exchange(ctx context.Context, client *api.Client, query url.Values
 
 	text, readErr := io.ReadAll(response.Body)
 	if namespace := namespaceOf(client); namespace != "" {
+		// The commands in the engine's advice begin with the namespace, which a shell with VAULT_NAMESPACE would add again.
 		text = []byte(shell.Mount(c.mount).WithoutNamespace(string(text), namespace))
 	}
 
 	// Only a write may be answered without a body.
 	var decoded reply
-	if readErr == nil && (len(text) > 0 || body == nil) {
+	if readErr == nil && (len(text) > 0 || !isWrite) {
 		readErr = json.Unmarshal(text, &decoded)
 	}
-	if body != nil && string(decoded.Data) == "null" {
+	if isWrite && string(decoded.Data) == "null" {
 		decoded.Data = nil
 	}
 	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.Errors == nil && decoded.Warnings != nil {

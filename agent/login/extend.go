@@ -9,7 +9,8 @@ import (
 // returns the time of its end. Otherwise it returns zero. It must be called after Login and before Run.
 func (s *Session) Extend(ctx context.Context, d time.Duration) time.Time {
 	current := *s.currentToken()
-	if !s.method.external || current.renewedElsewhere(s.method) {
+	canLogInAgain := !s.method.external
+	if canLogInAgain || current.renewedElsewhere(s.method) {
 		return time.Time{}
 	}
 	if !current.expires || time.Until(current.expiry) >= d {

@@ -24,9 +24,9 @@ type method struct {
 	// renewedElsewhere means that another program renews the token.
 	renewedElsewhere bool
 	hint             string // advice for the user after a refused login
-	// role identifies the AppRole role, which Vault locks after repeated failed logins. It is empty for other methods.
-	role       string
-	lockedHint string // advice if the role may be locked
+	// lockableRole identifies the AppRole role, which Vault locks after repeated failed logins. It is empty for other methods.
+	lockableRole string
+	lockedHint   string // advice if the role may be locked
 }
 
 func newMethod(auth config.Auth, openBao bool) (method, error) {
@@ -45,10 +45,10 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 		}, nil
 	case config.MethodAppRole:
 		return method{
-			AuthMethod: &approleLogin{mount: mount, auth: auth},
-			files:      nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
-			hint:       "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
-			role:       mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
+			AuthMethod:   &approleLogin{mount: mount, auth: auth},
+			files:        nonEmpty(auth.RoleIDFile, auth.SecretIDFile),
+			hint:         "check role_id, and check whether the secret ID in " + auth.SecretIDFile + " has expired or was used too often",
+			lockableRole: mount + "\n" + auth.RoleID + "\n" + auth.RoleIDFile,
 			lockedHint: "after five failed logins Vault locks this role for 15 minutes (user lockout): find the client that uses an outdated secret ID " +
 				"(vault read sys/locked-users), or check that AppRole is mounted at auth/" + mount + "; then run the command again if it has ended",
 		}, nil

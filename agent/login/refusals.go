@@ -132,16 +132,16 @@ func (l *ledger) write(refused refusals) error {
 // Remember makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole, the one
 // supported auth method for which Vault locks a role after failed logins.
 func (s *Session) Remember(dir string) {
-	if dir == "" || s.method.role == "" {
+	if dir == "" || s.method.lockableRole == "" {
 		return
 	}
-	roleHash := sha256.Sum256([]byte(s.client.Address() + "\n" + s.client.Namespace() + "\n" + s.method.role))
+	roleHash := sha256.Sum256([]byte(s.client.Address() + "\n" + s.client.Namespace() + "\n" + s.method.lockableRole))
 	s.refused.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(roleHash[:8])+".json")
 }
 
 // checkLockout returns a Failure if the login must wait, because further refusals could lock the AppRole role. Otherwise it returns nil.
 func (s *Session) checkLockout(now time.Time, hash string) *Failure {
-	if s.method.role == "" {
+	if s.method.lockableRole == "" {
 		return nil
 	}
 

@@ -130,7 +130,7 @@ func (s *Session) Login(ctx context.Context) error {
 		return s.fail(failure)
 	}
 
-	s.closeIdle()
+	s.closeIdle() // a new connection presents the newest client certificate
 	var response *api.Secret
 	err := s.pacer.Do(ctx, func() (err error) {
 		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -143,7 +143,7 @@ func (s *Session) Login(ctx context.Context) error {
 	switch {
 	case err != nil:
 		failure := s.toFailure(err)
-		if s.method.role != "" && countsToLockout(failure) {
+		if s.method.lockableRole != "" && countsToLockout(failure) {
 			s.recordRefusal(failure, now, hash)
 		}
 		return s.fail(failure)
@@ -157,7 +157,7 @@ func (s *Session) Login(ctx context.Context) error {
 		})
 	}
 
-	if s.method.role != "" {
+	if s.method.lockableRole != "" {
 		s.saveRefusals(refusals{}) // a successful login also resets Vault's count of failed logins
 	}
 
@@ -233,7 +233,7 @@ func (s *Session) toFailure(err error) *Failure {
 	if s.method.external {
 		refused = "Vault rejected the token"
 	}
-	if s.method.role != "" && isBareDenial(response) {
+	if s.method.lockableRole != "" && isBareDenial(response) {
 		hint = s.method.lockedHint
 	}
 	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, hint), cause: err}

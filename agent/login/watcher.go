@@ -105,7 +105,8 @@ func (w *watcher) renew(ctx context.Context) endReason {
 	switch {
 	case outage != nil:
 		w.failures++
-		if w.failures == 1 && Unavailable(err) == nil {
+		isServerFailure := Unavailable(err) == nil
+		if w.failures == 1 && isServerFailure {
 			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", outage.Text)
 		}
 		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))

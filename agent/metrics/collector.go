@@ -71,6 +71,8 @@ func (c *collector) Describe(into chan<- *prometheus.Desc) {
 func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := time.Now()
 	s := scrape{collector: c, into: into, now: now}
+
+	// A duplicate series would fail the whole scrape, so a repeated mount or receiver is skipped.
 	mounts := labels{}
 	for _, mount := range c.source.Snapshot().Mounts {
 		if label := mount.Path; mounts.add(label) {
@@ -88,7 +90,7 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 		}
 	}
 
-	if len(waiting) > 0 {
+	if hasReceivers := len(waiting) > 0; hasReceivers {
 		s.gauge(c.descs.stored, boolValue(c.source.Stored()))
 	}
 	if at, known := c.source.TokenExpiry(); known {

@@ -32,7 +32,7 @@ func (p *planner) announcedEntry(i Incident, baseID string) Entry {
 	fingerprint := i.fingerprint()
 	e := before.countFlap(fingerprint, p.now).markSent(fingerprint, p.now).withNewID(baseID).reopened()
 	if before.isCritical() && i.Severity != account.SeverityCritical {
-		e = e.markSent(easedFingerprint, p.now)
+		e = e.markSent(easedFingerprint, p.now) // starts the cooldown for the next such drop in severity
 	}
 
 	// An expiry reminder stays open for weeks, so a lock or another problem in that time gets a thread of its own.

@@ -120,6 +120,8 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 
 	for ctx.Err() == nil {
 		now := time.Now()
+
+		// A due probe passes through the queue like a message, so that it is retried with the same delays.
 		pending := probes.orPending(n.pending(name), now)
 		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)

@@ -27,7 +27,7 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 	standing := directory.Standing()
 	if standing == estate.DirectoryExpiring && !answeredSinceExpiry(directory) {
 		if !now.Before(*directory.Expiry) {
-			f.Covered[key] = key
+			f.Covered[key] = key // there is no wider incident, but a covered key stays open
 		}
 		return
 	}

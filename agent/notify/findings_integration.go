@@ -41,7 +41,8 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 		// The directory has the reminders.
 		f.Explained[key] = true
 	case troubledSigners[signer]:
-		// The signer is reported once, not for each of its integrations. In any but these two states, it hides the integration's own.
+		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
+		// unless the integration is ok or expiring.
 		if status.State != account.StateOK && status.State != account.StateExpiring {
 			f.Covered[key] = keyOf("signer", status.Mount, signer)
 		}

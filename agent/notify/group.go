@@ -91,7 +91,8 @@ func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incide
 	// A member whose own end was announced has to be named again.
 	joiningKeys := keysOf(membersOf(joining))
 	group.Named = slices.DeleteFunc(slices.Clone(group.namedMembers()), func(member string) bool {
-		return p.ledger.Entries[member].Own && hasKey(joiningKeys, member)
+		announcedIndividually := p.ledger.Entries[member].Own
+		return announcedIndividually && hasKey(joiningKeys, member)
 	})
 
 	group.Members = union(group.Members, joiningKeys)

@@ -69,7 +69,7 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 			due = latest(q.nextSend, q.nextRetry, r.until)
 		}
 
-		delayCancelled := r.failures > 0 && r.until.IsZero()
+		delayCancelled := r.failures > 0 && r.until.IsZero() // it failed transiently, and another message has been delivered since
 		switch {
 		case due.After(now):
 			soonest = earliest(soonest, due)

@@ -19,15 +19,15 @@ const maxMisses = 10
 // refresh tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
 // batch fails, the other batches are still sent, because the receiver would otherwise treat their incidents as resolved.
 type refresh struct {
-	to     receiver.Refresher // nil if the receiver needs no refresh
-	name   string
-	at     time.Time // start of the next round
-	round  []string  // keys of the incidents still to be resent in this round
-	single int       // number of keys to send one by one, because their batch was refused
-	failed int       // number of messages that failed in this round
-	err    error     // the last error
-	misses int       // consecutive failed requests
-	logged bool      // a failure has been logged since the last successful round
+	to       receiver.Refresher // nil if the receiver needs no refresh
+	name     string
+	at       time.Time // start of the next round
+	round    []string  // keys of the incidents still to be resent in this round
+	oneByOne int       // number of keys to send one by one, because their batch was refused
+	failed   int       // number of messages that failed in this round
+	err      error     // the last error
+	misses   int       // consecutive failed requests
+	logged   bool      // a failure has been logged since the last successful round
 }
 
 func newRefresh(to To, now time.Time) refresh {
@@ -57,7 +57,7 @@ func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 // startRound begins a round in which each of the open messages is resent.
 func (r *refresh) startRound(open []receiver.Message, now time.Time) {
 	r.at = now.Add(r.to.Every())
-	r.single = 0
+	r.oneByOne = 0
 	r.failed = 0
 	r.misses = 0
 
@@ -70,9 +70,9 @@ func (r *refresh) startRound(open []receiver.Message, now time.Time) {
 // take removes and returns the keys of the next batch.
 func (r *refresh) take() []string {
 	size := min(len(r.round), refreshBatchSize)
-	if r.single > 0 {
+	if r.oneByOne > 0 {
 		size = 1
-		r.single--
+		r.oneByOne--
 	}
 	keys := r.round[:size]
 	r.round = r.round[size:]
@@ -113,16 +113,16 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	refusal, refused := errors.AsType[*receiver.Refused](err)
 	if refused && len(keys) > 1 && len(batch) > 1 {
 		r.round = slices.Concat(keys, r.round)
-		r.single = len(keys)
+		r.oneByOne = len(keys)
 		return
 	}
 
 	// If those keep failing too, the receiver seems to be down, so the rest of that batch waits for the next round.
 	failed := len(batch)
 	if refused && !refusal.Permanent && r.misses > maxMisses {
-		failed += r.single
-		r.round = r.round[r.single:]
-		r.single = 0
+		failed += r.oneByOne
+		r.round = r.round[r.oneByOne:]
+		r.oneByOne = 0
 	}
 	n.recordRefresh(r, failed, err)
 }

@@ -47,12 +47,12 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 
 	status, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
 	if err != nil {
-		return classifyError(ctx, e, name, report, err)
+		return outcomeOfError(ctx, e, name, report, err)
 	}
 
 	report(Update{status.Phase, warnings})
 	phase := status.Phase
-	waited := status.RotationOpen()
+	hasToWait := status.RotationOpen()
 
 	keepWaiting := func(s estate.Status) bool {
 		if s.Phase != phase {
@@ -64,7 +64,7 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 
 	// The wait outlasts an outage or a failover of Vault.
 	status, err = AwaitRotation(ctx, e, name, status, rotatePause, keepWaiting, engine.Unreachable, engine.Sealed, engine.Standby)
-	return Rotation{Status: status, Outcome: OutcomeOf(before, status, waited), Changed: status.Version != before.Version}, err
+	return Rotation{Status: status, Outcome: OutcomeOf(before, status, hasToWait), Changed: status.Version != before.Version}, err
 }
 
 // awaitsPerson reports whether the login that would verify the new password has to wait for an unlock or a release.
@@ -90,9 +90,9 @@ func AwaitRotation(
 	return s, nil
 }
 
-// classifyError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
+// outcomeOfError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
 // it returns rotateErr.
-func classifyError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
+func outcomeOfError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
 	fault := engine.FaultOf(rotateErr)
 	if fault.Kind != engine.Refused {
 		return Rotation{}, rotateErr

@@ -90,7 +90,8 @@ func (b *body) grow(ctx context.Context, t *ticket, class bufferClass) error {
 	}
 
 	// The buffer doubles, but by at most normalBuffer at a time. A small one needs no reservation.
-	size := min(max(2*len(b.head)-1, smallBody+1), len(b.head)+normalBuffer, finalSize)
+	doubled := 2*len(b.head) - 1 // the extra byte is not doubled
+	size := min(max(doubled, smallBody+1), len(b.head)+normalBuffer, finalSize)
 	if size > smallBody+1 {
 		if err := b.reserved.grow(ctx, t, class.reserve, size, finalSize); err != nil {
 			return err

@@ -58,7 +58,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		credential, err := p.client.Credential(ctx)
 		x.anonymous = true
 		x.serverURL = credential.ServerURL
-		return cmp.Or(err, x.hidePassword(p.connector.recent(ctx)))
+		return cmp.Or(err, x.hideConnectorPassword(p.connector.recent(ctx)))
 	}
 
 	arrived := time.Now()
@@ -133,12 +133,12 @@ func (x *exchange) admit(ctx context.Context, known *connectorLogin, who caller)
 			}
 		}
 	}
-	return x.hidePassword(known)
+	return x.hideConnectorPassword(known)
 }
 
-// hidePassword keeps the connector's password out of the forwarded request. A program may repeat it where Oracle expects no login, and
-// Oracle would log it.
-func (x *exchange) hidePassword(known *connectorLogin) error {
+// hideConnectorPassword keeps the connector's password out of the forwarded request. A program may repeat it where Oracle expects
+// no login, and Oracle would log it.
+func (x *exchange) hideConnectorPassword(known *connectorLogin) error {
 	if known.err != nil {
 		return nil //nolint:nilerr // there is no password to hide
 	}

@@ -40,7 +40,7 @@ func (x *exchange) send(transport http.RoundTripper, r *http.Request, login mess
 		_ = refusal.Body.Close()
 
 		response, err = x.sendOnce(transport, r, login, false)
-		if errors.Is(err, errRefused) { // the body was not kept
+		if errors.Is(err, errRefused) { // rewind returns it if the body was not kept
 			x.lostTo417 = true
 			refusal.Body = http.NoBody
 			return refusal, nil
@@ -70,7 +70,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 	}
 
 	// A long body may not be kept for a second attempt, so the pod gets the chance to refuse the credential before it is sent.
-	replayed, _ := original.(*attempt)
+	replayed, _ := original.(*attempt) // nil for a small body
 	if replayed != nil && replayed.mayBeLost && mayExpect {
 		var reacted func()
 		r, reacted = withExpect(r, replayed)
@@ -100,7 +100,7 @@ func (x *exchange) sendOnce(transport http.RoundTripper, r *http.Request, login 
 		r.TransferEncoding = []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 
-	x.attempts = 0
+	x.attempts = 0 // NewTransport counts from here, to stop the retries of http.Transport
 	response, err := transport.RoundTrip(r)
 	if err != nil {
 		return nil, describe(r.URL.Host, err)

@@ -86,7 +86,7 @@ func (x *exchange) resumeSession(ctx context.Context) (bool, error) {
 	p.sessions.use(s)
 	x.anonymous = true
 	x.serverURL = serverURL
-	return true, x.hidePassword(login)
+	return true, x.hideConnectorPassword(login)
 }
 
 // trackSession records the session that Oracle's response opens or closes.

@@ -65,11 +65,11 @@ func (*alertmanager) Every() time.Duration { return refreshEvery }
 // Send implements Receiver.
 func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	a.mu.Lock()
-	before := a.firing[m.Key]
+	firingSeverity := a.firing[m.Key]
 	a.mu.Unlock()
 
 	err := a.sendWith(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
-		return encodeAlerts(alerts(m, before, now))
+		return encodeAlerts(alerts(m, firingSeverity, now))
 	})
 	if err != nil {
 		return err
@@ -88,12 +88,13 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	return nil
 }
 
-// Refresh implements Refresher.
+// Refresh resends the alerts of messages in one request, because an alert stops firing unless it is resent in time.
 func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
-	before := map[string]account.Severity{}
+	// An alert with another severity is a new one to Alertmanager, so the severity that is firing is needed to end the old alert.
+	firingSeverity := map[string]account.Severity{}
 	a.mu.Lock()
 	for _, m := range messages {
-		before[m.Key] = a.firing[m.Key]
+		firingSeverity[m.Key] = a.firing[m.Key]
 	}
 	a.mu.Unlock()
 
@@ -101,7 +102,7 @@ func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
 		for _, m := range messages {
-			all = append(all, alerts(m.sanitized(), before[m.Key], now)...)
+			all = append(all, alerts(m.sanitized(), firingSeverity[m.Key], now)...)
 		}
 		return encodeAlerts(all)
 	})
@@ -128,14 +129,14 @@ func encodeAlerts(all []alert) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// alerts converts m to Alertmanager alerts. If the severity has changed from before, an extra alert ends the alert with the old severity.
-func alerts(m Message, before account.Severity, now time.Time) []alert {
+// alerts converts m to Alertmanager alerts. If the problem is firing with another severity, an extra alert ends that one.
+func alerts(m Message, firingSeverity account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Roles, Test:
 		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeFiresFor))}
 	case Resolved:
 		var ended []alert
-		for _, was := range alertsToEnd(m, before) {
+		for _, was := range alertsToEnd(m, firingSeverity) {
 			ended = append(ended, newAlert(m, was, now, endOf(m, now)))
 		}
 		return ended
@@ -143,8 +144,8 @@ func alerts(m Message, before account.Severity, now time.Time) []alert {
 	}
 
 	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(firesFor))}
-	if before != "" && before != m.Severity {
-		out = append(out, newAlert(m, AlertClass{Trouble, before}, now, endOf(m, now)))
+	if firingSeverity != "" && firingSeverity != m.Severity {
+		out = append(out, newAlert(m, AlertClass{Trouble, firingSeverity}, now, endOf(m, now)))
 	}
 	return out
 }
@@ -160,12 +161,12 @@ func endOf(m Message, now time.Time) time.Time {
 
 // alertsToEnd returns the alerts that must end when m resolves a problem. If the problem's severity is unknown, it returns an alert for
 // each severity. That is harmless, because Alertmanager notifies people only if the ended alert was firing.
-func alertsToEnd(m Message, before account.Severity) []AlertClass {
+func alertsToEnd(m Message, firingSeverity account.Severity) []AlertClass {
 	switch {
 	case m.Was != AlertClass{}:
 		return []AlertClass{m.Was}
-	case before != "":
-		return []AlertClass{{Trouble, before}}
+	case firingSeverity != "":
+		return []AlertClass{{Trouble, firingSeverity}}
 	}
 
 	var all []AlertClass
@@ -180,7 +181,8 @@ func alertsToEnd(m Message, before account.Severity) []AlertClass {
 
 func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	starts := m.Since
-	if starts.IsZero() || m.Kind == Expiry || m.Kind == Roles || m.Kind == Test {
+	oneTime := m.Kind == Expiry || m.Kind == Roles || m.Kind == Test
+	if starts.IsZero() || oneTime {
 		starts = m.Time
 	}
 	if starts.IsZero() || starts.After(now) {

@@ -33,7 +33,7 @@ func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (
 		Scopes:       []string{cfg.Scope},
 		AuthStyle:    oauth2.AuthStyleInParams, // otherwise the library sends a refused secret a second time
 	}
-	ctx, explain := traced(ctx)
+	ctx, explain := withHandshakeTrace(ctx)
 	token, err := grant.Token(context.WithValue(ctx, oauth2.HTTPClient, client))
 	if err == nil {
 		return secret.New(token.AccessToken), nil

@@ -167,7 +167,8 @@ func (d *dialogue) transfer(m envelope) (reached []string, refused []*replyError
 		}
 	}
 
-	if len(reached) == 0 || m.content == nil {
+	isProbe := m.content == nil
+	if len(reached) == 0 || isProbe {
 		return reached, refused, nil
 	}
 

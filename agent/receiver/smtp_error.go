@@ -99,5 +99,6 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("the connection ended before the mail server had accepted %s; the agent tries again by itself", d.step)
 	}
 
+	// The server may already have the message, so this error can warn of a duplicate.
 	return transportError(err)
 }

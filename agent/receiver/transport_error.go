@@ -24,7 +24,7 @@ var (
 
 // do sends a request. Its error is safe to show and says what to do.
 func do(client *http.Client, request *http.Request) (*http.Response, error) {
-	ctx, explain := traced(request.Context())
+	ctx, explain := withHandshakeTrace(request.Context())
 	response, err := client.Do(request.WithContext(ctx))
 	if err != nil {
 		return nil, explain(err)
@@ -32,8 +32,8 @@ func do(client *http.Client, request *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// traced returns a context for one HTTP request, and a function like transportError that also recognises a failed TLS handshake.
-func traced(ctx context.Context) (_ context.Context, explain func(error) error) {
+// withHandshakeTrace returns a context for one HTTP request, and a function like transportError that also recognises a failed TLS handshake.
+func withHandshakeTrace(ctx context.Context) (_ context.Context, explain func(error) error) {
 	var handshakeFailed atomic.Bool
 	trace := &httptrace.ClientTrace{TLSHandshakeDone: func(_ tls.ConnectionState, err error) { handshakeFailed.Store(err != nil) }}
 
@@ -55,11 +55,11 @@ func transportError(err error) error {
 		certificate *tls.CertificateVerificationError
 	)
 
-	switch proxy := netproxy.Explain(err); {
+	switch networkProxyErr := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		return fmt.Errorf("the request was cancelled before a response arrived: %w", context.Canceled)
-	case proxy != nil:
-		return proxy
+	case networkProxyErr != nil:
+		return networkProxyErr
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
 		return fmt.Errorf("it did not answer in time; the agent tries again by itself: %w", context.DeadlineExceeded)
 	case errors.As(err, &certificate):

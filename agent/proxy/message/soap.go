@@ -69,7 +69,7 @@ func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOA
 	err := in.read(header.Get("Content-Type"), head, whole)
 	cutOff := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
 	switch {
-	case err == nil, cutOff && !whole && !in.root.whole && in.inBody && !in.readsAll:
+	case err == nil, cutOff && !whole && !in.root.whole && in.inBody && !in.needsWholeBody:
 		return in.result(), nil
 	case len(head) == 0 && whole:
 		return nil, nil
@@ -116,7 +116,7 @@ type inspection struct {
 	doc                *document
 	service            Service
 	inEnvelope, inBody bool
-	readsAll           bool // the whole SOAP body must be read, because a login may be at its end
+	needsWholeBody     bool // the whole SOAP body must be read, because a login may be at its end
 }
 
 func (in *inspection) result() *SOAP {
@@ -152,7 +152,7 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 		in.root.size, _ = strconv.Atoi(string(head[in.root.length[0]:in.root.length[1]]))
 	}
 
-	in.readsAll = in.service.hasBodyLogins()
+	in.needsWholeBody = in.service.hasBodyLogins()
 	return in.readDocument()
 }
 
@@ -290,8 +290,8 @@ func (in *inspection) operation(e *element) error {
 
 	// A WSSService has its login in the SOAP header, so it needs none among the parameters.
 	loginInHeader := in.service.ends("wssservice")
-	in.readsAll = in.readsAll || !loginInHeader
-	found, otherName, err := in.readParameters(e, parameters)
+	in.needsWholeBody = in.needsWholeBody || !loginInHeader
+	found, fallbackUser, err := in.readParameters(e, parameters)
 	if err != nil {
 		return err
 	}
@@ -308,7 +308,7 @@ func (in *inspection) operation(e *element) error {
 		return errors.New("its operation does not have exactly one login")
 	}
 
-	username := otherName
+	username := fallbackUser
 	if len(found[usernameField]) > 0 {
 		username = found[usernameField][0]
 	}
@@ -331,12 +331,12 @@ func (in *inspection) operation(e *element) error {
 
 // readParameters returns the children of the operation e that carry a login, by field, and records those that carry a session. It also
 // returns the child named username, if any, because a few operations have that instead of userID.
-func (in *inspection) readParameters(e *element, parameters map[string]field) (found map[field][]*element, otherName *element, err error) {
+func (in *inspection) readParameters(e *element, parameters map[string]field) (found map[field][]*element, fallbackUser *element, err error) {
 	found = map[field][]*element{}
 	err = in.doc.children(e, func(child *element) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {
-			otherName = child
+			fallbackUser = child
 		}
 
 		if isSessionID(child) {
@@ -352,10 +352,10 @@ func (in *inspection) readParameters(e *element, parameters map[string]field) (f
 			return nil
 		}
 		found[kind] = append(found[kind], child)
-		in.readsAll = true
+		in.needsWholeBody = true
 		return in.plainText(child)
 	})
-	return found, otherName, err
+	return found, fallbackUser, err
 }
 
 // fill marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.
