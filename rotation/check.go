@@ -87,11 +87,12 @@ type CheckOptions struct {
 // of earlier unanswered change requests, which Oracle may have applied late.
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
-	defer e.store.TryPinPods(ctx, entry.Directory)
+	defer e.store.TryPinPods(ctx, entry.Directory) // a login of this check may show the directory's first pod
 
-	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
+	wholeIntegration := options.Side == ""
+	byToken := entry.Signer != "" && (wholeIntegration || entry.NoPassword)
 	byPassword := !byToken || e.checksPassword(name, options)
-	pair := entry.Standby != nil && options.Side == ""
+	pair := entry.Standby != nil && wholeIntegration
 
 	// A check of several parts holds one permit for all of them.
 	if options.Permit != nil && (byToken || pair) {
@@ -102,7 +103,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 
 	if byToken {
-		// The token's result can change this answer, so it is asked both before and after that check.
+		// The token's result can suspend or resume the checks of the password, so tokenOnly is called before and after checkToken.
 		tokenOnly := func() bool { return !byPassword || e.skipsPassword(name, options.By) }
 		if tokenOnly() { // otherwise the check of the password asks the directory
 			if err := e.tokenChecker.observe(ctx, name); err != nil {
@@ -160,14 +161,14 @@ func (e *Engine) skipsPassword(name string, by lockout.Initiator) bool {
 func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (lockout.Decision, error) {
 	standby := options
 	standby.Side = account.SideStandby
-	own, ownEnded := jobs.WithOwnIndex(ctx)
+	standbyCtx, mergeIndex := jobs.WithOwnIndex(ctx)
 
 	var standbyErr error
 	var running sync.WaitGroup
-	running.Go(func() { _, standbyErr = e.checkOne(own, name, standby) })
+	running.Go(func() { _, standbyErr = e.checkOne(standbyCtx, name, standby) })
 	decision, err := e.checkOne(ctx, name, options)
 	running.Wait()
-	ownEnded()
+	mergeIndex()
 
 	return decision, errors.Join(err, standbyErr)
 }
@@ -288,11 +289,12 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		plans = append(plans, s.Integration.ExcessPlans()...)
 	}
 
+	noOtherPasswordMayBeValid := s.Integration.Rotation.Candidates == 0
 	kind := storedLogin
 	switch {
 	case options.By == lockout.ByEngine:
 		kind = engineCheck
-	case options.Kind == account.EventRelease && s.Integration.Rotation.Candidates == 0:
+	case options.Kind == account.EventRelease && noOtherPasswordMayBeValid:
 		kind = holdRelease
 	}
 

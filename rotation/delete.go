@@ -21,19 +21,19 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 			return err
 		}
 
-		if entry, _ := w.cache.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
+		if cached, _ := w.cache.Directory(name); cached.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen,
 				"a rotation of the directory's own password is not finished: for the next step, run `vault read MOUNT/directories/%s`; "+
 					"to delete every password that may be valid, run `vault delete MOUNT/directories/%[1]s force=true`", name)
 		}
 
-		known, found := w.cache.Directory(name)
+		cached, found := w.cache.Directory(name)
 		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
 			return err
 		}
 
 		if found {
-			d := known.Entry.ToAccount(name)
+			d := cached.Entry.ToAccount(name)
 			w.forgetAccount(ctx, d.Account(), name)
 		}
 		return nil

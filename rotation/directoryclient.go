@@ -127,10 +127,10 @@ func (c *DirectoryClient) lookUpInBackground(ctx context.Context, d loadedDirect
 		return d, err
 	}
 
-	own, _ := jobs.WithOwnIndex(ctx)
+	backgroundCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
 	go func() {
 		defer close(healthSaved)
-		detached, cancel := c.detach(own)
+		detached, cancel := c.detach(backgroundCtx)
 		defer cancel()
 
 		look, decision, err := c.lookUpByLogin(detached, d.Account(), lockout.ByEngine, i.Username, reload)

@@ -97,7 +97,9 @@ func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() 
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
 	e.checker = NewChecker(e.store, e.verifier, client, e.directories)
-	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.cache, jitter})
+	var surveyor Surveyor = client // tests a password with a login
+	var setter Setter = client     // sets a password
+	e.rotator = NewRotator(e.store, e.verifier, surveyor, e.directories, setter, &passwordSource{vault, e.cache, jitter})
 
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
@@ -198,10 +200,10 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 		err     error
 	}
 	done := make(chan ended, 1)
-	own, ownEnded := jobs.WithOwnIndex(ctx)
+	workCtx, mergeIndex := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
 
 	err := e.jobs.Go(func() {
-		detached, cancel := e.jobs.RotationContext(own)
+		detached, cancel := e.jobs.RotationContext(workCtx)
 		defer cancel()
 
 		outcome, err := work(detached)
@@ -219,7 +221,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 
 	select {
 	case end := <-done:
-		ownEnded()
+		mergeIndex()
 		return end.outcome, end.err
 	case <-waiting.Done():
 		return Outcome{}, nil

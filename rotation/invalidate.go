@@ -107,18 +107,19 @@ func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOption
 
 // invalidateAll resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
 func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
-	entry, err := e.store.Integration(ctx, name)
+	before, err := e.store.Integration(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 
-	resets := e.PlanInvalidation(name, entry, o)
+	resets := e.PlanInvalidation(name, before, o)
 	errs := make([]error, len(resets))
 	var running sync.WaitGroup
 	for i, planned := range resets {
 		if planned.Result == account.ResetPlanned {
-			own, _ := jobs.WithOwnIndex(ctx)
-			running.Go(func() { resets[i], errs[i] = e.invalidateUser(own, name, planned.Username, o) })
+			// Each goroutine needs its own copy of the Vault storage index in ctx, which the SDK updates without a lock.
+			userCtx, _ := jobs.WithOwnIndex(ctx)
+			running.Go(func() { resets[i], errs[i] = e.invalidateUser(userCtx, name, planned.Username, o) })
 		}
 	}
 	running.Wait()
@@ -126,9 +127,11 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 		return nil, err
 	}
 
-	// An integration with only tokens counts as invalidated once all of its users are.
-	if stored, _ := e.cache.EntryOf(name); entry.NoPassword && !stored.Invalidated && account.AllInvalidated(resets) {
-		err = e.store.MarkInvalidated(ctx, name, entry)
+	// An integration with only tokens counts as invalidated once all of its users are. A reset may have cleared
+	// that mark, so read it from the entry as it is after the resets.
+	after, _ := e.cache.EntryOf(name)
+	if before.NoPassword && !after.Invalidated && account.AllInvalidated(resets) {
+		err = e.store.MarkInvalidated(ctx, name, before)
 	}
 	return resets, err
 }
@@ -232,7 +235,8 @@ func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
 // setRandomPassword sets a random password through the directory. The outcome is AnswerLost if the password may have been set.
 func (r *Rotator) setRandomPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
 	cred.PasswordRules = account.PasswordRules(status)
-	password, err := r.source.Draw(ctx, cred, cred.Current.Username, true) // no application gets this password
+	const wideAlphabet = true // no application gets this password
+	password, err := r.source.Draw(ctx, cred, cred.Current.Username, wideAlphabet)
 	if err != nil {
 		return password, Outcome{Error: account.GeneratorFailed, Detail: usererror.Cause(err)}
 	}

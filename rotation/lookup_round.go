@@ -85,7 +85,8 @@ func (r *round) batches(names []string) iter.Seq[batch] {
 		// Fill one batch for each directory, and yield it when the next name does not fit.
 		unsent := map[string]batch{}
 		for _, name := range names {
-			for _, s := range r.accountsOf(name, cmp.Or(r.started, time.Now())) {
+			skipIfLookedUpSince := cmp.Or(r.started, time.Now()) // started is set only for the round after a start
+			for _, s := range r.accountsOf(name, skipIfLookedUpSince) {
 				i := s.Integration
 				b := unsent[i.Directory]
 				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), i.Username)) {
@@ -148,7 +149,7 @@ func (r *round) lookUpBatch(ctx context.Context, b batch) {
 			missing = append(missing, i)
 		}
 	}
-	if leftOut := r.lookUpEach(ctx, missing); leftOut > len(b)/2 {
+	if existingButLeftOut := r.lookUpEach(ctx, missing); existingButLeftOut > len(b)/2 {
 		r.oneByOne.Store(true)
 	}
 }

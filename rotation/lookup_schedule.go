@@ -75,15 +75,15 @@ func (e *Engine) watchDomains(ctx context.Context) {
 				continue
 			}
 
-			own, stop := context.WithCancel(ctx)
+			watchCtx, stop := context.WithCancel(ctx)
 			w := e.newDomainWatch(url, stop)
 			watches[url] = w
 
-			var first []string
+			var lookUpAtOnce []string
 			if atStart { // only what was stored before the start can come from a restored snapshot
-				first = w.integrations()
+				lookUpAtOnce = w.integrations()
 			}
-			running.Go(func() { w.run(own, first) })
+			running.Go(func() { w.run(watchCtx, lookUpAtOnce) })
 		}
 
 		select {

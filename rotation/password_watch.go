@@ -36,9 +36,9 @@ type Watch struct {
 // WatchPassword returns an integration and the state of its password. If the client sends a report, WatchPassword first checks the
 // password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) (store.IntegrationEntry, Watch, error) {
-	failed := time.Now().Add(-report.Age)
+	failedAt := time.Now().Add(-report.Age)
 	if report.Version > 0 && !report.Unanswered {
-		e.recheck(ctx, name, report, failed)
+		e.recheck(ctx, name, report, failedAt)
 	}
 
 	// Record that a client is watching before reading the entry, so that the client cannot miss a concurrent rotation. Either the rotation
@@ -61,7 +61,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 	state := snapshot.PasswordState(time.Now())
 
 	// If a check has succeeded with the client's password since its login failed, the password was not at fault.
-	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failed)
+	acceptedSince := report.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(failedAt)
 	if state == account.PasswordUsable && acceptedSince {
 		state = account.PasswordVerified
 	}
@@ -72,7 +72,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, report Report) 
 
 // recheck records a client's report and checks the password, within the engine's login budget. It does neither if Oracle has accepted the
 // password since the client's latest login failed.
-func (e *Engine) recheck(ctx context.Context, name string, report Report, failed time.Time) {
+func (e *Engine) recheck(ctx context.Context, name string, report Report, failedAt time.Time) {
 	if !e.vault.WriteSafeReplicationState() {
 		return
 	}
@@ -90,12 +90,12 @@ func (e *Engine) recheck(ctx context.Context, name string, report Report, failed
 		stillRelevant := func() (account.Snapshot, bool) {
 			s, found := e.cache.Snapshot(name)
 			// After a restore, a client may report a later version. Oracle counts those logins too.
-			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failed)
+			return s, found && s.Integration.CredentialVersion <= report.Version && !s.Current().LastSuccess.After(failedAt)
 		}
 
 		// Record before waiting for another client's check, because a client reports its test only once.
 		if s, ok := stillRelevant(); ok {
-			if err := e.recordReport(detached, s, report); err != nil || report.Cleared {
+			if err := e.recordReport(detached, s, report); err != nil || report.Cleared { // Cleared: Oracle has accepted a later login of the client
 				return Outcome{}, err
 			}
 		}

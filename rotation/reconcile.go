@@ -36,7 +36,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 	return result, err
 }
 
-// reconcile implements Reconcile. The caller must hold the account's lock.
+// reconcile tests the password that the operator has chosen or entered, and stores it if Oracle accepts it.
+// The caller must hold the account's lock.
 func (r *Rotator) reconcile(ctx context.Context, cred account.Credential, o account.ReconcileOptions) (Reconciled, error) {
 	// While a change request may still arrive, no login can show which password will be valid.
 	phase := cred.Progress.InPhase()

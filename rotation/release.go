@@ -45,8 +45,8 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 		var group errgroup.Group
 		group.SetLimit(e.Limits().PerHost)
 		for _, name := range names {
-			own, _ := jobs.WithOwnIndex(ctx)
-			group.Go(func() error { return e.releaseIntegration(own, name, o) })
+			releaseCtx, _ := jobs.WithOwnIndex(ctx) // goroutines must not share Vault's storage index
+			group.Go(func() error { return e.releaseIntegration(releaseCtx, name, o) })
 		}
 		return Outcome{}, group.Wait()
 	})

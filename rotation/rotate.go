@@ -73,11 +73,11 @@ func (r *Rotator) loadLedger(ctx context.Context, cred account.Credential) (lock
 	return ledger.ObservedBy(cred.Watcher()), nil
 }
 
-// prepare stores the new password and then sends it. The argument drawn counts the passwords that Oracle's rules have
-// refused in this rotation.
-func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, drawn int) (Outcome, error) {
+// prepare stores the new password and then sends it. The argument refusedPasswords counts the new passwords that Oracle's
+// rules have refused in this rotation.
+func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, refusedPasswords int) (Outcome, error) {
 	now := clock.Now()
-	isRetry := drawn > 0
+	isRetry := refusedPasswords > 0
 
 	// If an earlier change request was never answered, reuse its password, to limit the number of passwords that may be valid.
 	var password secret.Value
@@ -100,7 +100,8 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 		entity = cred.Progress.Entity
 	}
 
-	next := cred.Prepared(password, drawn+1, o.By, o.Actor, began)
+	passwordsSoFar := refusedPasswords + 1 // including this one
+	next := cred.Prepared(password, passwordsSoFar, o.By, o.Actor, began)
 	next.Progress.Entity = entity
 	prepared, err := r.save(ctx, cred, next, store.Step{})
 	if err != nil {

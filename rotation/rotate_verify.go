@@ -113,9 +113,11 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	}
 
 	// After the first refusal the rotation stays open, and tries once more after UnlockDelay.
-	step := r.rotationStep(cred, nil, true)
+	const failed = true
+	const refused = true
+	step := r.rotationStep(cred, nil, failed)
 	step.At = now
-	_, err = r.save(ctx, cred, cred.Unverified(true, now), step)
+	_, err = r.save(ctx, cred, cred.Unverified(refused, now), step)
 	return outcome, err
 }
 

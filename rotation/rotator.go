@@ -210,7 +210,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, test pass
 		Fingerprint:       fingerprint,
 		Policy:            cred.Policy,
 		Directory:         cred.Watcher(),
-		Stored:            test.sentAt,
+		Stored:            test.sentAt, // a recent write to storage proves that this node is still active
 		BeforeSend:        func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: test.passwords.Username, Password: test.password})

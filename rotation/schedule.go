@@ -99,7 +99,7 @@ func (e *Engine) due(now time.Time) []string {
 	return e.sweeper.Due(now)
 }
 
-// TimesOf implements sweep.Work.
+// TimesOf implements sweep.Work. It returns the upcoming times of a directory, signer or integration, and reports whether that exists.
 func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	ref := store.ParseLabel(name)
 	if ref.Kind == store.KindDirectory {
@@ -303,7 +303,7 @@ func (e *Engine) MarkStateChanges(now time.Time) {
 func (e *Engine) Plan(now time.Time) []sweep.Result {
 	var plan []sweep.Result
 	for _, label := range slices.Sorted(slices.Values(e.due(now))) {
-		if result, due := e.planEntry(label, now); due {
+		if result, listed := e.planEntry(label, now); listed {
 			plan = append(plan, result)
 		}
 	}
@@ -312,8 +312,8 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 	return plan
 }
 
-// planEntry returns the work for the directory, signer or integration with this label, and reports whether it is due.
-func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, due bool) {
+// planEntry returns the work for the directory, signer or integration with this label, and reports whether a sweep lists it.
+func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, listed bool) {
 	ref := store.ParseLabel(label)
 	if ref.Kind == store.KindDirectory {
 		action, at := e.directoryDue(ref.Name, now)
@@ -331,18 +331,17 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, du
 	return Plan(snapshot, now)
 }
 
-// Plan returns the action that a sweep would take for an integration, and whether it is due.
-func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
-	// The slot is when the schedule wants the work, and at is when pauses and holds let it run. Work whose slot has come but
-	// that cannot run is listed as skipped, with the reason.
-	action, at := s.Due(now)
-	slot := s.NextSlot(now)
-	if action == account.ActionRotate {
-		slot = at
+// Plan returns the action that a sweep would take for an integration, and reports whether the sweep lists it. A sweep lists
+// work that can run now. It also lists a check whose scheduled time has come but that cannot run, as skipped and with the reason.
+func Plan(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
+	action, runsAt := s.Due(now) // allows for pauses and holds
+	scheduledAt := s.NextSlot(now)
+	if action == account.ActionRotate { // NextSlot is the time of the next check, and says nothing about a rotation
+		scheduledAt = runsAt
 	}
 
-	runs := isDue(at, now)
-	if !runs && !isDue(slot, now) {
+	runsNow := isDue(runsAt, now)
+	if !runsNow && !isDue(scheduledAt, now) {
 		return sweep.Result{}, false
 	}
 
@@ -352,14 +351,14 @@ func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 		Action:   action,
 		State:    verdict.State,
 		Reason:   string(verdict.Reason),
-		DueSince: clock.Earlier(slot, now),
+		DueSince: clock.Earlier(scheduledAt, now),
 	}
 
 	switch {
-	case !runs && now.Before(s.Integration.PausedUntil):
+	case !runsNow && now.Before(s.Integration.PausedUntil):
 		result.Action = account.ActionSkip
 		result.Reason = string(account.ReasonPaused)
-	case !runs:
+	case !runsNow:
 		result.Action = account.ActionSkip
 		result.Reason = string(lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now).Denial)
 	}

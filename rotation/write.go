@@ -83,6 +83,7 @@ func (w *Writer) writeIntegration(
 		return IntegrationResult{}, err
 	}
 
+	// Reserve the accounts for this write. Release frees those that the stored entry does not use when the write ends.
 	if !options.DryRun {
 		defer w.cache.Release(options.Name, old, change.Entry)
 	}

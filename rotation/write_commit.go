@@ -48,7 +48,7 @@ func (w *Writer) putIntegration(ctx context.Context, tx *store.Tx, p plannedWrit
 	}
 
 	after := w.snapshotAfter(p, entry, before, logins, now)
-	if p.old.ID != "" && !store.Unchanged(p.old, entry) {
+	if p.old.ID != "" && !store.Unchanged(p.old, entry) { // a change gets a history event, even if the state stays the same
 		after.Record.Reported = after.Record.Reported.Counted(before, now)
 	}
 
@@ -143,7 +143,8 @@ func (w *Writer) snapshotAfter(
 	switch {
 	case logins.current != nil:
 		after.Ledger = logins.current.Ledger
-		after.Record = account.Checked(after, *logins.current, false, now)
+		const leastPrivilege = false // a write probes only the selected modules
+		after.Record = account.Checked(after, *logins.current, leastPrivilege, now)
 	case p.plan.Current.NeedsVerification():
 		after = account.StoredUnverified(before, after, logins.untried, now)
 	}

@@ -106,6 +106,8 @@ func (w *Writer) verifyDirectory(
 		if directory, err = w.store.Fingerprinted(ctx, options.Name, next); err != nil {
 			return oracle.LookUp{}, err
 		}
+
+		// Written means that the secret to test is not the one that is stored for this account.
 		directory.Written = !next.Secret.Equal(old.Secret) || next.Account() != old.Account()
 		if options.Retry && w.cache.LedgerOf(next.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
 			directory.Fingerprint = ""

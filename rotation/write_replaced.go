@@ -34,7 +34,8 @@ func (w *Writer) checkNotReplaced(ctx context.Context, p plannedWrite) error {
 
 	stored, _ := w.cache.Snapshot(p.Name)
 	integration := p.old
-	if p.DryRun { // the cached entry has no passwords, so the answer cannot confirm a guess of the other account's
+	if p.DryRun {
+		// A dry run must not confirm a guess of the password of a pair's other account. The cached entry has no passwords.
 		integration, _ = w.cache.EntryOf(p.Name)
 	}
 
@@ -107,25 +108,27 @@ func (w *Writer) replaced(ctx context.Context, options patch.Options, c password
 	}
 
 	at, replaced := ledger.ReplacedOn(fingerprint)
-	previous := c.next.Password.Equal(c.old.Previous)
-	rotated := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
+	isPrevious := c.next.Password.Equal(c.old.Previous)
+	storedByRotation := c.old.Own && c.old.LoggedIn && account.IDOf(c.old.Username, c.oldURL) == user
 
 	// The address does not count here, because a playbook may still have the one from before a move.
 	sameUser := !c.old.Password.IsZero() && account.IDOf(c.old.Username, c.nextURL) == user
+
+	// The password is denied, unless the first case that matches returns.
 	denied := lockout.Decision{Denial: lockout.DenyReplaced}
 	switch {
 	case replaced:
 		denied.Since = at
-	case previous && rotated:
+	case isPrevious && storedByRotation:
 		denied.Since = c.old.PasswordSetTime
-	case options.IfRefused && (previous || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
+	case options.IfRefused && (isPrevious || ledger.WorkedEarlier(fingerprint)): // an import never tries an earlier password
 	case !sameUser, c.storedRefused: // no access can be lost
 		return lockout.Decision{}, nil
 	case options.Verify: // somebody may have changed back to it in Oracle, so it gets one try
 		if options.Retry || !ledger.RefusedAsEarlier(fingerprint) {
 			return lockout.Decision{}, nil
 		}
-	case !previous:
+	case !isPrevious: // no login will test the password, so an earlier one is denied, as the previous one is
 		if earlier, err := w.isEarlier(ctx, c.integration, c.next, c.nextURL); !earlier {
 			return lockout.Decision{}, err
 		}

@@ -45,10 +45,10 @@ type DirectoryChange struct {
 // A directoryDraft is a DirectoryChange while the steps of Apply build it.
 type directoryDraft struct {
 	DirectoryChange
-	patch Directory
-	old   store.DirectoryEntry
-	now   time.Time
-	date  account.DateRemark // about the date that the password gets
+	patch      Directory
+	old        store.DirectoryEntry
+	now        time.Time
+	dateRemark account.DateRemark // about the date that the password gets
 }
 
 // Apply returns the directory that results from the write. The stored directory is old, which is zero for a new one.
@@ -78,9 +78,10 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 
 	e := d.Entry
 	d.NewLogin = d.creates() || e.URL != old.URL || e.CACert != old.CACert || e.User != old.User || !e.Secret.Equal(old.Secret)
-	d.NeedsCheck = d.NewLogin || d.login().Secret.HasValue()
+	d.NeedsCheck = d.NewLogin || d.sentLogin().Secret.HasValue()
 
-	// A new secret or a login could discard the valid password of an unfinished rotation.
+	// A change of the login fields would make a running rotation fail, although Oracle may already have its new password.
+	// A write that sends the stored secret again, to have it tested, has to wait too.
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && d.NeedsCheck {
 		return DirectoryChange{}, usererror.New(usererror.RotationOpen,
 			"nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): "+
@@ -88,8 +89,13 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	}
 
 	d.carryPasswords()
-	d.Entry.PreviousSet = p.PasswordSetTime.previousSet(d.Entry.PreviousSet, d.date)
 
+	// PreviousSet is the date of the previous password. If there is none, it takes a password_set_time that was ignored as
+	// stale, so that a repetition of this write ignores that date too.
+	d.Entry.PreviousSet = p.PasswordSetTime.previousSet(d.Entry.PreviousSet, d.dateRemark)
+
+	// Unconfirmed is the error for deleting a user's password without replace_user. It is left to the caller, which first
+	// checks that the write is otherwise valid.
 	d.Unconfirmed = p.checkSameLogins(old, d.Entry, "replace_user=true")
 	d.warn(addressWarnings(old, d.Entry)...)
 	return d.DirectoryChange, nil
@@ -139,8 +145,8 @@ func (d *directoryDraft) applyEndpoint() error {
 	return nil
 }
 
-// login returns the login fields that the directory's type uses.
-func (d *directoryDraft) login() DirectoryLogin {
+// sentLogin returns those login fields of the request that the directory's type uses.
+func (d *directoryDraft) sentLogin() DirectoryLogin {
 	if d.Entry.Kind == oracle.IdentityDomain {
 		return d.patch.Client
 	}
@@ -152,7 +158,7 @@ func (d *directoryDraft) login() DirectoryLogin {
 func (d *directoryDraft) applyLogin() error {
 	e := &d.Entry
 	userField, secretField := store.SecretOf(e.Kind)
-	login := d.login()
+	login := d.sentLogin()
 	unused := d.patch.Client
 	if e.Kind == oracle.IdentityDomain {
 		unused = d.patch.User
@@ -212,7 +218,7 @@ func (d *directoryDraft) applyAllowlist() error {
 // checkSecretSent returns an error if the write would send the stored secret to another recipient.
 func (d *directoryDraft) checkSecretSent() error {
 	_, secretField := store.SecretOf(d.Entry.Kind)
-	return store.CheckSecretsSent(d.old, d.Entry, map[string]bool{secretField: d.login().Secret.HasValue()})
+	return store.CheckSecretsSent(d.old, d.Entry, map[string]bool{secretField: d.sentLogin().Secret.HasValue()})
 }
 
 // applyPasswordDate dates the password of a directory of type fusion.
@@ -229,7 +235,7 @@ func (d *directoryDraft) applyPasswordDate() error {
 
 	date, remark := request.Date(d.now)
 	d.Entry.PasswordSetTime = date.Set
-	d.date = remark
+	d.dateRemark = remark
 	d.warn(DateWarnings(remark, "directories/"+d.patch.Name)...)
 	return nil
 }

@@ -157,7 +157,8 @@ func (d *integrationDraft) applyPause() error {
 	reason := d.patch.PauseReason
 	e := &d.Entry
 
-	// A write that disables is exempt from some validation only if it changes nothing else, so it keeps even an expired pause.
+	// A write that disables must not clear an expired pause on the way. That would be a second change, and the write would
+	// lose its exemption from validation; see store.OnlyDisables.
 	if d.patch.Disabled.HasValue() && !until.Sent && !reason.Sent {
 		if !e.Disabled && account.IsChangePause(e.PauseReason) { // the reason marks an unfinished change
 			d.endPause()

@@ -146,21 +146,21 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	return next
 }
 
-// recordStep stores the check record and history event of a rotation step, which has replaced stored with entry. The argument
-// old is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
+// recordStep stores the check record and history event of a rotation step, which has replaced oldEntry with entry. The argument
+// oldCached is the cached integration from before the step, and oldLedger is the ledger from before the rotation.
 func (s *Store) recordStep(
-	ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
+	ctx context.Context, tx *Tx, name string, oldCached CachedIntegration, oldEntry, entry IntegrationEntry, oldLedger lockout.Ledger, step Step,
 ) error {
 	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
-	records := old
-	if entry.Standby != nil && entry.Username != stored.Username {
-		records.Record = old.standby()
-		records.checkResults = records.withStandby(old.Record)
-		records.Record.Reported = old.Record.Reported
+	records := oldCached
+	if entry.Standby != nil && entry.Username != oldEntry.Username {
+		records.Record = oldCached.standby()
+		records.checkResults = records.withStandby(oldCached.Record)
+		records.Record.Reported = oldCached.Record.Reported
 	}
 
 	// Judge the old state by the old ledger, so that temporary states during the rotation do not appear in the history.
-	before := s.cache.SnapshotOfCached(name, old)
+	before := s.cache.SnapshotOfCached(name, oldCached)
 	if before.Standby != nil {
 		before.Standby.Ledger = oldLedger
 	} else {
@@ -180,7 +180,7 @@ func (s *Store) recordStep(
 	after.Record.Reported = account.StateAfter(before, after, step.At)
 
 	// A new password or a new failure gets a history event, even if the state stays the same.
-	newFailure := step.Failed && stored.Rotation.LastError != entry.Rotation.LastError
+	newFailure := step.Failed && oldEntry.Rotation.LastError != entry.Rotation.LastError
 	if step.Done || newFailure {
 		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
 	}

@@ -45,6 +45,7 @@ func (e IntegrationEntry) Retired() bool { return e.NoPassword && e.LoginRevisio
 // WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
 func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
 	// List every user whose password applications may have read: the former users, and the accounts of old.
+	// ReplacedOn marks a user that may belong to somebody else, so that the engine does not reset its password.
 	users := old.FormerUsers()
 	existed := old.ID != ""
 	retiredMayWork := old.Retired() && !old.Invalidated && !old.Forgotten

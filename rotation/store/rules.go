@@ -188,7 +188,7 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	for _, user := range entry.signedUsers() {
 		report(checkSoleUser(name, c.signedUsers[user]...))
 	}
-	if entry.Signer != "" && !entry.StrictAddress {
+	if entry.Signer != "" && !entry.StrictAddress { // with StrictAddress, SignerServes refuses the token instead
 		report(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
 	}
 	return messages

@@ -8,20 +8,20 @@ import (
 
 // entry is the scheduling state of one job.
 type entry struct {
-	name    string
-	times   Times
-	queued  bool
-	running bool
+	name        string
+	times       Times
+	inHostQueue bool // the job is due, and waits in Sweeper.queues for its start
+	running     bool
 	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
 	notBefore time.Time
 
-	inQueue    heapItem
+	inNextRuns heapItem
 	inSchedule heapItem
 }
 
 func newEntry(name string) *entry {
 	e := &entry{name: name}
-	e.inQueue.entry = e
+	e.inNextRuns.entry = e
 	e.inSchedule.entry = e
 	return e
 }

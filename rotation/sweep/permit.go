@@ -31,34 +31,34 @@ const (
 // ErrNoPermit is returned by Take if no permit became free in time or the sweeper is stopping.
 var ErrNoPermit = errors.New("too many logins are running: try again later")
 
-// permits counts the jobs in each stage: preparing (ready), sending requests (asking) and storing results. Sweeper.mu guards it.
+// permits counts the jobs in each stage: preparing, sending requests and storing results. Sweeper.mu guards it.
 type permits struct {
-	ready   int // number of jobs that have started but have no permit yet
-	asking  int
-	storing int
-	freed   time.Time // when the last permit came free
-	waiting []chan struct{}
+	preparing int // number of jobs that have started but have no permit yet
+	sending   int
+	storing   int
+	freed     time.Time // when the last permit came free
+	waiting   []chan struct{}
 }
 
 // admits reports whether another job may start.
 func (p *permits) admits(total int, now time.Time) bool {
-	if p.ready+p.asking+p.storing >= 2*total {
+	if p.preparing+p.sending+p.storing >= 2*total {
 		return false
 	}
-	return p.ready+p.asking < total || (p.ready < maxAhead && now.Sub(p.freed) < aheadWindow)
+	return p.preparing+p.sending < total || (p.preparing < maxAhead && now.Sub(p.freed) < aheadWindow)
 }
 
 // pass hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
 func (p *permits) pass(total int, now time.Time) {
 	p.freed = now
 	p.storing++
-	if len(p.waiting) == 0 || p.asking > total {
-		p.asking--
+	if len(p.waiting) == 0 || p.sending > total {
+		p.sending--
 		return
 	}
 	close(p.waiting[0])
 	p.waiting = p.waiting[1:]
-	p.ready--
+	p.preparing--
 }
 
 // permit implements Permit for one job.
@@ -125,10 +125,10 @@ func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 		return true, nil
 	}
 
-	if s.permits.asking < s.work.Limits().Total {
+	if s.permits.sending < s.work.Limits().Total {
 		p.took = time.Now()
-		s.permits.ready--
-		s.permits.asking++
+		s.permits.preparing--
+		s.permits.sending++
 		s.wake() // another job may start preparing
 		return true, nil
 	}
@@ -166,7 +166,7 @@ func (s *Sweeper) leave(p *permit) {
 
 	now := time.Now()
 	if p.took.IsZero() { // the job sent no request, so the host's speed is unknown
-		s.permits.ready--
+		s.permits.preparing--
 		s.permits.storing++
 	} else { // the host counts as slow if its last job was, and the permit goes to the next job
 		delete(s.slow, p.host)

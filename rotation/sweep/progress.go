@@ -33,7 +33,7 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 		s.open(now)
 	}
 	sweep := s.current
-	if limit == 0 {
+	if limit == 0 { // a sweep without a limit also waits for running jobs that the plan has missed
 		s.awaitRunning(now)
 	}
 
@@ -49,7 +49,7 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 		s.reschedule(p.Name, now)
 		e, known := s.entries[p.Name]
 		limitReached := limit > 0 && added >= limit
-		ranSincePlan := known && !e.queued && !e.running && !e.checkDue(now)
+		ranSincePlan := known && !e.inHostQueue && !e.running && !e.checkDue(now)
 		if !known || limitReached || ranSincePlan {
 			continue
 		}

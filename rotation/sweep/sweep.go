@@ -47,13 +47,13 @@ type Result struct {
 // A Sweeper runs jobs when they are due. Each host has its own queue and a limited share of the workers, so a slow pod does not
 // delay the checks of other pods.
 //
-// An entry moves from the due queue to its host's queue, runs, and is then rescheduled. It never runs twice at once. An entry that
+// An entry moves from nextRuns to its host's queue, runs, and is then rescheduled. It never runs twice at once. An entry that
 // waits for an operator or for Begin is in no queue until it is rescheduled.
 type Sweeper struct {
 	work Work
 
 	mu       sync.Mutex
-	queue    timeHeap            // by the time of the next run; a waiting or running job is not in it
+	nextRuns timeHeap            // by the time of the next run; a waiting or running job is not in it
 	schedule timeHeap            // by Times.earliest; it keeps waiting and running jobs, so that Due and Backlog need not scan all entries
 	queues   map[string][]*entry // waiting jobs by host, oldest first
 	order    []string            // hosts with waiting jobs, in round-robin order
@@ -138,7 +138,7 @@ func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 	s.handleClockStep(now)
 	limits := s.work.Limits()
 	for {
-		e, found := s.queue.popDue(now)
+		e, found := s.nextRuns.popDue(now)
 		if !found {
 			break
 		}
@@ -146,7 +146,7 @@ func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 	}
 
 	s.startQueues(ctx, limits, now)
-	return s.queue.untilNext(now)
+	return s.nextRuns.untilNext(now)
 }
 
 // admit adds a due entry to its host's queue, and opens a sweep if none is open.
@@ -173,7 +173,7 @@ func (s *Sweeper) enqueue(e *entry) {
 	if len(s.queues[host]) == 0 {
 		s.order = append(s.order, host)
 	}
-	e.queued = true
+	e.inHostQueue = true
 	s.queues[host] = append(s.queues[host], e)
 }
 
@@ -214,10 +214,10 @@ func (s *Sweeper) share(host string, limits Limits) int {
 }
 
 func (s *Sweeper) launch(ctx context.Context, e *entry, host string) {
-	e.queued = false
+	e.inHostQueue = false
 	e.running = true
 	s.running[host]++
-	s.permits.ready++
+	s.permits.preparing++
 	s.jobs.Add(1)
 
 	go func() {
@@ -239,14 +239,14 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	s.record(result, now)
 	s.reschedule(e.name, now)
 
-	if !e.inQueue.at.IsZero() && !e.at().After(now) {
+	if !e.inNextRuns.at.IsZero() && !e.at().After(now) {
 		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
 		if e.times.Due.After(now) {
 			// Only a state change is left to store. That must not delay the next step of a rotation.
 			e.notBefore = clock.Earlier(e.notBefore, e.times.Due)
 		}
-		s.queue.set(&e.inQueue, e.at())
+		s.nextRuns.set(&e.inNextRuns, e.at())
 	}
 
 	s.wake()
@@ -268,14 +268,14 @@ func (s *Sweeper) handleClockStep(now time.Time) {
 // reschedule reloads an entry's times and updates both heaps. It removes an entry that no longer exists.
 func (s *Sweeper) reschedule(name string, now time.Time) {
 	e, known := s.entries[name]
-	if known && (e.running || e.queued) {
+	if known && (e.running || e.inHostQueue) {
 		return // the entry is rescheduled when its job ends
 	}
 
 	times, exists := s.work.TimesOf(name, now)
 	if !exists {
 		if known {
-			s.queue.remove(&e.inQueue)
+			s.nextRuns.remove(&e.inNextRuns)
 			s.schedule.remove(&e.inSchedule)
 			delete(s.entries, name)
 			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
@@ -288,10 +288,11 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 		s.entries[name] = e
 	}
 
+	// s.schedule finds the entries for which any time has come, even that of a check that will be skipped. s.nextRuns starts the jobs.
 	s.schedule.set(&e.inSchedule, times.earliest())
 	e.times = times
-	e.notBefore = time.Time{}
-	s.queue.set(&e.inQueue, e.at())
+	e.notBefore = time.Time{} // fresh times end a retry pause; Sweeper.ended sets another if its job is still due
+	s.nextRuns.set(&e.inNextRuns, e.at())
 }
 
 func (s *Sweeper) wake() {

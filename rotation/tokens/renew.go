@@ -119,7 +119,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
 				s.Keys[i].Private = secret.Stored{}
 				s.Keys[i].Destroyed = true
-				s.Keys[i].ImportTried = time.Time{}
+				s.Keys[i].ImportTried = time.Time{} // from here on, it dates the attempts to remove the certificate
 			}
 		}
 		return s, nil

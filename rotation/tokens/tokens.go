@@ -62,7 +62,8 @@ func (m *Manager) ReadToken(ctx context.Context, name string, entry store.Integr
 	return m.userToken(ctx, name, entry, atLeast, cachedToken.overdue)
 }
 
-// userToken implements UserToken and ReadToken. If givesUp is not nil, it ends the wait for a request by returning true.
+// userToken returns the user's cached token, or else requests one and waits for it. The optional givesUp is polled during
+// that wait, and ends it by returning true.
 func (m *Manager) userToken(
 	ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration, givesUp func(cachedToken) bool,
 ) (oracle.UserToken, error) {
