@@ -175,7 +175,8 @@ func StoredUnverified(before, after Snapshot, newPassword lockout.Fingerprint, n
 
 	switch {
 	case newPassword != "":
-		// The stored ledger learns of the password only after the write's event, and it may show that Oracle has refused it.
+		// The stored ledger is updated only after the write is committed. Update this copy, so that the record shows at once if Oracle
+		// has refused this password before.
 		after.Ledger = after.Ledger.PasswordWritten(newPassword, after.Policy.Limits, now)
 		after.Record = after.Current()
 

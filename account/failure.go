@@ -82,6 +82,8 @@ func (c Credential) MayBegin(l lockout.Ledger, by lockout.Initiator, now time.Ti
 	// An operator may also start a self-managed rotation if no failed login used the stored password. The rotation begins by
 	// logging in with that password, which resets Oracle's failure count.
 	resetsCount := by == lockout.ByPerson && !l.TriedStored()
+
+	// Otherwise failed logins prevent a rotation, unless it replaces the engine's own password after that has expired.
 	if len(l.Charges) > 0 && !c.ReplacesExpired && !resetsCount {
 		return LoginsCharged
 	}

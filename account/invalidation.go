@@ -100,7 +100,7 @@ type ResetTarget struct {
 // Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or has been invalidated since the
 // given time.
 func (t ResetTarget) Plan(since time.Time) Reset {
-	const complete, incomplete = true, false
+	const complete, incomplete = true, false // complete: nothing is left to do for this user
 	skip := func(isComplete bool, format string, args ...any) Reset {
 		return t.result(ResetSkipped, isComplete, t.Username+" "+fmt.Sprintf(format, args...))
 	}
@@ -112,7 +112,7 @@ func (t ResetTarget) Plan(since time.Time) Reset {
 		return skip(complete, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
 	case replacedSinceLeaving && (t.InUse || t.ReplacedOn != ""):
 		return skip(complete, "was not reset, because it has got another password since it left this integration")
-	case t.InUse:
+	case t.InUse: // complete if this integration never held a password of the user
 		return skip(t.NeverHeld, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
 			"replace the password there and repeat the command, or %s", t.releaseAdvice())
 	case t.ReplacedOn != "":

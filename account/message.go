@@ -145,13 +145,15 @@ func (t messageInput) neverChecked() diagnosis {
 	if t.verdict.byToken {
 		return because("Access by tokens has not been verified yet.").do(scheduled, t.checkCommand())
 	}
-	if t.verdict.Raised {
+	if expiredByAge := t.verdict.Raised; expiredByAge { // see expiredUnchecked
 		expired := because("This password has not been verified yet, and by its age it expired on " + clock.Stamp(t.Expiry()) + ".")
 		return t.renewedNow(expired).note(wrongDateNote)
 	}
 
 	d := because("This password has not been verified yet.")
-	if status, _ := t.Ledger.Evidence(); t.Ledger.PasswordDateChanged(status) && t.Integration.Rotation.LoggedIn {
+	status, _ := t.Ledger.Evidence()
+	storedOnceWorked := t.Integration.Rotation.LoggedIn
+	if t.Ledger.PasswordDateChanged(status) && storedOnceWorked {
 		d = because(fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since.",
 			clock.Stamp(status.PasswordSet)))
 	}
@@ -214,7 +216,7 @@ const storageCause = "Vault's storage refuses the engine's writes, so it can nei
 func (t messageInput) unlocked() diagnosis {
 	d := because(t.unlockText())
 	if ended := t.howPasswordEnded(); ended != "" {
-		return t.replaced(d.after(sentence(ended))).note(t.otherPasswordsNote(false))
+		return t.withEndedPasswordRepair(d.after(sentence(ended))).note(t.otherPasswordsNote(false))
 	}
 
 	until, lags := t.Ledger.LagsUntil(t.Policy.Limits, t.now)

@@ -135,8 +135,8 @@ func (t messageInput) howPasswordEnded() string {
 
 func (t messageInput) passwordEnded() bool { return t.howPasswordEnded() != "" }
 
-// replaced returns d with the repair for a password that has ended.
-func (t messageInput) replaced(d diagnosis) diagnosis {
+// withEndedPasswordRepair returns d with the repair for a password that has ended.
+func (t messageInput) withEndedPasswordRepair(d diagnosis) diagnosis {
 	switch status, _ := t.Ledger.Evidence(); {
 	case status.MustChange == oracle.Yes:
 		return t.changedAtSignIn(d)
@@ -155,13 +155,13 @@ func (t messageInput) withoutFutileLogin(d diagnosis) diagnosis {
 	// A release cannot help a password that has ended.
 	target := t.target()
 	if ended := t.howPasswordEnded(); ended != "" && d.action == target.release() {
-		d = t.replaced(d).after(sentence(ended))
+		d = t.withEndedPasswordRepair(d).after(sentence(ended))
 	}
 
 	// Only a release, an adoption and a rotation are replaced. The rotation of a pair uses the other account.
-	logins := []string{target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset)}
+	loginCommands := []string{target.release(), target.releaseFromZero(), target.adopt(), target.adopt(countReset)}
 	rotates := d.action == t.rotateCommand() && t.Standby == nil
-	if !rotates && !slices.Contains(logins, d.action) {
+	if !rotates && !slices.Contains(loginCommands, d.action) {
 		return d
 	}
 

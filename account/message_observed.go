@@ -19,7 +19,7 @@ func (t messageInput) locked() diagnosis {
 		return t.reopened(lock, "find out why it was locked, unlock the user")
 	}
 	if ended := t.howPasswordEnded(); ended != "" {
-		return t.replaced(because(lock + ", probably because " + ended + "."))
+		return t.withEndedPasswordRepair(because(lock + ", probably because " + ended + "."))
 	}
 
 	var ending string
@@ -41,7 +41,7 @@ func (t messageInput) inactive() diagnosis {
 // check, which asks the directory, and sends no login before unlock_delay is over.
 func (t messageInput) reopened(problem, steps string) diagnosis {
 	if ended := t.howPasswordEnded(); ended != "" {
-		return t.replaced(because(problem + ", and " + ended + "."))
+		return t.withEndedPasswordRepair(because(problem + ", and " + ended + "."))
 	}
 
 	d := because(problem + ".")

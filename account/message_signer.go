@@ -162,7 +162,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 		key, _ = s.Key(KeyCurrent)
 	}
 
-	user := strings.TrimSpace("the user " + s.Health.Named)
+	user := strings.TrimSpace("the user " + s.Health.Named) // Named is the user for whom a token was requested, or empty
 	cause := "it gives no reason"
 	step := ""
 	switch s.Health.Refusal {

@@ -56,7 +56,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	p.SetByUs = true
 	p.Own = true
 	p.LoginRevision = revision
-	p = p.served(password)
+	p = p.served(password) // if it was a candidate, it stays one
 	if loggedIn {
 		p = p.Verified(verified)
 	}
@@ -72,7 +72,9 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 		p.Previous = old.Stored
 		p.PreviousSet = old.Set
 	default:
-		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, Own: old.Own, Acknowledged: old.Own && !loggedIn})
+		// Until a login proves the new password, Oracle may still have the one that the engine generated before, so that must not expire.
+		keepUntilLogin := old.Own && !loggedIn
+		p = p.withCandidate(Candidate{Password: old.Stored, Deadline: now, Own: old.Own, Acknowledged: keepUntilLogin})
 	}
 	return p
 }

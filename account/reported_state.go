@@ -113,7 +113,8 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
 
-	// Another warning may precede an expiry that a rotation prevents. The expiry counts as prevented only until that rotation.
+	// While a rotation is scheduled before the expiry, another warning may be shown in place of password_expiring. Once that rotation
+	// is due, the expiry no longer counts as prevented, and its warning may take over.
 	if v.Severity == SeverityWarning && v.Reason != ReasonExpiring && !now.Before(s.WarnFrom()) {
 		instants = append(instants, s.NextRotation(now))
 	}

@@ -35,10 +35,11 @@ func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
 		return MinCredentialTTL
 	}
 
-	// NextRotation moves an overdue retry up to the time that it is given, so ask it for the earliest time that matters here.
-	since := now.Add(-rotatingTime)
-	next := s.NextRotation(since)
-	noneOrLongOverdue := !next.After(since)
+	// A rotation that became due within rotatingTime is probably about to run. NextRotation moves an overdue retry up to the time that
+	// it is given, so if it were given now, a retry that is long overdue would look as if it had just become due.
+	recentFrom := now.Add(-rotatingTime)
+	next := s.NextRotation(recentFrom)
+	noneOrLongOverdue := !next.After(recentFrom)
 	dueButBlocked := !next.After(now) && s.rotationBeginsAt(now).IsZero()
 	if noneOrLongOverdue || dueButBlocked {
 		next = s.NextRotation(now) // the window of a cron schedule may have closed since

@@ -103,20 +103,20 @@ type Client struct {
 
 	queue chan struct{} // a lock that keeps requests in order while they wait because MaxInFlight is reached
 
-	mu        sync.Mutex
-	cached    *cachedCredential // nil before the first successful read
-	reading   bool
-	readBegan time.Time     // when the latest read began
-	readErr   error         // error of the last read
-	failsFrom time.Time     // when the first of the latest failed reads ended; zero after a successful one
-	readWait  time.Time     // when requests stop waiting for the running Vault read and use the stale credential
-	next      time.Time     // earliest time of the next read
-	withdrawn time.Time     // when Vault began to deny access, or zero
-	changed   chan struct{} // closed and replaced whenever the state changes
-	refused   refusals
-	paths     pathHolds
-	lastGood  string // the path of the last successful request
-	closed    bool
+	mu           sync.Mutex
+	cached       *cachedCredential // nil before the first successful read
+	reading      bool
+	readBegan    time.Time     // when the latest read began
+	readErr      error         // error of the last read
+	failsFrom    time.Time     // when the first of the latest failed reads ended; zero after a successful one
+	readWaitEnds time.Time     // when requests stop waiting for the running Vault read and use the stale credential
+	nextRead     time.Time     // earliest time of the next read
+	withdrawn    time.Time     // when Vault began to deny access, or zero
+	changed      chan struct{} // closed and replaced whenever the state changes
+	refused      refusals
+	paths        pathHolds
+	lastGood     string // the path of the last successful request
+	closed       bool
 }
 
 // A cachedCredential is a credential from Vault, with a record of whether Oracle accepted or refused it. When a token is replaced only
@@ -244,7 +244,7 @@ func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.refused = nil
-	c.next = time.Time{}
+	c.nextRead = time.Time{}
 	c.paths = pathHolds{}
 	if c.cached != nil {
 		c.cached.forgive()

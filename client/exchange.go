@@ -101,7 +101,7 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 func (c *Client) exchange(caller context.Context, request *http.Request, l *login) (*http.Response, error) {
 	sender := evidence.SenderOf(caller)
 	progress := &wire{}
-	progress.traced.Store(sender != nil)
+	progress.traced.Store(sender != nil) // a Sender promises that its transport reports connections
 
 	// The request has its own context. When the caller's ends, the request is canceled at once unless its status is still awaited.
 	ctx, cancel := context.WithCancel(context.WithoutCancel(caller))
@@ -135,7 +135,7 @@ func (c *Client) exchange(caller context.Context, request *http.Request, l *logi
 
 	// Send the request, and record what it shows. Proof of an accepted login matters only to a test, or after failed logins.
 	response, err := c.options.Base.RoundTrip(outgoing)
-	skipProof := !l.test && len(l.earlier) == 0
+	skipProof := !l.testsCredential && len(l.earlier) == 0
 	x := evidence.Exchange{
 		Request:   outgoing,
 		Sent:      progress.maybeSent(err),
@@ -180,22 +180,27 @@ func (c *Client) judge(x evidence.Exchange, response *http.Response, sender *evi
 
 	// Put back the bytes that Judge has read.
 	if body.read.Len() > 0 {
-		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, func() {})
+		noCleanup := func() {} // exchange releases the request's context
+		response.Body = closing(io.MultiReader(&body.read, response.Body), response.Body, noCleanup)
 	}
 
-	// The application may know of answers that hide a refused password. It cannot overrule a clear refusal.
+	// The application may know that an answer to one of its own requests can hide a refused password. The verdict is then Unknown:
+	// Oracle may have counted a failed login. A clear refusal stands.
 	mayHaveFailed := c.options.LoginMayHaveFailed
-	isPasswordRequest := !l.test && !l.credential.byToken()
-	if mayHaveFailed != nil && isPasswordRequest && mayHaveFailed(response) && verdict != evidence.Refused {
+	fromApplication := !l.testsCredential
+	byPassword := !l.credential.byToken()
+	if mayHaveFailed != nil && fromApplication && byPassword && mayHaveFailed(response) && verdict != evidence.Refused {
 		verdict = evidence.Unknown
 	}
 
-	// A maintenance or sign-on page is no success.
-	success := x.Status/100 == 2 && !strings.HasPrefix(strings.ToLower(x.ContentType), "text/html")
+	// A maintenance or sign-on page is no success. A success need not prove the login: the verdict Nothing is enough, which means that
+	// Oracle counted no failed login.
+	looksSuccessful := x.Status/100 == 2 && !strings.HasPrefix(strings.ToLower(x.ContentType), "text/html")
+	noFailedLogin := verdict == evidence.Nothing || verdict == evidence.Accepted
 	return outcome{
 		verdict: verdict,
 		status:  x.Status,
-		success: success && (verdict == evidence.Nothing || verdict == evidence.Accepted),
+		success: looksSuccessful && noFailedLogin,
 	}
 }
 

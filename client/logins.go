@@ -31,9 +31,9 @@ const (
 
 // A charge is a login that Oracle may count towards a lock.
 type charge struct {
-	test     bool
-	kind     chargeKind
-	failedAt time.Time
+	testsCredential bool // the login is the Client's own test (see tester.go), and no request of the application
+	kind            chargeKind
+	failedAt        time.Time
 }
 
 // charges lists the logins that no accepted login has followed, oldest first.
@@ -51,7 +51,7 @@ func (cs charges) count(kinds chargeKind) (n int) {
 func (cs charges) has(kinds chargeKind) bool { return cs.count(kinds) > 0 }
 
 func (cs charges) hasTest(kinds chargeKind) bool {
-	return slices.ContainsFunc(cs, func(c *charge) bool { return c.test && c.kind&kinds != 0 })
+	return slices.ContainsFunc(cs, func(c *charge) bool { return c.testsCredential && c.kind&kinds != 0 })
 }
 
 // only returns a new list with the charges of the given kinds.
@@ -118,7 +118,7 @@ func (cc *cachedCredential) begin(path string, now time.Time) *login {
 		cc.unansweredSince = now
 	}
 
-	c := &charge{test: path == "", kind: inFlight}
+	c := &charge{testsCredential: path == "", kind: inFlight}
 	cc.charges = append(cc.charges, c)
 	return &login{
 		charge:     c,

@@ -58,10 +58,10 @@ type outcome struct {
 func (c *Client) record(l *login, o outcome, now time.Time) {
 	cc := l.cached
 	late := l.kind != inFlight // the login was already recorded as abandoned
-	if late && o.status == 0 {
+	if late && o.status == 0 { // no answer came after all, so there is nothing to add
 		return
 	}
-	endsTest := l.test && !late
+	endsTest := l.testsCredential && !late
 
 	// The login stays charged only if Oracle has counted it as failed, or may have.
 	switch {
@@ -79,7 +79,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 	}
 
 	// A path that has answered an application is no longer held.
-	if o.success && !l.test {
+	if o.success && !l.testsCredential {
 		cc.succeeded = true
 		c.lastGood = l.path
 		delete(c.paths, l.path)
@@ -91,7 +91,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 
 	// Do not wait for the next request, because the engine should learn of a wrong password before its own check.
 	c.sendReport(now)
-	c.startTest("", now)
+	c.startTest("", now) // without the path of a waiting request
 	c.broadcast()
 }
 
@@ -109,7 +109,7 @@ func (cc *cachedCredential) doubt(l *login, o outcome, now time.Time) {
 	}
 
 	cc.charges.fail(l.charge, kind, now)
-	if !l.test || kind == lost { // a slow test must not undo a login that was accepted meanwhile
+	if !l.testsCredential || kind == lost { // a slow test must not undo a login that was accepted meanwhile
 		cc.raise(next)
 	}
 }
@@ -130,7 +130,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 	// Only a refused test proves that the credential is at fault. For any other request, the fault may be the path's.
 	next := phaseSuspect
 	switch {
-	case l.test:
+	case l.testsCredential:
 		next = phaseRefused
 	case !c.paths.until(l.path, now).IsZero():
 		next = phaseDoubted // the path is known to be at fault, and a test resets Oracle's count
@@ -153,7 +153,7 @@ func (c *Client) refuse(l *login, status int, now time.Time) {
 		}
 		c.refused = c.refused.with(cc.Credential, blockedUntil)
 		if cc == c.cached {
-			c.next = time.Time{} // read Vault at once, because it may already have a replacement
+			c.nextRead = time.Time{} // read Vault at once, because it may already have a replacement
 		}
 	}
 
@@ -209,7 +209,7 @@ func (c *Client) resume(cc *cachedCredential, now time.Time) {
 	}
 	if cc.refused() {
 		c.refused = c.refused.without(cc.Credential)
-		c.next = time.Time{}
+		c.nextRead = time.Time{}
 	}
 	cc.phase = phaseOpen
 	cc.suspects = nil

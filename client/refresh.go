@@ -31,7 +31,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*c
 
 	if c.usable(now) {
 		if c.awaitsRead(now) {
-			return nil, c.wait(c.readWait.Sub(now)), nil
+			return nil, c.wait(c.readWaitEnds.Sub(now)), nil
 		}
 		return c.cached, nil, nil
 	}
@@ -45,7 +45,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*c
 	case awaitsTest, c.reading && !givesUpOnRead:
 		return nil, c.wait(time.Second), nil // a test may start while Vault does not answer
 	case c.awaitsAnother(now):
-		return nil, c.wait(c.next.Sub(now)), nil
+		return nil, c.wait(c.nextRead.Sub(now)), nil
 	}
 
 	// The error names the cause: either Vault gave no credential, or the credential must not be sent.
@@ -63,7 +63,7 @@ func (c *Client) vaultHangs(now time.Time) bool {
 
 // refresh starts a read of Vault if one is due. The caller must hold c.mu.
 func (c *Client) refresh(ctx context.Context, now time.Time) {
-	if c.due(now) && !now.Before(c.next) {
+	if c.due(now) && !now.Before(c.nextRead) {
 		c.startRead(ctx, now)
 	}
 }
@@ -78,11 +78,11 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 	c.readBegan = now
 	switch {
 	case !c.options.Watch:
-		c.readWait = now.Add(2 * readTimeout) // longer than a read can take, so requests wait until it ends
-	case c.readErr == nil || now.Sub(c.next) >= slowPoll: // Vault has not failed recently
-		c.readWait = now.Add(vaultWait)
+		c.readWaitEnds = now.Add(2 * readTimeout) // longer than a read can take, so requests wait until it ends
+	case c.readErr == nil || now.Sub(c.nextRead) >= slowPoll: // Vault has not failed recently
+		c.readWaitEnds = now.Add(vaultWait)
 	default:
-		c.readWait = now
+		c.readWaitEnds = now
 	}
 
 	arguments := c.arguments(now)
@@ -92,7 +92,7 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 
 // awaitsRead reports whether requests must wait for the running Vault read to refresh a stale credential. The caller must hold c.mu.
 func (c *Client) awaitsRead(now time.Time) bool {
-	return c.reading && now.Sub(c.cached.readAt) >= c.lifetime() && now.Before(c.readWait)
+	return c.reading && now.Sub(c.cached.readAt) >= c.lifetime() && now.Before(c.readWaitEnds)
 }
 
 // refusal wraps ErrRefused with the credential's source and, if known, the time when requests resume. The caller must hold c.mu.
@@ -232,13 +232,13 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	// Choose the earliest time of the next read.
 	switch {
 	case updated && c.usable(now):
-		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
+		c.nextRead = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
 	case c.cached.refused() && began.Before(c.cached.refusedAt) && !c.cached.noReplacement:
-		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
-	case c.awaitsAnother(now), !c.usable(now) && !c.cached.refused():
-		c.next = now.Add(fastPoll)
+		c.nextRead = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
+	case c.awaitsAnother(now), !c.usable(now) && !c.cached.refused(): // a replacement is expected, or Vault has given nothing to send
+		c.nextRead = now.Add(fastPoll)
 	default:
-		c.next = now.Add(slowPoll)
+		c.nextRead = now.Add(slowPoll)
 	}
 
 	c.reading = false

@@ -187,7 +187,7 @@ func TestClaimsInTheQuery(t *testing.T) {
 				cc.Token = NewPassword("token")
 			}
 			for _, kind := range tc.logins {
-				c := &charge{test: kind&byTest != 0, kind: kind &^ byTest, failedAt: failedAt}
+				c := &charge{testsCredential: kind&byTest != 0, kind: kind &^ byTest, failedAt: failedAt}
 				if c.kind&failed == 0 {
 					c.failedAt = now // refused_age must ignore these
 				}

@@ -149,7 +149,7 @@ func (c *Client) test(cc *cachedCredential, path string, address *url.URL, ping 
 		cc.testBegan = time.Time{}
 		return
 	}
-	go c.logIn(cc.begin("", time.Now()), cc.testURL())
+	go c.logIn(cc.begin("", time.Now()), cc.testURL()) // the empty path marks the login as a test
 }
 
 // awaitVault waits until a running read of Vault has ended or hangs. The caller must hold c.mu, which is released meanwhile.

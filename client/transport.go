@@ -108,19 +108,21 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, cached *c
 		return nil, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
 			address.Scheme, address.Host, cached.ServerURL, c.source())
 	case cached.blocked(c.maxInFlight(cached, now)):
-		// Failed logins leave no room for this one. A check by the engine or a test can clear them.
+		// Failed logins leave no room for this one. A check by the engine or a test can clear them. The request waits for that,
+		// unless blockedError returns an error.
 		c.refresh(ctx, now)
 		c.startTest(path, now)
 		return nil, c.wait(fastPoll), c.blockedError(arrived, now)
 	case cached.charges.count(inFlight) >= cached.rampedUp(c.maxInFlight(cached, now), now):
-		// As many logins as are allowed await their answers.
-		return nil, c.wait(refusalTime - now.Sub(cached.unansweredSince)%refusalTime), nil
+		// As many logins as are allowed await their answers. Wait for an answer, or until rampedUp may double the limit.
+		untilNextDoubling := refusalTime - now.Sub(cached.unansweredSince)%refusalTime
+		return nil, c.wait(untilNextDoubling), nil
 	}
 
 	if now.Sub(cached.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
 		c.refresh(ctx, now)
 		if c.awaitsRead(now) {
-			return nil, c.wait(c.readWait.Sub(now)), nil
+			return nil, c.wait(c.readWaitEnds.Sub(now)), nil
 		}
 	}
 	return cached.begin(path, now), nil, nil

@@ -75,7 +75,7 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	case trip.status != 0: // canceled while waiting to retry
 		outcome, _ := classify(trip.status, nil, nil, false, nil)
 		answer = Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: trip.status}
-	case trip.sent() && !errors.Is(err, errTooLate):
+	case trip.sent() && !errors.Is(err, errTooLate): // with errTooLate there was a connection, but deadlineConn refused to write
 		answer.Delivery = Unanswered
 	}
 

@@ -84,6 +84,8 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 			if err != nil {
 				return nil, err
 			}
+
+			// net/http detaches ctx from the request's deadline but keeps its values, so roundTrip passes the deadline as a value.
 			deadline, bounded := ctx.Value(deadlineKey{}).(time.Time)
 			if bounded {
 				// Without a deadline, a stalled handshake would continue forever after its request has ended.
@@ -128,18 +130,18 @@ func isOver(deadline, now time.Time) bool {
 
 // A roundTrip is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
 type roundTrip struct {
-	next   http.RoundTripper
-	passed atomic.Bool
-	status int // 0 until a response arrives
+	next      http.RoundTripper
+	connected atomic.Bool
+	status    int // 0 until a response arrives
 }
 
 // sent reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
-func (r *roundTrip) sent() bool { return r.passed.Load() }
+func (r *roundTrip) sent() bool { return r.connected.Load() }
 
 // RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
 func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	// Forget the previous attempt.
-	r.passed.Store(false)
+	r.connected.Store(false)
 	r.status = 0
 
 	ctx := request.Context()
@@ -158,7 +160,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 
 	// Once there is a connection, the request may reach Oracle.
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
-		GotConn: func(httptrace.GotConnInfo) { r.passed.Store(true) },
+		GotConn: func(httptrace.GotConnInfo) { r.connected.Store(true) },
 	})
 	response, err := r.next.RoundTrip(request.WithContext(ctx))
 	if err != nil {
