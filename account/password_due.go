@@ -31,35 +31,55 @@ func (s Snapshot) guardedSlot(now time.Time) time.Time {
 	s = s.asOf(now)
 	due := s.NextSlot(now)
 	decision := lockout.Allow(s.Ledger, s.Policy.Limits, lockout.ByEngine, now)
-	denial := decision.Denial
-	hasDirectory := s.Integration.Directory != ""
 
-	// An early check is only useful if it may log in.
-	if denial == lockout.Allowed || denial == lockout.DenyInFlight {
-		due = s.soonAfterLogin(due)
-		due = s.soonAfterOtherPasswords(due, now)
-	}
-
-	switch {
-	case denial == lockout.Allowed, denial == lockout.DenyUnlocked && hasDirectory:
+	// With a directory, checks continue on schedule during a denial, because they can still look the user up.
+	canLookUp := s.Integration.Directory != ""
+	switch decision.Denial {
+	case lockout.Allowed:
+		due = s.soonAfterFailures(due, now)
 		due = s.soonAfterUnlock(due)
-	case denial == lockout.DenyUnlocked: // The operator who released the hold is waiting for this login.
-		due = decision.Until
-	case hasDirectory && denial != lockout.DenyInFlight: // Checks continue on schedule, as lookups.
-	case decision.Until.IsZero(): // The denial has no end.
-		return time.Time{}
-	default:
-		due = clock.Later(due, decision.Until)
-	}
+		due = s.soonAfterOutage(due, decision.Until)
 
-	// If an outage may have caused a refusal, the retry does not wait for the schedule.
-	retry := s.Ledger.OutageRetryAt()
-	mayRetry := denial == lockout.Allowed || denial == lockout.DenyHeld
-	if mayRetry && s.Current().LastCheck.Before(retry) {
-		due = clock.Earlier(due, clock.Later(retry, decision.Until))
+	case lockout.DenyInFlight: // This denial ends soon, so an early check only has to wait for it.
+		due = clock.Later(s.soonAfterFailures(due, now), decision.Until)
+
+	case lockout.DenyUnlocked: // The user was just unlocked or released, and a check follows the delay at once.
+		if canLookUp {
+			due = s.soonAfterUnlock(due)
+		} else {
+			due = decision.Until
+		}
+
+	case lockout.DenyHeld:
+		if !canLookUp {
+			due = clock.Later(due, decision.Until)
+		}
+		due = s.soonAfterOutage(due, decision.Until)
+
+	default:
+		if !canLookUp {
+			if decision.Until.IsZero() { // The denial has no end.
+				return time.Time{}
+			}
+			due = clock.Later(due, decision.Until)
+		}
 	}
 
 	return clock.Later(due, s.Integration.PausedUntil)
+}
+
+// soonAfterFailures brings the next check forward after checks or logins that failed although the stored password works.
+func (s Snapshot) soonAfterFailures(slot, now time.Time) time.Time {
+	return s.soonAfterOtherPasswords(s.soonAfterLogin(slot), now)
+}
+
+// soonAfterOutage brings the next check forward if an outage may have caused a refusal, but not before the end of the hold.
+func (s Snapshot) soonAfterOutage(slot, holdEnds time.Time) time.Time {
+	retry := s.Ledger.OutageRetryAt()
+	if !s.Current().LastCheck.Before(retry) {
+		return slot
+	}
+	return clock.Earlier(slot, clock.Later(retry, holdEnds))
 }
 
 // soonAfterUnlock brings the next check forward to the end of the delay after an unlock. If that check has no result, the schedule

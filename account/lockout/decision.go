@@ -19,7 +19,7 @@ const (
 	Allowed          Denial = ""
 	DenyInFlight     Denial = "login_in_flight"      // another login of this user may still arrive
 	DenyHeld         Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
-	DenyWaits        Denial = "held_for_person"      // the engine has used up LoginFailureBudget, or the hold has no end time
+	DenyWaits        Denial = "held_for_person"      // the engine or readers have left no login, or the hold has no end time
 	DenyPeopleBudget Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
 	DenyUnanswered   Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
 	DenyRejected     Denial = "password_refused"     // Oracle refused this password recently
@@ -32,7 +32,7 @@ const (
 	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this password
 )
 
-// NeedsPerson reports whether only an operator can end the denial.
+// NeedsPerson reports whether the denial has no end time, and usually lasts until an operator acts.
 func (d Denial) NeedsPerson() bool {
 	return d == DenyWaits || d == DenyUnanswered || d == DenyInARow
 }

@@ -35,17 +35,21 @@
 //  5. The directory shows an inactive user or, after a refusal, another problem such as an expired password (DenyUnable).
 //  6. The engine has caused LoginFailureBudget charges (DenyWaits, or DenyUnanswered if the ledger has fewer refusals than that).
 //  7. The charges and the failed logins of readers add up to more than MaxInARow, and no unlock or release has followed
-//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnanswered). Readers'
-//     failures are ignored once the directory has counted a refusal.
+//     (DenyWaits). If no charge is a refusal, a sum of MaxInARow is enough, even after an unlock (DenyUnanswered). At most three
+//     failures of readers count, and none once the directory has counted a refusal.
 //  8. An unlock, a reactivation or a refused release was less than UnlockDelay ago, so Oracle may still refuse the right password
 //     (DenyUnlocked). One login follows that delay, without waiting for the hold.
-//  9. Oracle refused the stored password less than HoldPeriod ago (DenyHeld). The hold lasts at most an hour if the directory
-//     counted the refusal and shows more than three attempts left, unless the retry after an unlock was refused. It has no end if
-//     HoldPeriod is zero, or if the sum of case 7 is MaxInARow (DenyWaits). The refusal of another password or of a token counts
-//     here only while the stored password is one that Oracle has refused. No hold stops a rotation that is settling.
+//  9. Oracle refused the stored password, and the hold that this started has not ended. No hold stops a rotation that is settling.
 //
 // There is one exception to cases 6, 7 and 9. After an operator has written a new password that Oracle has not just refused, the
-// engine may try it once on the operators' budget.
+// engine may try it once on the operators' budget, after any delay of case 8. A rotation that is settling may not.
+//
+// A hold lasts HoldPeriod (DenyHeld), with two exceptions, of which the first wins:
+//
+//   - It has no end (DenyWaits) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.
+//   - It lasts at most an hour if the directory counted the refusal and shows no risk of a lock ([Ledger.OutageRetryAt]).
+//
+// The refusal of another password or of a token counts for a hold only while the stored password is one that Oracle has refused.
 //
 // After an unanswered login, an allowed login starts with a ping.
 //
@@ -78,7 +82,8 @@
 //
 // # When a directory is believed
 //
-// A report counts only while it is up to date ([Ledger.Evidence]). A lock by failed logins ends after the identity domain's
-// lock duration, even if the directory still shows it ([Ledger.LockEnded]). That counts as an unlock in case 8. If Oracle
-// refuses the login after the delay, the lock applies again.
+// A directory's report counts until a later login or password outdates it ([Ledger.Evidence]). If it shows when a lock by failed
+// logins began, that lock ends after the identity domain's lock duration, or after [LongestLock] if the domain's policy cannot be
+// read, even if the directory still shows it ([Ledger.LockEnded]). That counts as an unlock in case 8. If Oracle refuses the login
+// after the delay, the lock applies again.
 package lockout

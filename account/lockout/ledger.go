@@ -194,7 +194,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 	return l
 }
 
-// Empty reports whether the ledger can be deleted without weakening the account's protection.
+// Empty reports whether the ledger has no failure of the engine or of operators, no unlock to wait for, and no rotated password.
 func (l Ledger) Empty() bool {
 	hasFailures := len(l.Charges) > 0 || len(l.Rejections) > 0 || l.Ping
 	needsUnlockDelay := l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero()
