@@ -4,7 +4,6 @@ package crashes_test
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"time"
 
@@ -92,7 +91,7 @@ func (tr *trial) followDirectory() string {
 	if shown["rotation_phase"] == "idle" && shown["state"] == "ok" {
 		return ""
 	}
-	live, message := tr.live(mounttest.AdminUser), fmt.Sprint(shown["message"])
+	live, message := tr.live(mounttest.AdminUser), mounttest.AdviceOf(shown)
 	for _, action := range d.validActions(d.storedUser, live) {
 		switch {
 		case action == actWrite || action == "release" && strings.Contains(message, "to directories/idm"):
