@@ -93,7 +93,7 @@ func parseValue(kind framework.FieldType, raw any) (any, error) {
 		return stringList(raw)
 	case framework.TypeKVPairs:
 		return stringMap(raw)
-	case framework.TypeSlice: // used only by read-only fields, which clients may write back
+	case framework.TypeSlice, framework.TypeStringSlice: // used only by read-only fields, which clients may write back
 		return raw, nil
 	}
 

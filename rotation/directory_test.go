@@ -72,6 +72,7 @@ func TestDirectoryCanBeWrittenBack(t *testing.T) {
 		before := m.Read(path)
 		for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 			m.Ok(operation, path, mounttest.AsJSON(t, before))
+			m.Ok(operation, path, mounttest.Merge(mounttest.AsJSON(t, before), map[string]any{"warnings": []any{"from an earlier read"}}))
 		}
 		if after := m.Read(path); !cmp.Equal(before, after) {
 			t.Errorf("%s: written back it changed:\n%s", kind, cmp.Diff(before, after))
