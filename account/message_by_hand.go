@@ -43,8 +43,8 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 	return t.orGuided(d.do(sentence(t.stopPrograms()+", "+steps)+" "+restart+".", action))
 }
 
-// changedInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
-func (t messageInput) changedInTime(d diagnosis) diagnosis {
+// withChangeByHandInTime is like byHand, for a password that still works, so that nobody has to unlock the user.
+func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
 	if t.Integration.Rotation.Standby {
 		return d.do(sentence(setAndStore), t.target().store())
 	}

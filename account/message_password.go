@@ -98,7 +98,7 @@ func (t messageInput) renewed(d diagnosis, step string) diagnosis {
 	case r.Pair && t.canRotate() && r.Error != PolicyRefused:
 		return t.rotated(d, copiesStep(t.pairUsers())).note(t.byHandNote())
 	case t.record.Login == LoginAccepted && !t.Ledger.ShowsProblem():
-		return t.orRotated(t.changedInTime(d))
+		return t.orRotated(t.withChangeByHandInTime(d))
 	}
 	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }

@@ -51,11 +51,13 @@ func (r Renewal) Advice() Advice {
 	switch {
 	case r.CanRotate && r.Managed:
 		d = d.do("Rotate it before that date.", t.rotateCommand())
-	case r.CanRotate && pair:
+	case r.CanRotate && pair: // No schedule rotates it, so programs may have their own copies of the login.
 		d = d.do(copiesStep(r.Username, r.StandbyUsername), t.rotateCommand())
 	default:
-		d = t.changedInTime(d)
+		d = t.withChangeByHandInTime(d)
 	}
+
+	// Leave out the agent's command change-password where it cannot help.
 	if r.Unguided {
 		d.guided = ""
 	}

@@ -81,7 +81,7 @@ func untilDone(ctx context.Context, exchange func() (*http.Response, error)) (*h
 				}
 			}
 		}()
-		r.response, r.err = exchange()
+		r.response, r.err = exchange() //nolint:bodyclose // the caller or the deferred function closes it
 	}()
 
 	select {

@@ -75,7 +75,7 @@ var errRotating = errors.New("a rotation is running")
 // CheckOptions configure a check.
 type CheckOptions struct {
 	By             lockout.Initiator
-	Side           account.Side // the account to check; the default is the current one
+	Side           account.Side // the account to check; without one, CheckBoth checks the token and both accounts
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Kind           account.EventKind
 	Actor          string

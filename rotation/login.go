@@ -262,13 +262,15 @@ func (v *Verifier) send(ctx context.Context, a Attempt, ping bool) (findings ora
 	return a.Login(ctx), ping
 }
 
-// storeOutcome reads the ledger again and stores the result of a login in it.
+// storeOutcome reads the ledger again and stores the result of a login in it. Set pinged if the pod answered a request without the
+// password just before the login.
 func (v *Verifier) storeOutcome(
 	ctx context.Context, user account.ID, a Attempt, charge lockout.Charge, f oracle.Findings, pinged bool,
 ) (lockout.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 
+	// The result may show a gap in the audit record, which can only be seen before the ledger changes.
 	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
@@ -276,7 +278,8 @@ func (v *Verifier) storeOutcome(
 	}
 
 	now := clock.Now()
-	ledger := lockout.WithOutcome(stored.ObservedBy(a.Directory), charge, f, pinged, now)
+	withoutOtherDirectories := stored.ObservedBy(a.Directory)
+	ledger := lockout.WithOutcome(withoutOtherDirectories, charge, f, pinged, now)
 
 	// If the charge is gone, another process has cleared it, and may since have verified a newer password.
 	overtaken := !slices.ContainsFunc(stored.Charges, func(c lockout.Charge) bool { return c.ID == charge.ID })
@@ -284,10 +287,12 @@ func (v *Verifier) storeOutcome(
 	switch {
 	case f.Login == oracle.LoginRefused:
 		ledger = ledger.Rejected(a.Fingerprint, now)
+
+		// Just after an unlock or an operator's release, a refusal earns one retry. The ledger from before it shows whether that applies.
 		ledger = ledger.WithUnlockDelay(stored, a.Policy.Limits, rules.released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, rules.rotated, now)
-		ledger = ledger.WithPasswordDate(stored.ObservedBy(a.Directory))
+		ledger = ledger.WithPasswordDate(withoutOtherDirectories)
 	}
 
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {

@@ -78,24 +78,25 @@ func (w *domainWatch) round(ctx context.Context, names []string, started time.Ti
 	return r
 }
 
-// batches groups the accounts of the named integrations. It reads each account only when the round reaches it, because an account whose
-// check was due when the round began may need a lookup by then.
+// batches groups the accounts of the named integrations. It reads each account only when the round reaches it. An account is left out
+// while its check is due, because that looks it up, but the check may be over by then.
 func (r *round) batches(names []string) iter.Seq[batch] {
 	return func(yield func(batch) bool) {
 		// Fill one batch for each directory, and yield it when the next name does not fit.
 		unsent := map[string]batch{}
 		for _, name := range names {
-			skipIfLookedUpSince := cmp.Or(r.started, time.Now()) // started is set only for the round after a start
-			for _, s := range r.accountsOf(name, skipIfLookedUpSince) {
-				i := s.Integration
-				b := unsent[i.Directory]
-				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), i.Username)) {
+			// Only the round after the engine's start skips an account that a check has looked up since. Other rounds skip none for that.
+			skipIfLookedUpSince := cmp.Or(r.started, time.Now())
+			for _, snapshot := range r.accountsOf(name, skipIfLookedUpSince) {
+				user := snapshot.Integration
+				b := unsent[user.Directory]
+				if len(b) > 0 && !oracle.FitsSearch(append(b.usernames(), user.Username)) {
 					if !yield(b) {
 						return
 					}
 					b = nil
 				}
-				unsent[i.Directory] = append(b, i)
+				unsent[user.Directory] = append(b, user)
 			}
 		}
 

@@ -332,7 +332,7 @@ func (e *Engine) planEntry(label string, now time.Time) (result sweep.Result, li
 }
 
 // Plan returns the action that a sweep would take for an integration, and reports whether the sweep lists it. A sweep lists
-// work that can run now. It also lists a check whose scheduled time has come but that cannot run, as skipped and with the reason.
+// work that can run now. Unless a rotation comes next, it also lists a check that is due but cannot run, as skipped and with the reason.
 func Plan(s account.Snapshot, now time.Time) (result sweep.Result, listed bool) {
 	action, runsAt := s.Due(now) // allows for pauses and holds
 	scheduledAt := s.NextSlot(now)

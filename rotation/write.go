@@ -79,7 +79,7 @@ func (w *Writer) writeIntegration(
 
 	// Ask for a confirmation only if the write is otherwise valid.
 	change.Entry.StrictAddress = needsStrictAddress(old, change.Entry)
-	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.Unconfirmed); err != nil {
+	if err := cmp.Or(store.CheckIntegration(w.cache, options.Name, old, change.Entry), change.ConfirmationErr); err != nil {
 		return IntegrationResult{}, err
 	}
 

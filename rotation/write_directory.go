@@ -50,7 +50,7 @@ func (w *Writer) writeDirectory(
 	ctx context.Context, options patch.Options, old store.DirectoryEntry, change patch.DirectoryChange,
 ) (DirectoryResult, error) {
 	// Ask for a confirmation only if the write is otherwise valid.
-	if err := cmp.Or(store.CheckEntry(w.cache, change.Entry), change.Unconfirmed); err != nil {
+	if err := cmp.Or(store.CheckEntry(w.cache, change.Entry), change.ConfirmationErr); err != nil {
 		return DirectoryResult{}, err
 	}
 	if options.DryRun {
@@ -76,11 +76,13 @@ func (w *Writer) writeDirectory(
 			return DirectoryResult{}, err
 		}
 		look = &result
+
+		// A rotation of a fusion directory's own password needs to know that the password has worked. Client secrets are not rotated.
 		if look.Login == oracle.LoginAccepted && change.Entry.Kind == oracle.FusionDirectory {
 			change.Entry.LoggedIn = true
 			change.Entry.KnownUser = true
 		}
-	case change.NewLogin:
+	case change.NewLogin: // the operator has asked for no test
 		change.Warnings = append(change.Warnings,
 			"stored without a login: the state is unchecked until the next check of an integration with this directory")
 	}

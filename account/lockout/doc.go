@@ -47,7 +47,8 @@
 // A hold lasts HoldPeriod (DenyHeld), with two exceptions, of which the first wins:
 //
 //   - It has no end (DenyWaits) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.
-//   - It lasts at most an hour if the directory counted the refusal and shows no risk of a lock ([Ledger.OutageRetryAt]).
+//   - It lasts at most an hour if the directory counted the refusal and shows no risk of a lock, unless the retry after an unlock was
+//     refused ([Ledger.OutageRetryAt]).
 //
 // The refusal of another password or of a token counts for a hold only while the stored password is one that Oracle has refused.
 //

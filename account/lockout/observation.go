@@ -80,9 +80,10 @@ func (l Ledger) withLockStatus(status oracle.UserStatus, limits Limits, now time
 			l.Charges = newest(l.Charges, *status.LoginAttempts)
 		}
 
-	case hasCount && *status.LoginAttempts == 0: // Oracle counts no failure, unless it counts our refusals elsewhere.
-		countsRefusals := l.DirectoryCountedRefusal || l.Refusals() == 0
-		if countsRefusals && !l.InHoldPeriod(limits, now) {
+	case hasCount && *status.LoginAttempts == 0:
+		// A count of 0 says nothing about a refusal that the directory never counted.
+		uncountedRefusal := l.Refusals() > 0 && !l.DirectoryCountedRefusal
+		if !uncountedRefusal && !l.InHoldPeriod(limits, now) {
 			l.Charges = nil
 		}
 	}

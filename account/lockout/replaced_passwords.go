@@ -31,7 +31,7 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 		l.Replaced = append(l.Replaced, Replacement{Fingerprint: l.AcceptedPassword, Time: now})
 	}
 	l.AcceptedPassword = fingerprint
-	l.AcceptedPasswordSet = time.Time{}
+	l.AcceptedPasswordSet = time.Time{} // the new password's date is not known yet
 
 	// A rotation replaces all earlier passwords, including those that an operator had replaced before.
 	for i, r := range l.Replaced {
@@ -41,6 +41,7 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 		}
 	}
 
+	// Keep the newest, and the oldest, which a playbook that is run again usually sends.
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
 		const middle = maxReplaced / 2
 		l.Replaced = slices.Delete(l.Replaced, middle, middle+extra)

@@ -53,9 +53,10 @@ func (a Auth) faults() []Fault {
 	for _, key := range keysOfType[Auth]() {
 		if present[key] && !slices.Contains(a.Method.allowedKeys(), key) {
 			faults = append(faults, Fault{
-				Key:       join(section, key),
-				secondary: true,
-				Text:      fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s", a.Method, joinOr(methodsAllowing(key))),
+				Key:             join(section, key),
+				mayBeSideEffect: true,
+				Text: fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s",
+					a.Method, joinOr(methodsAllowing(key))),
 			})
 		}
 	}
@@ -63,9 +64,9 @@ func (a Auth) faults() []Fault {
 	for _, key := range a.Method.requiredKeys() {
 		if !present[key] {
 			faults = append(faults, Fault{
-				Key:       join(section, key),
-				secondary: true,
-				Text:      fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method),
+				Key:             join(section, key),
+				mayBeSideEffect: true,
+				Text:            fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method),
 			})
 		}
 	}
@@ -73,9 +74,9 @@ func (a Auth) faults() []Fault {
 	bothOrNeither := present["role_id"] == present["role_id_file"]
 	if a.Method == MethodAppRole && bothOrNeither {
 		faults = append(faults, Fault{
-			Key:       section,
-			secondary: true,
-			Text:      "the method approle requires either role_id or role_id_file: set exactly one",
+			Key:             section,
+			mayBeSideEffect: true,
+			Text:            "the method approle requires either role_id or role_id_file: set exactly one",
 		})
 	}
 

@@ -14,9 +14,9 @@ func (r Receiver) faults(key string) []Fault {
 	add := func(name, text string) { faults = append(faults, Fault{Key: join(key, name), Text: text}) }
 	if !receiverName.MatchString(r.Name) {
 		faults = append(faults, Fault{
-			Key:       join(key, "name"),
-			secondary: r.Name == "",
-			Text:      "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
+			Key:             join(key, "name"),
+			mayBeSideEffect: r.Name == "",
+			Text:            "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
 		})
 	}
 
@@ -37,7 +37,7 @@ func (r Receiver) faults(key string) []Fault {
 func (r Receiver) typeFaults(key string) []Fault {
 	rules, known := r.Type.rules()
 	if !known {
-		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), secondary: r.Type == ""}}
+		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), mayBeSideEffect: r.Type == ""}}
 	}
 
 	var faults []Fault
@@ -72,15 +72,15 @@ func (r Receiver) typeFaults(key string) []Fault {
 		switch {
 		case field.demand == forbidden && field.set:
 			faults = append(faults, Fault{
-				Key:       join(key, field.name),
-				secondary: true,
-				Text:      fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
+				Key:             join(key, field.name),
+				mayBeSideEffect: true,
+				Text:            fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
 			})
 		case field.demand == required && !field.set:
 			faults = append(faults, Fault{
-				Key:       join(key, field.name),
-				secondary: true,
-				Text:      fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
+				Key:             join(key, field.name),
+				mayBeSideEffect: true,
+				Text:            fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
 			})
 		}
 	}
@@ -88,38 +88,44 @@ func (r Receiver) typeFaults(key string) []Fault {
 	return faults
 }
 
-// urlFaults returns the mistake in url and url_file, if any. The rules of the type say which of the two it takes.
+// urlFaults returns the mistake in url and url_file, if any. A type takes only url_file, only url, or exactly one of the two.
 func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
-	urlIsPublic := rules.url == optional // PagerDuty, whose secret is the routing key
+	takesOnlyFile := rules.urlIsSecret
+	takesOnlyURL := rules.url == optional // PagerDuty, whose secret is the routing key
+	needsOne := rules.url == required
 	bothOrNeither := (r.URL == "") == (r.URLFile == "")
 	switch {
-	case rules.urlIsSecret && r.URL != "":
+	case takesOnlyFile && r.URL != "":
 		return []Fault{{
 			Key: join(key, "url"),
 			Text: fmt.Sprintf("is a secret for a receiver of the type %s: "+
 				"put it into a file that only the agent can read, and name that file in url_file", r.Type),
 		}}
-	case rules.urlIsSecret && r.URLFile == "":
+	case takesOnlyFile && r.URLFile == "":
 		return []Fault{{
-			Key:       join(key, "url_file"),
-			secondary: true,
-			Text:      fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
+			Key:             join(key, "url_file"),
+			mayBeSideEffect: true,
+			Text:            fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
 		}}
-	case urlIsPublic && r.URLFile != "":
+	case takesOnlyURL && r.URLFile != "":
 		return []Fault{{
-			Key:       join(key, "url_file"),
-			secondary: true,
-			Text:      fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
+			Key:             join(key, "url_file"),
+			mayBeSideEffect: true,
+			Text:            fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
 		}}
-	case rules.url == required && bothOrNeither:
-		return []Fault{{Key: key, secondary: true, Text: fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type)}}
+	case needsOne && bothOrNeither:
+		return []Fault{{
+			Key:             key,
+			mayBeSideEffect: true,
+			Text:            fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type),
+		}}
 	}
 
 	problem := addressProblem(r.URL)
 	switch {
 	case r.URL == "" || problem == "":
 		return nil
-	case problem == possibleSecretInURL && rules.url == required:
+	case problem == possibleSecretInURL && needsOne:
 		problem += ": put the whole address into a file that only the agent can read, and name that file in url_file"
 	}
 	return []Fault{{Key: join(key, "url"), Text: problem}}
@@ -130,10 +136,10 @@ const noTime = "is missing: write a time of day as HH:MM"
 func (q QuietHours) faults(key string) []Fault {
 	var faults []Fault
 	if q.From == timeUnset {
-		faults = append(faults, Fault{Key: key + ".from", secondary: true, Text: noTime})
+		faults = append(faults, Fault{Key: key + ".from", mayBeSideEffect: true, Text: noTime})
 	}
 	if q.To == timeUnset {
-		faults = append(faults, Fault{Key: key + ".to", secondary: true, Text: noTime})
+		faults = append(faults, Fault{Key: key + ".to", mayBeSideEffect: true, Text: noTime})
 	}
 	if q.From == q.To && q.To != timeUnset {
 		faults = append(faults, Fault{Key: key, Text: "begins and ends at the same time: set two different times, or 00:00 and 24:00 for the whole day"})
@@ -150,9 +156,9 @@ func (q QuietHours) faults(key string) []Fault {
 
 	if _, err := time.LoadLocation(q.TimeZone); err != nil || q.TimeZone == "" || q.TimeZone == "Local" {
 		faults = append(faults, Fault{
-			Key:       key + ".time_zone",
-			secondary: q.TimeZone == "",
-			Text:      "must be a time zone of the IANA database, such as Europe/Berlin, or UTC",
+			Key:             key + ".time_zone",
+			mayBeSideEffect: q.TimeZone == "",
+			Text:            "must be a time zone of the IANA database, such as Europe/Berlin, or UTC",
 		})
 	}
 	return faults

@@ -34,7 +34,7 @@ func (r Receiver) emailFaults(key string) []Fault {
 	var faults []Fault
 	add := func(name, text string) { faults = append(faults, Fault{Key: join(key, name), Text: text}) }
 	missing := func(name, advice string) {
-		faults = append(faults, Fault{Key: join(key, name), Text: "is missing: " + advice, secondary: true})
+		faults = append(faults, Fault{Key: join(key, name), Text: "is missing: " + advice, mayBeSideEffect: true})
 	}
 
 	switch host, port, _ := net.SplitHostPort(r.SMTPServer); {
@@ -111,9 +111,9 @@ func (r Receiver) oauthFaults(key string) []Fault {
 	var faults []Fault
 	if len(missing) > 0 {
 		faults = append(faults, Fault{
-			Key:       join(key, missing[0]),
-			Text:      "is missing, but a login with OAuth requires it: add " + strings.Join(missing, ", ") + " (see docs/mail.md)",
-			secondary: true,
+			Key:             join(key, missing[0]),
+			Text:            "is missing, but a login with OAuth requires it: add " + strings.Join(missing, ", ") + " (see docs/mail.md)",
+			mayBeSideEffect: true,
 		})
 	}
 	if r.TLS == TLSNone {

@@ -14,9 +14,9 @@ type Fault struct {
 	Key   string // such as receivers[0].url; empty if the fault concerns the whole file
 	Text  string // what is wrong, and what to do
 
-	// secondary marks a fault that may be a side effect of another fault in the same section. For example, a misspelled key is reported
+	// mayBeSideEffect marks a fault that may be a side effect of another fault in the same section. For example, a misspelled key is reported
 	// as unknown, and also makes a required key appear to be missing.
-	secondary bool
+	mayBeSideEffect bool
 }
 
 // String formats the fault as "place: key: text".
@@ -103,7 +103,7 @@ func under(key, section string) bool {
 func independentFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {
-			return under(fault.Key, known.Key) || (fault.secondary && under(fault.Key, parent(known.Key)))
+			return under(fault.Key, known.Key) || (fault.mayBeSideEffect && under(fault.Key, parent(known.Key)))
 		})
 	})
 }

@@ -79,18 +79,18 @@ func (p Proxy) faults(section string) []Fault {
 	var faults []Fault
 	if !integrationName.MatchString(p.Name) {
 		faults = append(faults, Fault{
-			Key:       join(section, "name"),
-			secondary: p.Name == "",
-			Text:      "must be the name of an integration, such as gl-prod",
+			Key:             join(section, "name"),
+			mayBeSideEffect: p.Name == "",
+			Text:            "must be the name of an integration, such as gl-prod",
 		})
 	}
 
 	switch {
 	case p.Mount == "":
 		faults = append(faults, Fault{
-			Key:       join(section, "mount"),
-			secondary: true,
-			Text:      "is missing, but several mounts are configured: set the mount of the integration",
+			Key:             join(section, "mount"),
+			mayBeSideEffect: true,
+			Text:            "is missing, but several mounts are configured: set the mount of the integration",
 		})
 	case !isPath(p.Mount):
 		faults = append(faults, Fault{Key: join(section, "mount"), Text: wrongPath})

@@ -56,6 +56,7 @@ func markContradictions(users []User) {
 		where string
 	}
 
+	// Collect each user name and password that a row gives. A login for another website says nothing about the account in Oracle.
 	byUsername := map[string][]mentionAt{}
 	for _, u := range users {
 		if u.otherSite {
@@ -66,6 +67,7 @@ func markContradictions(users []User) {
 		}
 	}
 
+	// A user keeps its first error, and so a skipped login gets none here.
 	for i := range users {
 		u := &users[i]
 		for _, m := range u.mentions {

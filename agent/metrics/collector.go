@@ -72,7 +72,7 @@ func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := time.Now()
 	s := scrape{collector: c, into: into, now: now}
 
-	// A duplicate series would fail the whole scrape, so a repeated mount or receiver is skipped.
+	// A duplicate series would log an error at each scrape, so a repeated mount or receiver is skipped.
 	mounts := labels{}
 	for _, mount := range c.source.Snapshot().Mounts {
 		if label := mount.Path; mounts.add(label) {

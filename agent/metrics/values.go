@@ -19,7 +19,7 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 	return lag, true
 }
 
-// labels is the set of label values that were already emitted. It prevents duplicate series, which would fail the whole scrape.
+// labels is the set of label values that were already emitted. It prevents duplicate series, which would log an error at each scrape.
 type labels map[string]bool
 
 // add adds value to the set, and reports whether it is new.

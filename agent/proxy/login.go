@@ -245,7 +245,8 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 	next := &connectorLogin{readAt: time.Now()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
 
-	// After a 403, the agent's Vault token may only have expired. Let the agent log in again, because a withdrawal ends every session.
+	// After a 403, the agent's Vault token may only have expired. Wait for its next login to Vault, and read once more.
+	// A second 403 means that access was withdrawn, which ends every session.
 	if refusal, ok := errors.AsType[*api.ResponseError](err); ok && refusal.StatusCode == http.StatusForbidden && hadLogin {
 		<-time.After(connectorGap)
 		answer, err = c.vault.ReadWithContext(ctx, c.path)
@@ -272,7 +273,7 @@ func (c *connector) read(ctx context.Context) *connectorLogin {
 	// A new generation ends the sessions that were opened with the earlier login.
 	if last != nil {
 		next.generation = last.generation
-		if next.err == nil && !last.accepts(next.Login) {
+		if changed := !last.accepts(next.Login); changed && next.err == nil { // a login with an error accepts none
 			next.generation++
 		}
 	}

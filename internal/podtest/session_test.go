@@ -117,7 +117,7 @@ func TestClientRefusedBy400(t *testing.T) {
 	}
 }
 
-func TestSettle(t *testing.T) {
+func TestRecordLoginAnswer(t *testing.T) {
 	t.Parallel()
 	s := start(t, oraclesim.Switches{}).session(t)
 	s.recordLoginAnswer(true)

@@ -35,8 +35,8 @@ type DirectoryLogin struct {
 type DirectoryChange struct {
 	Entry    store.DirectoryEntry
 	Warnings []string
-	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
-	Unconfirmed error
+	// ConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	ConfirmationErr error
 
 	NewLogin   bool // a field that affects the login has changed
 	NeedsCheck bool // NewLogin is set, or the operator has sent the stored secret again to lift a hold
@@ -94,9 +94,9 @@ func (p Directory) Apply(old store.DirectoryEntry, now time.Time) (DirectoryChan
 	// stale, so that a repetition of this write ignores that date too.
 	d.Entry.PreviousSet = p.PasswordSetTime.previousSet(d.Entry.PreviousSet, d.dateRemark)
 
-	// Unconfirmed is the error for deleting a user's password without replace_user. It is left to the caller, which first
+	// ConfirmationErr is the error for deleting a user's password without replace_user. It is left to the caller, which first
 	// checks that the write is otherwise valid.
-	d.Unconfirmed = p.checkSameLogins(old, d.Entry, "replace_user=true")
+	d.ConfirmationErr = p.checkSameLogins(old, d.Entry, "replace_user=true")
 	d.warn(addressWarnings(old, d.Entry)...)
 	return d.DirectoryChange, nil
 }

@@ -50,8 +50,8 @@ type Integration struct {
 type IntegrationChange struct {
 	Entry    store.IntegrationEntry
 	Warnings []string
-	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
-	Unconfirmed error
+	// ConfirmationErr is non-nil if the write deletes a password without the operator's confirmation. The write then fails with this error.
+	ConfirmationErr error
 
 	NewPassword     bool         // the password differs from the stored one
 	NewStandby      bool         // the standby's user or password differs from the stored one
@@ -113,7 +113,7 @@ func (p Integration) Apply(old store.IntegrationEntry, stored account.Snapshot, 
 		return IntegrationChange{}, err
 	}
 
-	d.Unconfirmed = p.checkSameUsers(old, d.Entry)
+	d.ConfirmationErr = p.checkSameUsers(old, d.Entry)
 	d.warn(addressWarnings(old, d.Entry)...)
 	if old.Signer != "" && d.Entry.Signer == "" && stored.TokensInUse(now) {
 		d.warn("applications have read tokens in the last 35 days, and get none without a signer: " +

@@ -86,26 +86,31 @@ func TestWriteCountsVersionAndCarriesRotation(t *testing.T) {
 			single + failed, patch.Integration{Probes: patch.Probes{ByModule: map[string]patch.Field[string]{"GL": patch.Null[string]()}}}, unchanged,
 		},
 		"new password": {
-			single + failed, patch.Integration{Password: password("New-1")},
+			single + failed,
+			patch.Integration{Password: password("New-1")},
 			result{Version: 5, BecameCurrent: true, Previous: "Old-1", Phase: account.PhaseIdle, Revision: 8, VerifiedBy: "idm"},
 		},
 		"new standby password": {
-			pair + failed, patch.Integration{StandbyPassword: password("New-2")},
+			pair + failed,
+			patch.Integration{StandbyPassword: password("New-2")},
 			result{Version: 4, Phase: account.PhaseIdle, Revision: 8, VerifiedBy: "idm"},
 		},
 		"other user with the same password": {
-			single + failed, patch.Integration{Username: patch.Set("API_AP"), Password: password("Old-1")},
+			single + failed,
+			patch.Integration{Username: patch.Set("API_AP"), Password: password("Old-1")},
 			result{Version: 4, BecameCurrent: true, Phase: account.PhaseIdle, Revision: 8},
 		},
 		"other pod, which must not get the old password": {
-			single + failed, patch.Integration{Endpoint: patch.Endpoint{URL: patch.Set("https://other.example")}, Password: password("New-1")},
+			single + failed,
+			patch.Integration{Endpoint: patch.Endpoint{URL: patch.Set("https://other.example")}, Password: password("New-1")},
 			result{Version: 5, BecameCurrent: true, Phase: account.PhaseIdle, Revision: 8},
 		},
 		"description during a rotation": {
 			single + sent, patch.Integration{Description: patch.Set("x")}, result{Version: 4, Phase: account.PhaseSent, Revision: 7},
 		},
 		"password removed from a stuck rotation": {
-			single + withSigner + unresolved, patch.Integration{Password: patch.Null[secret.Value]()},
+			single + withSigner + unresolved,
+			patch.Integration{Password: patch.Null[secret.Value]()},
 			result{Version: 4, Phase: account.PhaseIdle, Revision: 8},
 		},
 	}

@@ -48,8 +48,8 @@ func (p *permits) admits(total int, now time.Time) bool {
 	return p.preparing+p.sending < total || (p.preparing < maxAhead && now.Sub(p.freed) < aheadWindow)
 }
 
-// pass hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
-func (p *permits) pass(total int, now time.Time) {
+// handToNextJob hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
+func (p *permits) handToNextJob(total int, now time.Time) {
 	p.freed = now
 	p.storing++
 	if len(p.waiting) == 0 || p.sending > total {
@@ -66,7 +66,7 @@ type permit struct {
 	sweeper *Sweeper
 	host    string
 	take    sync.Mutex // serializes calls of Take
-	took    time.Time  // when the permit was taken, or zero
+	takenAt time.Time  // when the permit was taken, or zero
 	left    bool
 }
 
@@ -121,12 +121,12 @@ func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if !p.took.IsZero() {
+	if !p.takenAt.IsZero() {
 		return true, nil
 	}
 
 	if s.permits.sending < s.work.Limits().Total {
-		p.took = time.Now()
+		p.takenAt = time.Now()
 		s.permits.preparing--
 		s.permits.sending++
 		s.wake() // another job may start preparing
@@ -152,7 +152,7 @@ func (s *Sweeper) cancelWait(turn chan struct{}) bool {
 func (s *Sweeper) noteTaken(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	p.took = time.Now()
+	p.takenAt = time.Now()
 }
 
 // leave releases a job's permit and stops counting the job towards its host's limit. The job may still be storing its result.
@@ -164,16 +164,18 @@ func (s *Sweeper) leave(p *permit) {
 	}
 	p.left = true
 
+	// Either way, the job counts as storing from here on.
 	now := time.Now()
-	if p.took.IsZero() { // the job sent no request, so the host's speed is unknown
+	if p.takenAt.IsZero() { // the job took no permit, and sent no request
 		s.permits.preparing--
 		s.permits.storing++
-	} else { // the host counts as slow if its last job was, and the permit goes to the next job
+	} else {
+		// The duration of this job decides whether its host counts as slow.
 		delete(s.slow, p.host)
-		if now.Sub(p.took) >= slowJob {
+		if now.Sub(p.takenAt) >= slowJob {
 			s.slow[p.host] = true
 		}
-		s.permits.pass(s.work.Limits().Total, now)
+		s.permits.handToNextJob(s.work.Limits().Total, now)
 	}
 
 	s.running[p.host]--
