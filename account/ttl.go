@@ -64,7 +64,7 @@ func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
 }
 
 // VersionEndedByRotation returns the credential version whose password the next rotation ends. A pair rotates its standby,
-// whose password is one version older than the current one. For a pair at its first version the result is 0.
+// whose password is taken to be the version before the current one. For a pair at its first version the result is 0.
 func (s Snapshot) VersionEndedByRotation() int {
 	if s.Standby != nil {
 		return s.Integration.CredentialVersion - 1

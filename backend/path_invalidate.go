@@ -61,7 +61,7 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 		options.Before = time.Now() // repeat earlier invalidations
 	}
 
-	// A dry run answers with the plan. A real run first asks the identity domain whether earlier invalidations still hold.
+	// A dry run answers with the plan. A real run first asks the identity domain about invalidations that it would not repeat.
 	resets := r.engine.PlanInvalidation(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
 		err := r.engine.ReviewInvalidations(ctx, req.name, options)

@@ -108,7 +108,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 
-	// The permission is stored, so the remaining problems are only warnings.
+	// The permission is stored, so obstacles to the move are only warnings.
 	refs := entriesToMove(b.cache, move)
 	if len(refs) == 0 {
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")

@@ -72,7 +72,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return nil, err
 	}
 
-	// The history and the audit record name the caller of a change. That takes a call to Vault, which reads do without.
+	// The history and the audit record name the caller of a change. That can take a call to Vault, so reads skip it here.
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
 	if isWrite(req.Operation) || req.Operation == logical.DeleteOperation {
 		name, entity := identify(b.System(), req)

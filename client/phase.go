@@ -78,7 +78,7 @@ func (c *Client) record(l *login, o outcome, now time.Time) {
 		c.accept(cc, l.earlier, now)
 	}
 
-	// A path that has answered an application is no longer held.
+	// A path that has given an application a success is no longer held.
 	if o.success && !l.testsCredential {
 		cc.succeeded = true
 		c.lastGood = l.path

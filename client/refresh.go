@@ -204,7 +204,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
 	defer c.mu.Unlock()
 	now := time.Now()
 
-	// Remember since when reads have failed, and since when Vault has denied access.
+	// Remember since when reads have failed, and since when the credential is withdrawn.
 	c.readErr = err
 	if err == nil {
 		c.failsFrom = time.Time{}

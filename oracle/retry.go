@@ -79,7 +79,7 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 		answer.Delivery = Unanswered
 	}
 
-	// Known causes have their own wording. All others get the text of the error below.
+	// Cancellations, proxy failures and timeouts have their own wording. The rest get the text of the error below.
 	switch proxyErr := netproxy.Explain(err); {
 	case errors.Is(err, context.Canceled):
 		answer.Detail = "the request was cancelled"

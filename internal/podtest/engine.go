@@ -121,7 +121,7 @@ func factWord(fact oracle.Fact) string {
 	return string(fact)
 }
 
-// askDomainEngine looks the user up with the engine's own client, which must understand every fact that the engine uses.
+// askDomainEngine looks the user up with the engine's own client, which must understand the main facts of the user's state.
 func askDomainEngine(ctx context.Context, s *session) finding {
 	look, err := s.lookUp(ctx, oracle.IdentityDomain, s.domain, s.client)
 	if err != nil {
