@@ -118,7 +118,7 @@ func findSection(key string, section reflect.Type, path string) string {
 
 		if fieldType.Kind() == reflect.Slice {
 			fieldType = fieldType.Elem()
-			fieldPath = fieldPath + "[]"
+			fieldPath += "[]"
 		}
 
 		if fieldType.Kind() != reflect.Struct {

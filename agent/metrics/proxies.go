@@ -46,8 +46,8 @@ func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
 		waiting := 0
 		held := 0
 		for _, p := range proxies {
-			waiting = waiting + p.Waiting()
-			held = held + p.HeldPaths()
+			waiting += p.Waiting()
+			held += p.HeldPaths()
 		}
 		out <- prometheus.MustNewConstMetric(g.waiting, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
 		out <- prometheus.MustNewConstMetric(g.held, prometheus.GaugeValue, float64(held), name.Mount, name.Name)

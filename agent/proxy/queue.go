@@ -90,7 +90,7 @@ func (t *ticket) stopTimers() bool {
 	inTime := t.expired.Stop()
 	t.slow = nil
 	t.expired = nil
-	t.waited = t.waited + time.Since(t.since)
+	t.waited += time.Since(t.since)
 	return inTime
 }
 

@@ -164,7 +164,7 @@ func (a *attempt) readPiece(p []byte) (int, error) {
 		return 0, net.ErrClosed
 	case !a.atEnd():
 		if a.offset == len(a.pieces[a.piece]) {
-			a.piece = a.piece + 1
+			a.piece++
 			a.offset = 0
 		}
 		n := copy(p, a.pieces[a.piece][a.offset:]) // 0 only for an empty last piece
@@ -197,7 +197,7 @@ func (a *attempt) makeRoom() []byte {
 		}
 		a.kept += pieceSize
 		a.pieces = append(a.pieces, make([]byte, 0, pieceSize))
-		a.piece = a.piece + 1
+		a.piece++
 		a.offset = 0
 	}
 

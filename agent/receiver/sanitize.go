@@ -59,7 +59,7 @@ func cleanLines(text string, limit int) string {
 			continue
 		}
 		kept = append(kept, line)
-		size = size + len(line)
+		size += len(line)
 		if size > limit*utf8.UTFMax {
 			break
 		}

@@ -125,8 +125,8 @@ func sweepProgress(bar *output.Progress) func(estate.Progress) {
 		done := 0
 		due := 0
 		for _, mount := range mounts {
-			done = done + mount.Due - mount.Remaining
-			due = due + mount.Due
+			done += mount.Due - mount.Remaining
+			due += mount.Due
 		}
 		bar.Set(done, due, "")
 	}

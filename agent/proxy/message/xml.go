@@ -177,8 +177,8 @@ func (d *document) rawOffsets(offsets []*int) {
 		for written := 1; inText < *offset && written > 0; {
 			var read int
 			written, read, _ = decoder.Transform(scratch[:min(len(scratch), *offset-inText)], d.raw[inRaw:], true) // stops when scratch is full
-			inText = inText + written
-			inRaw = inRaw + read
+			inText += written
+			inRaw += read
 		}
 		*offset = inRaw
 	}

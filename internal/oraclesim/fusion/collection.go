@@ -111,7 +111,7 @@ func (c *collection[Item]) linkNext(query url.Values) {
 	query.Set("offset", strconv.Itoa(c.Offset+c.Count))
 	next := c.Links[0]
 	next.Rel = "next"
-	next.Href = next.Href + "?" + query.Encode()
+	next.Href += "?" + query.Encode()
 	c.Links = append(c.Links, next)
 }
 
