@@ -162,3 +162,21 @@ func TestActionAfterRefusalsAndALostCheckLocksNothing(t *testing.T) {
 		})
 	}
 }
+
+// While Vault is down, one replica fails twice with a password that a rotation has replaced. The other fails once with the new password.
+func TestFailuresWithAReplacedPasswordLeaveRoomForAnotherReplica(t *testing.T) {
+	for name, change := range map[string]action{"the new password is valid": calm, "the new password has changed too": changeOutside} {
+		t.Run(name, func(t *testing.T) {
+			playWrittenIn(t, setup{replicas: 2, directory: "fusion", checkPeriod: "1h", rotatedBefore: true}, func(w *world) {
+				first := sends(1, request{kind: restGet, manner: patient}, time.Minute)
+				second := first
+				second.replica = 1
+				w.run(step{action: rotate, wait: time.Minute}, step{action: stopVault, wait: time.Minute}, first,
+					step{action: change}, step{action: startVault}, second)
+				if change == calm {
+					w.wantSuccess()
+				}
+			})
+		})
+	}
+}
