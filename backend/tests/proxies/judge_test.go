@@ -210,8 +210,8 @@ func (w *world) judgeAgreement() {
 	}
 }
 
-// repair makes the release or enters the password, as the status advises. Otherwise, while checks are paused, it forces the check that the
-// engine leaves out.
+// repair makes the release, enters the password or runs change-password, as the status advises. Otherwise, while checks are paused, it
+// forces the check that the engine leaves out.
 func (w *world) repair(advice string) {
 	switch {
 	case strings.Contains(advice, "action=release"):
@@ -226,6 +226,10 @@ func (w *world) repair(advice string) {
 		_, password := w.stored()
 		data := fields{"action": "adopt", "password": password, "count_reset": strings.Contains(advice, "count_reset")}
 		_, _ = w.operate(logical.UpdateOperation, "reconcile/gl", data)
+	case strings.Contains(advice, "change-password"):
+		time.Sleep(time.Hour)
+		w.note("an operator runs change-password: %s", advice)
+		w.changePassword()
 	case w.paused:
 		_, _ = w.operate(logical.UpdateOperation, "check/gl", fields{"force": true})
 	}

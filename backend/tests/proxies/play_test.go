@@ -30,9 +30,11 @@ func TestRareStories(t *testing.T) {
 		51873, // logins with the previous password are still in flight
 	})
 	playSeeds(t, drawWithRotations, []uint64{
-		388,  // a first rotation repairs four failed logins, and the pod accepts its password late
-		846,  // the tests of two replicas are refused before a login has verified a rotation
-		1537, // the engine would try a rotation's refused password again after four failed logins
+		388,      // a first rotation repairs four failed logins, and the pod accepts its password late
+		846,      // the tests of two replicas are refused before a login has verified a rotation
+		1537,     // the engine would try a rotation's refused password again after four failed logins
+		14096239, // a replica fails twice with a replaced password while Vault is down, and the new password has changed too
+		25078233, // a refusal and lost logins use up the budget, and the status advises change-password
 	})
 }
 

@@ -233,7 +233,7 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	case response.IsError():
 		return nil, &api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{response.Error().Error()}}
 	}
-	text, err := json.Marshal(fields{"data": response.Data})
+	text, err := json.Marshal(fields{"data": response.Data, "warnings": response.Warnings})
 	if err != nil {
 		return nil, err
 	}
