@@ -150,3 +150,30 @@ func TestUnverifiedRotationIsRecordedOnce(t *testing.T) {
 		mounttest.AssertFields(f.T, "event", f.lastEvent(seq), fields{"kind": "rotation"})
 	})
 }
+
+// A rotation stores its check record after the password. If a crash loses that record, an earlier one may say that no login has verified
+// the password.
+func TestResumedRotationThatLosesItsRecordIsUncheckedUntilTheNextCheck(t *testing.T) {
+	t.Parallel()
+	runRotation(t, "crash", domain, func(f *fixture) {
+		f.rotateOnce()
+		f.failLogin(1, mounttest.Unavailable)
+		f.rotate()
+		mounttest.AssertFields(f.T, "without a login", f.Read("status/gl"), fields{"rotation_phase": "unverified"})
+
+		disk := f.WrapStorage(mounttest.FailPuts("record/"))
+		f.rotate()
+		f.Stop()
+		disk.SetHook(nil)
+		f.Restart()
+
+		f.run(5 * time.Minute)
+		mounttest.AssertFields(f.T, "after the restart", f.Read("status/gl"), fields{"rotation_phase": "idle", "reason": "never_checked"})
+		if !f.pod.HasPassword(f.user, f.Read("creds/gl")["password"].(string)) {
+			f.T.Error("applications read a password that Oracle does not accept")
+		}
+
+		f.run(time.Until(f.statusTime("next_check_time")) + time.Minute)
+		mounttest.AssertFields(f.T, "after the next check", f.Read("status/gl"), fields{"state": "ok"})
+	})
+}

@@ -155,6 +155,9 @@ func (l *load) settle(r e2etest.Rotating) {
 			if needsOperator(status) {
 				l.help(r, status)
 			}
+			if lacksRecord(status) {
+				l.check(r)
+			}
 		}
 		if time.Since(begun) > settleLimit {
 			l.t.Errorf("%s was not settled within %s: %s %v", r.Name, settleLimit, status.Raw, err)
@@ -168,6 +171,19 @@ func (l *load) settle(r e2etest.Rotating) {
 // the rotation protocol waits for an operator.
 func needsOperator(status e2etest.Answer) bool {
 	return status.Text("state") == "unresolved" || status.Text("reason") == "login_unanswered" || status.Text("state") == "rejected"
+}
+
+// lacksRecord reports whether a rotation has ended without its check record, which it stores after the password. The status then knows
+// no login with that password until the next check, which is scheduled for later than this test lasts.
+func lacksRecord(status e2etest.Answer) bool {
+	return status.Text("rotation_phase") == "idle" && status.Text("reason") == "never_checked"
+}
+
+// check requests the check that the status offers.
+func (l *load) check(r e2etest.Rotating) {
+	if done, err := l.try("write", "check/"+r.Name, nil); err == nil && e2etest.Settled(done) {
+		l.note(l.helped, "check after a lost record")
+	}
 }
 
 // help acts as an operator who follows the advice in the status.
