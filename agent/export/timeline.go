@@ -97,6 +97,8 @@ func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users 
 
 func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, "") }
 
+func samePod(a, b string) bool { return account.IDOf("", a) == account.IDOf("", b) }
+
 // setUsers makes these the users of the interval that begins at t.judged. It ends the rows of all others, and starts rows for new ones.
 func (t *timeline) setUsers(users []account.UserFacts) {
 	var active []*row
@@ -140,7 +142,8 @@ func (t *timeline) apply(e Event) {
 	}
 
 	for i, r := range t.active {
-		// The rotation may have served the password before this login verified it.
+		// A rotation can serve its password before a login has verified it. The row then already has that password, and the result
+		// "rotated" says that Oracle has accepted it. endPassword must know that when it judges the password.
 		ownRotation := verified && sameUser(r.Username, e.Account)
 		if ownRotation && r.password.SetSource == account.SetByEngine {
 			r.password.Unverified = false
@@ -151,7 +154,10 @@ func (t *timeline) apply(e Event) {
 			ownField = "standby_password"
 		}
 		ended := e.changes(ownField) || ownRotation
-		if ended && e.Kind == account.AuditChange && !e.changes("username", "standby_username") {
+
+		// A password that a write soon replaces for the same user may have been mistyped, which password.reason allows for.
+		sameUsers := !e.changes("username", "standby_username")
+		if ended && e.Kind == account.AuditChange && sameUsers {
 			r.password.replaced = e.Time
 		}
 
@@ -162,7 +168,7 @@ func (t *timeline) apply(e Event) {
 	}
 
 	// A move keeps the passwords and their dates. Any other change of the host replaces the user with one of the same name on another pod.
-	otherPod := t.serverURL != "" && e.changes("server_url") && account.IDOf("", e.ServerURL) != account.IDOf("", t.serverURL)
+	otherPod := t.serverURL != "" && e.changes("server_url") && !samePod(e.ServerURL, t.serverURL)
 	if otherPod && e.changes("password", "password_set_time") {
 		t.setUsers(nil)
 	}
@@ -192,19 +198,23 @@ func (r *row) learn(facts account.UserFacts, allHeldSince time.Time) {
 		facts.SetTime = clock.Earlier(facts.SetTime, allHeldSince)
 	}
 
-	// A password that Vault holds is not invalidated.
-	if !facts.SetTime.IsZero() && !facts.Retired {
+	// An invalidation ends a password that Vault no longer has. It says nothing about one that is stored.
+	hasStoredPassword := !facts.SetTime.IsZero() && !facts.Retired
+	if hasStoredPassword {
 		r.Invalidated = false
 	}
 
 	// If the facts are about another password, or none, the earlier one can be judged.
 	before := r.password.UserFacts
 	replaced := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
+	fromEarlierRelease := before.HeldSince.IsZero() && !before.SetTime.IsZero()
 	if replaced || before.Retired != facts.Retired || facts.SetTime.IsZero() {
 		r.endPassword()
-	} else if before.HeldSince.IsZero() && !before.SetTime.IsZero() {
+	} else if fromEarlierRelease {
 		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.
 		r.judgeAge()
+
+		// An assumed date must not make a password younger than its known date did.
 		if before.SetSource != account.SetAssumed && facts.SetSource == account.SetAssumed {
 			facts.SetTime = clock.Earlier(before.SetTime, facts.SetTime)
 			facts.SetSource = before.SetSource

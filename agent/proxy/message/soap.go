@@ -257,7 +257,8 @@ func (in *inspection) plainText(e *element) error {
 }
 
 // loginParameters returns the lower-case names of the parameters that carry the login in a BI Publisher or Analytics operation. It omits
-// other passwords, such as a new user's or an FTP server's, because those are business data.
+// other passwords, such as a new user's or an FTP server's, because those are business data. An operation needs a password if it is itself
+// a login, such as logon or validateLogin.
 func loginParameters(service Service, operation xml.Name) (parameters map[string]field, needsPassword bool) {
 	name := strings.ToLower(operation.Local)
 	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
@@ -284,6 +285,8 @@ func (in *inspection) operation(e *element) error {
 	parameters, needsPassword := loginParameters(in.service, e.Name)
 	operation := strings.ToLower(e.Name.Local)
 	in.EndsSession = in.EndsSession || operation == "logoff" || strings.HasSuffix(operation, "logout")
+
+	// An operation of Analytics that has no login may carry a session ID, which readParameters records.
 	if parameters == nil && !in.service.isAnalytics() {
 		return nil
 	}
@@ -308,7 +311,7 @@ func (in *inspection) operation(e *element) error {
 		return errors.New("its operation does not have exactly one login")
 	}
 
-	username := fallbackUser
+	username := fallbackUser // the parameter named username, which a few operations have instead of userID
 	if len(found[usernameField]) > 0 {
 		username = found[usernameField][0]
 	}
@@ -319,6 +322,7 @@ func (in *inspection) operation(e *element) error {
 		in.fill(username, usernameField)
 	}
 
+	// An operation that needs a password is a login. validateLogin only tests it, and the others open a session.
 	in.BodyLogin = true
 	in.NeedsPassword = in.NeedsPassword || needsPassword
 	if operation == "validatelogin" {
