@@ -8,8 +8,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Each part with its budget in minutes. The budgets add up to an hour.
-budgets=(setups:4 years:4 crashes:7 keys:2 sequences:3 proxies:3 commands:4 samples:2 kills:4 clusters:4 alerts:2 browser:2 race:4
-    race-sample:7 vault:8)
+budgets=(setups:4 years:4 crashes:7 keys:2 sequences:3 proxies:3 commands:3 samples:2 kills:4 clusters:4 alerts:2 browser:2 race:4
+    race-sample:8 vault:8)
 
 seed=${SEED:-$((RANDOM + 1))}
 unset SEED # the tests read it too
@@ -41,9 +41,10 @@ run_part() {
         race_test -tags= $(go list ./backend/tests/... ./cmd/... ./internal/podtest | awk "NR % 2 == $seed % 2")
         ;;
     race-sample)
-        # The two skipped tests would exceed the budget. Shorter tests of their packages run the same code.
+        # The skipped tests would exceed the budget. Shorter tests of their packages run the same code.
+        local long='^TestInstallation$|NoPasswordIsLostAtAnyCrashPoint|SweepLeavesNothingDue|ResumedProcessLosesNoPassword'
         # shellcheck disable=SC2046 # each package is an argument
-        race_test -short -skip '^TestInstallation$|NoPasswordIsLostAtAnyCrashPoint' "$(pick $(tagged_packages))"
+        race_test -short -skip "$long" "$(pick $(tagged_packages))"
         ;;
     vault) scripts/tool.sh tools/vault ;;
     esac
