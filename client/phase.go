@@ -239,7 +239,7 @@ func (c *Client) inherit(next *cachedCredential, now time.Time) {
 		// The engine does not take an earlier password's test from its own budget, and keeps only the highest count of all Clients.
 		// So count the logins that other Clients may have spent too, or the engine would have one login too many.
 		if old.lastTestRefused() {
-			next.charges.add(loginBudget-next.charges.count(failed), refused, now)
+			next.charges.add(loginBudget-next.charges.count(failed), refused, old.charges.latest(answered))
 		}
 	}
 

@@ -180,3 +180,22 @@ func TestFailuresWithAReplacedPasswordLeaveRoomForAnotherReplica(t *testing.T) {
 		})
 	}
 }
+
+// A check that succeeds after a replica's failed logins has reset Oracle's count, so the replica's report needs no further check.
+func TestCheckClearsFailuresWithAReplacedPassword(t *testing.T) {
+	playWrittenIn(t, setup{replicas: 2, directory: "fusion", checkPeriod: "1d", rotatedBefore: true}, func(w *world) {
+		w.run(step{action: rotate, wait: time.Minute}, step{action: stopVault, wait: time.Minute},
+			sends(1, request{kind: restGet, manner: patient}, time.Minute),
+			step{action: startVault}, step{action: check, wait: 200 * time.Millisecond})
+
+		var before int
+		w.locked(func() { before = len(w.visits) })
+		time.Sleep(time.Minute)
+		w.wantSuccess()
+		w.locked(func() {
+			if sent := len(w.visits) - before; sent != 1 {
+				w.t.Errorf("the pod got %d requests, want only that of the program", sent)
+			}
+		})
+	})
+}
