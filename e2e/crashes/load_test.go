@@ -110,6 +110,14 @@ func (l *load) end() {
 	if len(l.found) == 0 { // on a slow machine all may be interrupted, which only tests more
 		l.t.Errorf("no rotation was interrupted, so this test shows nothing")
 	}
+
+	interrupted := 0
+	for _, n := range l.found {
+		interrupted += n
+	}
+	if lost := l.helped[checkAfterLostRecord]; lost > interrupted {
+		l.t.Errorf("%d rotations lost their record, but only %d were interrupted", lost, interrupted)
+	}
 }
 
 func (l *load) keepRotating(r e2etest.Rotating, random *rand.Rand) {
@@ -179,10 +187,12 @@ func lacksRecord(status e2etest.Answer) bool {
 	return status.Text("rotation_phase") == "idle" && status.Text("reason") == "never_checked"
 }
 
+const checkAfterLostRecord = "check after a lost record"
+
 // check requests the check that the status offers.
 func (l *load) check(r e2etest.Rotating) {
 	if done, err := l.try("write", "check/"+r.Name, nil); err == nil && e2etest.Settled(done) {
-		l.note(l.helped, "check after a lost record")
+		l.note(l.helped, checkAfterLostRecord)
 	}
 }
 

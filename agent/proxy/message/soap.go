@@ -322,9 +322,10 @@ func (in *inspection) operation(e *element) error {
 		in.fill(username, usernameField)
 	}
 
-	// An operation that needs a password is a login. validateLogin only tests it, and the others open a session.
 	in.BodyLogin = true
 	in.NeedsPassword = in.NeedsPassword || needsPassword
+
+	// An operation that needs a password is a login. validateLogin only tests it, and the others open a session.
 	if operation == "validatelogin" {
 		in.Tested = append(in.Tested, in.Logins[len(in.Logins)-1])
 	} else if needsPassword {

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/byhand"
 	"vault-plugin-secrets-oracle-financials/agent/engine/enginetest"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/output"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -27,7 +28,9 @@ func (w *world) changePassword() {
 	person := &changer{world: w}
 	person.user, person.password = w.stored()
 	code := byhand.Change(w.t.Context(), vault, person, estate.Status{Mount: "m", Name: "gl"}, time.Now())
-	w.note("  change-password exits with %d", code)
+	if code != output.ExitOK {
+		w.locked(func() { w.fail(3, "change-password exits with %d, although the password is valid", code) })
+	}
 }
 
 // A changer is a byhand.Person who does what the command says, and gives up when it offers a menu.
