@@ -8,8 +8,8 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 # Each part with its budget in minutes. The budgets add up to an hour.
-budgets=(setups:4 years:4 crashes:7 keys:2 sequences:3 proxies:3 commands:3 samples:2 kills:4 clusters:4 alerts:2 browser:2 race:4
-    race-sample:8 vault:8)
+budgets=(setups:4 years:3 crashes:9 keys:2 sequences:3 proxies:3 commands:3 samples:2 kills:4 clusters:4 alerts:2 browser:2 race:4
+    race-sample:8 vault:7)
 
 seed=${SEED:-$((RANDOM + 1))}
 unset SEED # the tests read it too
