@@ -46,7 +46,7 @@ func (l Ledger) Reported(r Report, credential Subject, chargeID string, now time
 		changed = true
 	}
 
-	failures = min(failures, MaxInARow-1) // this count alone never stop the engine's check
+	failures = min(failures, MaxInARow-1) // this count alone never stops the engine's check
 	if failures > l.ReaderFailures {
 		l.ReaderFailures = failures
 		changed = true
