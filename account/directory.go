@@ -114,7 +114,7 @@ const (
 	DirectoryHeld        DirectoryState = "held"        // its login failed, and the lockout guard holds its logins
 	DirectoryRejected    DirectoryState = "rejected"    // its login failed
 	DirectoryForbidden   DirectoryState = "forbidden"   // it is not allowed to look users up or set their passwords
-	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable answer
+	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable response
 	DirectoryUnchecked   DirectoryState = "unchecked"   // it was never verified
 )
 

@@ -12,15 +12,15 @@ const (
 	StateDisabled   State = "disabled"    // the directory shows that the account is not active, or an operator disabled the integration
 	StateMustChange State = "must_change" // the directory shows that the password must be changed before the next login
 
-	// the password has expired: the directory shows it, or Oracle refuses the login and the password is past its maximum age
+	// the password has expired: the directory shows it, or Oracle rejects the login and the password is past its maximum age
 	StateExpired State = "expired"
 
-	StateRejected    State = "rejected"    // Oracle refuses the login
+	StateRejected    State = "rejected"    // Oracle rejects the login
 	StateUnverified  State = "unverified"  // Oracle reported that it set the new password, but no login has verified it yet
-	StateUnreachable State = "unreachable" // Oracle gave no usable answer, so the password could not be verified
+	StateUnreachable State = "unreachable" // Oracle gave no usable response, so the password could not be verified
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
 	StateExpiring    State = "expiring"    // the login works, but by its age the password expires soon or has expired already
-	StateOK          State = "ok"          // the login works, and every selected module answers
+	StateOK          State = "ok"          // the login works, and every selected module responds
 	StateUnchecked   State = "unchecked"   // this password is not verified, or the results of checks cannot be stored
 	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
 )
@@ -52,29 +52,29 @@ type Reason string
 
 // The reasons.
 const (
-	ReasonLoggedIn            Reason = "logged_in"              // every selected module answers, and at least one returns a row
+	ReasonLoggedIn            Reason = "logged_in"              // every selected module responds, and at least one returns a row
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
 	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since a change; critical past its expiry date
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
 	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
-	ReasonRefusedPastAge      Reason = "login_refused_past_age" // Oracle answers 401, and the password is older than password_max_age
-	ReasonRefused             Reason = "login_refused"          // Oracle answers 401, for an unknown reason
-	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module answers 403
-	ReasonAllModulesForbidden Reason = "all_modules_forbidden"  // every selected module that the pod has answers 403: missing roles or location-based access
-	ReasonModuleMissing       Reason = "module_not_found"       // a selected module answers 404
-	ReasonModuleError         Reason = "module_error"           // a selected module gave no usable answer
-	ReasonNoOracleAPI         Reason = "no_oracle_api"          // every selected module answers 404
+	ReasonRefusedPastAge      Reason = "login_refused_past_age" // Oracle returns 401, and the password is older than password_max_age
+	ReasonRefused             Reason = "login_refused"          // Oracle returns 401, for an unknown reason
+	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module returns 403
+	ReasonAllModulesForbidden Reason = "all_modules_forbidden"  // every selected module that the pod has returns 403: missing roles or location-based access
+	ReasonModuleMissing       Reason = "module_not_found"       // a selected module returns 404
+	ReasonModuleError         Reason = "module_error"           // a selected module gave no usable response
+	ReasonNoOracleAPI         Reason = "no_oracle_api"          // every selected module returns 404
 	ReasonHostNotAllowed      Reason = "host_not_allowed"       // allowed_hosts no longer allows the host
-	ReasonLoginUnanswered     Reason = "login_unanswered"       // so many logins got no answer that the login budget is used up
+	ReasonLoginUnanswered     Reason = "login_unanswered"       // so many logins got no response that the login budget is used up
 	ReasonNoConnection        Reason = "no_connection"          // the host name or the connection failed
 	ReasonTLSFailure          Reason = "tls_failure"            // the certificate or the TLS protocol failed
-	ReasonTimeout             Reason = "timeout"                // the answer was not complete in time
-	ReasonThrottled           Reason = "throttled"              // Oracle answers 429 (too many requests)
-	ReasonUnavailable         Reason = "unavailable"            // Oracle answers with a status from 500 on
-	ReasonUnexpected          Reason = "unexpected_content"     // the answer is HTML, a redirect or JSON of another program
-	ReasonFirewall            Reason = "blocked_by_firewall"    // Oracle's firewall answers 403
-	ReasonBlocked             Reason = "request_forbidden"      // the answer is a 403 without Fusion's own error, which does not prove the login
+	ReasonTimeout             Reason = "timeout"                // the response was not complete in time
+	ReasonThrottled           Reason = "throttled"              // Oracle returns 429 (too many requests)
+	ReasonUnavailable         Reason = "unavailable"            // Oracle returns a status of 500 or higher
+	ReasonUnexpected          Reason = "unexpected_content"     // the response is HTML, a redirect or another service's JSON
+	ReasonFirewall            Reason = "blocked_by_firewall"    // Oracle's firewall returns 403
+	ReasonBlocked             Reason = "request_forbidden"      // the response is a 403 without Fusion's own error, which does not prove the login
 	ReasonStorageFailing      Reason = "storage_failing"        // Vault's storage refuses writes, so the engine can neither check nor rotate
 	ReasonPaused              Reason = "paused"                 // an operator paused the checks until a date
 	ReasonDisabled            Reason = "disabled_in_vault"      // an operator disabled the integration
@@ -83,20 +83,20 @@ const (
 	ReasonMustChange          Reason = "password_must_change"   // the directory shows that the password must be changed
 	ReasonExpired             Reason = "password_expired"       // the directory shows that the password has expired
 
-	// the account was unlocked, activated or released, but Oracle's API may refuse it until unlock_delay is over
+	// the account was unlocked, activated or released, but Oracle's API may reject it until unlock_delay is over
 	ReasonUnlockedWaiting Reason = "unlocked_waiting"
 
-	ReasonNoSuchUser      Reason = "no_such_user"           // Oracle answers 401, and the directory does not know the user
-	ReasonSetElsewhere    Reason = "password_set_elsewhere" // Oracle answers 401, and somebody set another password after the stored one had worked
-	ReasonWrongPassword   Reason = "wrong_password"         // Oracle answers 401, and the directory shows no other problem
+	ReasonNoSuchUser      Reason = "no_such_user"           // Oracle returns 401, and the directory does not know the user
+	ReasonSetElsewhere    Reason = "password_set_elsewhere" // Oracle returns 401, and somebody set another password after the stored one had worked
+	ReasonWrongPassword   Reason = "wrong_password"         // Oracle returns 401, and the directory shows no other problem
 	ReasonForeignFailures Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
 	ReasonUnresolved      Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
 
 	// Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced
-	// or refused one
+	// or rejected one
 	ReasonUnverified Reason = "rotation_unverified"
 
-	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change got no answer, and no login could tell yet which password is valid
+	ReasonUnsettled       Reason = "rotation_unsettled"   // a password change got no response, and no login could tell yet which password is valid
 	ReasonUnconfirmed     Reason = "rotation_unconfirmed" // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped Reason = "rotation_stopped"     // the login works, but the engine stopped rotating after many failures
 	ReasonStandby         Reason = "standby_trouble"      // the login works, but the standby account does not, or lacks a module or its rows
@@ -108,12 +108,12 @@ const (
 	// the login works, but the engine neither checks nor rotates after failed logins with other passwords
 	ReasonLoginsHeld Reason = "logins_held"
 
-	// Oracle refuses the password, but accepts a token of the same user; critical if the password was read in the last 35 days
+	// Oracle rejects the password, but accepts a token of the same user; critical if the password was read in the last 35 days
 	ReasonPasswordsEnded Reason = "password_logins_ended"
 
 	ReasonPasswordTrouble     Reason = "password_trouble"     // the password does not work, but in the last 35 days applications read only tokens
 	ReasonTokenTrouble        Reason = "token_trouble"        // the login works by password, but not by token, and nobody read a token in the last 35 days
-	ReasonTokenRefused        Reason = "token_refused"        // the pod refuses a new token
+	ReasonTokenRefused        Reason = "token_refused"        // the pod rejects a new token
 	ReasonTokenDenied         Reason = "token_denied"         // the identity domain issues no token for this user
 	ReasonNotSigned           Reason = "not_signed"           // the signer no longer allows this user or host
 	ReasonSignerDisabled      Reason = "signer_disabled"      // an administrator disabled the signer

@@ -16,7 +16,7 @@ const (
 	SignerUnproven    SignerState = "unproven"    // the identity domain has accepted none of its keys yet, or was not queried since a change
 	SignerOK          SignerState = "ok"          // the identity domain issues tokens
 	SignerRefused     SignerState = "refused"     // the identity domain refused the key or the application
-	SignerUnreachable SignerState = "unreachable" // the identity domain gave no usable answer
+	SignerUnreachable SignerState = "unreachable" // the identity domain gave no usable response
 )
 
 // SignerStates lists every state.

@@ -36,10 +36,11 @@ const (
 
 const helpText = `
 The Oracle Financials secrets engine stores the user names and passwords of Oracle Fusion
-integration users. It verifies each password by a login before it stores it, then checks it on
-a schedule. It limits failed logins, so that Oracle does not lock the account, and reports
-passwords that Oracle refuses or that expire soon. With a directory, it rotates passwords. With
-a signer, it issues access tokens at token/, so that applications need no password.
+integration users, each in an integration, which resembles a static role. The engine verifies
+each password by a login before it stores it, then checks it on a schedule. It limits failed
+logins, so that Oracle does not lock the account, and reports passwords that Oracle rejects or
+that expire soon. With a directory, it rotates passwords. With a signer, it issues access
+tokens at token/, so that applications need no password.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER password=@password.txt

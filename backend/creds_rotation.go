@@ -15,7 +15,7 @@ func rotationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"rotation_period": {
 			Type:        framework.TypeInt64,
-			Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password.",
+			Description: "Seconds between scheduled rotations or, without a schedule, the maximum age of a password.",
 		},
 		"ttl": {
 			Type: framework.TypeInt64,

@@ -19,8 +19,8 @@ func durationHelp(schema map[string]*framework.FieldSchema) string {
 		if field.Type == framework.TypeDurationSecond {
 			return `
 Write a duration with its unit, such as 90s, 15m, 24h or 14d. A number without a unit means
-seconds. Answers give every duration in seconds, so 14d is returned as 1209600. Only the table
-of the vault command adds a unit, and only to fields whose names end in period or ttl.
+seconds. Responses give every duration in seconds, so 14d is returned as 1209600. Only the
+table of the vault command adds a unit, and only to fields whose names end in period or ttl.
 `
 		}
 	}
@@ -29,7 +29,7 @@ of the vault command adds a unit, and only to fields whose names end in period o
 
 // durationsField describes the field that withDurations adds.
 func durationsField() *framework.FieldSchema {
-	return textField("Read only: the durations of this answer with their units, for people. Programs read the fields themselves, which are in seconds.")
+	return textField("Read only: the durations in this response with their units, for people. The fields themselves are in seconds.")
 }
 
 // withDurations adds the field durations to data. Programs rely on the other fields being numbers, and the vault command shows only some

@@ -146,7 +146,7 @@ func dryRunField() *framework.FieldSchema {
 func retryRefusedField() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Try a password although Oracle refused it before (default false). " +
+		Description: "Try a password although Oracle rejected it before (default false). " +
 			"The login counts against operator_login_budget. Not stored.",
 	}
 }

@@ -36,7 +36,7 @@ func pathAudit(b *backend) *framework.Path {
 							"roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages.",
 					},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
-					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
+					"damaged":        {Type: framework.TypeInt, Description: "Number of unreadable events on this page. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
 				})),
 		},

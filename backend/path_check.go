@@ -20,11 +20,11 @@ func pathCheck(b *backend) *framework.Path {
 			"name": nameField("integration"),
 			"least_privilege": {
 				Type:        framework.TypeBool,
-				Description: "Also query the modules that are not selected, and report those that answer (default false).",
+				Description: "Also query the modules that are not selected, and report those that the user can read (default false).",
 			},
 			"force": {
 				Type:        framework.TypeBool,
-				Description: "Log in even while the lockout guard holds the engine's logins, within operator_login_budget (default false).",
+				Description: "Log in once even while the lockout guard holds the engine's logins, within operator_login_budget (default false).",
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -33,11 +33,10 @@ func pathCheck(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Check one integration now: one login, then one row from each module.",
 		HelpDescription: `
-Oracle locks an account after about five failed logins. After a failed login, the engine
-therefore waits for hold_period before it tries once more. During this hold, a check returns
-the status with a warning and does not log in. With force=true it logs in once, which counts
-against operator_login_budget. If the integration has a directory, the engine queries it
-first, and does not log in while one more failed login would lock the account.
+Oracle locks an account after about five failed logins, so after one failure the engine waits
+for hold_period before it tries once more. During this hold, a check without force=true does
+not log in, and returns the status with a warning. If the integration has a directory, the
+engine queries it first, and does not log in while one more failure would lock the account.
 
     vault write -f oracle-financials/check/gl-prod
     vault write oracle-financials/check/gl-prod least_privilege=true

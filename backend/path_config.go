@@ -34,9 +34,8 @@ func configFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"allowed_hosts": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "Hosts to which the engine may send passwords. * matches any characters. " +
-				"The engine checks the host when an integration is written and before every request. " +
-				`Exact names are safer than the default "*.oraclecloud.com".`,
+			Description: `The only hosts to which the engine may send passwords (default "*.oraclecloud.com"). * matches any characters. ` +
+				"The engine checks the host when an integration is written and before every request.",
 		},
 		"max_concurrent_checks": {
 			Type:        framework.TypeInt,
@@ -57,7 +56,7 @@ func configFields() map[string]*framework.FieldSchema {
 		},
 		"lookup_period": {
 			Type: framework.TypeDurationSecond,
-			Description: "The time between the starts of two rounds of look-ups in an identity domain, " +
+			Description: "Time between the starts of two rounds of look-ups in an identity domain, " +
 				"which find a lock without a login (at least 1m, or 0 for never; default 1m).",
 		},
 		"password_end_date": {
@@ -82,10 +81,9 @@ func pathConfig(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Settings of this mount: allowed hosts, checks and look-ups, the audit record, and the deadline for tokens.",
 		HelpDescription: `
-The engine sends passwords only to hosts that allowed_hosts matches. List your pods by their
-exact names: with a pattern, everybody who can write integrations can choose any host that
-it matches. A write replaces the whole list, and warns if a stored integration, directory
-or signer uses a host that is no longer allowed.
+List your pods in allowed_hosts by their exact names: with a pattern, everybody who can write
+integrations can choose any host that it matches. A write replaces the whole list, and warns if
+a stored integration, directory or signer uses a host that is no longer allowed.
 
     vault write oracle-financials/config allowed_hosts=abcd.fa.us2.oraclecloud.com
     vault read oracle-financials/config

@@ -13,7 +13,7 @@ func pathConnector(b *backend) *framework.Path {
 	}
 
 	content := map[string]*framework.FieldSchema{
-		"oracle-financials-server-url": text("Address of the pod."),
+		"oracle-financials-server-url": text("URL of the pod."),
 		"oracle-financials-username":   text("User name."),
 		"oracle-financials-password": {
 			Type:         framework.TypeString,
@@ -27,7 +27,7 @@ func pathConnector(b *backend) *framework.Path {
 
 	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
 Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
-the integration has a proxy_url, the answer has the address of the proxy, and a password that
+the integration has a proxy_url, the response has the proxy's URL, and a password that
 works only there.
 
     vault read oracle-financials/connector/gl-prod

@@ -38,14 +38,14 @@ application how to call the REST API.
 	path.Fields["refused_version"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "With watch: the credential_version that Oracle has just refused. " +
-			"The engine checks it within its login budget, and answers verified if it logs in.",
+		Description: "With watch: the credential_version that Oracle has just rejected. " +
+			"The engine checks it within its login budget, and returns verified if the login works.",
 	}
 
 	path.Fields["refused_logins"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "With refused_version or doubted_version: the number of the reader's logins that have failed or may have. " +
+		Description: "With refused_version or doubted_version: how many of the reader's logins have failed or may have. " +
 			"The engine omits its second try if that could lock the account.",
 	}
 
@@ -53,13 +53,13 @@ application how to call the REST API.
 		Type:  framework.TypeInt,
 		Query: true,
 		Description: "With refused_version or doubted_version: the seconds since the reader's latest login failed. " +
-			"Any check that has succeeded since then verifies the password.",
+			"Any successful check since then verifies the password.",
 	}
 
 	path.Fields["doubted_version"] = &framework.FieldSchema{
 		Type:  framework.TypeInt,
 		Query: true,
-		Description: "Like refused_version, for logins without a clear answer. " +
+		Description: "Like refused_version, for logins without a clear response. " +
 			"The engine neither counts them nor checks the password, unless test_result is refused or inconclusive.",
 	}
 
@@ -69,7 +69,7 @@ application how to call the REST API.
 		AllowedValues: []any{"refused", "unanswered", "accepted", "inconclusive"},
 		Description: "With refused_version or doubted_version: what the reader has found out itself. " +
 			"Send refused once, if a test has used the last login before a lock; the engine records that report and holds its own logins. " +
-			"Send inconclusive to get a check if Oracle's answers may hide a refusal. " +
+			"Send inconclusive to get a check if Oracle's responses may hide a rejection. " +
 			"After accepted the engine forgets the reported logins, and the value unanswered has no effect.",
 	}
 
@@ -79,7 +79,7 @@ application how to call the REST API.
 // credsSchema returns the fields of a response from creds.
 func credsSchema() map[string]*framework.FieldSchema {
 	content := map[string]*framework.FieldSchema{
-		"server_url":   {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
+		"server_url":   {Type: framework.TypeString, Required: true, Description: "URL of the pod."},
 		"rest_api_url": {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
 		"username":     {Type: framework.TypeString, Required: true, Description: "User name."},
 		"password": {
@@ -99,7 +99,7 @@ func credsSchema() map[string]*framework.FieldSchema {
 		"last_vault_rotation": {
 			Type:        framework.TypeString,
 			Required:    true,
-			Description: "Time at which this user name and password became current (RFC 3339).",
+			Description: "When this user name and password became current (RFC 3339).",
 		},
 		"standby_username": {Type: framework.TypeString, Description: "Only with watch, for a pair: the user name of the other account."},
 		"password_state": {
@@ -110,7 +110,7 @@ func credsSchema() map[string]*framework.FieldSchema {
 		"failed_logins": {
 			Type: framework.TypeInt,
 			Description: "Only with watch: how many logins of the engine and of operators Oracle may count towards a lock. " +
-				"A refused test that a reader has reported counts as one of them.",
+				"This includes a rejected test that a reader has reported.",
 		},
 		"reported_logins": {
 			Type: framework.TypeInt,

@@ -17,9 +17,9 @@ import (
 func directoryContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"type":      textField("fusion (Fusion SCIM on the pod) or identity_domain (OCI IAM). Required. Cannot be changed."),
-		"url":       textField("Address of the pod (for fusion) or of the identity domain (for identity_domain). Required."),
+		"url":       textField("URL of the pod (fusion) or of the identity domain (identity_domain). Required."),
 		"username":  textField("fusion: a user with the privilege Use REST Service - Identity Integration."),
-		"client_id": textField("identity_domain: ID of an OAuth client that is allowed to read users."),
+		"client_id": textField("identity_domain: ID of an OAuth client that may read users."),
 		"allowed_usernames": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "The only users that the engine may read and change through this directory. " +
@@ -33,7 +33,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 		},
 		"own_pods": {
 			Type: framework.TypeCommaStringSlice,
-			Description: "Read only, identity_domain: the first address that accepted a login, those in use at an upgrade, " +
+			Description: "Read only: for identity_domain, the first pod URL that accepted a login, those in use at an upgrade, " +
 				"and the targets of moves from the directory's pods. Another host or port in url empties the list.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
@@ -41,10 +41,10 @@ func directoryContent() map[string]*framework.FieldSchema {
 			"Without one, the ages of the default policy apply, but not its schedule."),
 		"password_set_time": {
 			Type: framework.TypeTime,
-			Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write). " +
-				"The rules are those of an integration's password_set_time.",
+			Description: "fusion: when the directory's password was set in Oracle (default: the time of its write). " +
+				"It works like an integration's password_set_time.",
 		},
-		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: when its own password expires by its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              textField("PEM certificates to trust for this directory in addition to the system's."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
@@ -53,12 +53,12 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"message":              textField("Read only. " + messageHelp),
 		"action":               textField("Read only. " + actionHelp),
 		"warnings":             {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
-		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last answer, accurate to five minutes."},
+		"last_success_time":    {Type: framework.TypeTime, Description: "Read only: time of the last response, accurate to five minutes."},
 		"held_since":           {Type: framework.TypeTime, Description: "Read only: start of the hold on its logins."},
 		"rotation_phase":       textField("Read only: phase of the rotation of its own password: idle, prepared, sent, unverified or unresolved."),
 		"last_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of the last rotation of its own password."},
 		"last_rotation_error":  textField("Read only: why the last rotation of its own password failed. Absent if it succeeded."),
-		"rotated":              boolField("Read only: true in the answer to a rotate or reconcile that has finished a rotation, and otherwise absent."),
+		"rotated":              boolField("Read only: true in the response to a rotate or reconcile that has finished a rotation, and otherwise absent."),
 	}
 }
 
@@ -87,13 +87,13 @@ func directoryFields() map[string]*framework.FieldSchema {
 	all["retry_refused"] = retryRefusedField()
 	all["force"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For a delete: delete the directory even if a rotation of its own password is not finished (default false).",
+		Description: "For a delete: delete the directory even if a rotation of its own password is unfinished (default false).",
 	}
 
 	all["verify_connection"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
 		Default:     true,
-		Description: "Verify the login by looking a user up before anything is stored (default true). Not stored.",
+		Description: "Verify the login by a look-up before anything is stored (default true). Not stored.",
 	}
 	return all
 }
@@ -123,14 +123,13 @@ func pathDirectories(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "A second login to Oracle that shows why a user cannot log in, and sets passwords.",
 		HelpDescription: `
-Oracle gives the same answer for a wrong password and for a locked, expired or disabled user.
-Through a directory, the engine can look up the real reason. An identity domain shows nearly
-everything, and Fusion SCIM shows whether the user is active. To use a directory, name it in
-the field directory of the integration.
+Oracle returns the same response for a wrong password and for a locked, expired or disabled
+user. Through a directory, the engine can look up the real reason. An identity domain shows
+nearly everything, and Fusion SCIM shows whether the user is active. To use a directory, name
+it in the field directory of the integration.
 
-Through a directory, the engine can reset the password of every user that allowed_usernames
-matches. List only integration users there, and allow only administrators to write
-directories.
+The engine can reset the password of every user that allowed_usernames matches. List only
+integration users there, and allow only administrators to write directories.
 
     vault write oracle-financials/directories/prod type=fusion \
         url=https://abcd.fa.us2.oraclecloud.com username=VAULT_ADMIN \

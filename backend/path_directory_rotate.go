@@ -20,9 +20,9 @@ func pathDirectoryRotate(b *backend) *framework.Path {
 		"Rotate the password of a fusion directory's own user now.", `
 The engine stores the new password before it sends it to Oracle, and uses it after a login
 has verified it. The user sets its own password over Fusion SCIM, which its privilege already
-allows. The answer has rotated=true if the rotation has finished. If the password certainly did
-not change, the answer is an error with the reason. The engine does not rotate the client secret
-of an identity domain.
+allows. The response has rotated=true if the rotation has finished, and is an error with the
+reason if the password certainly did not change. The engine does not rotate an identity
+domain's client secret.
 
     vault write -f oracle-financials/directories/prod/rotate
 `)

@@ -16,7 +16,7 @@ func pathInfo(b *backend) *framework.Path {
 					"name":        textField("The plugin's name."),
 					"version":     textField("Its version."),
 					"commit":      textField("Commit from which it was built."),
-					"build_time":  textField("Time of that commit."),
+					"build_time":  textField("Time of the commit."),
 					"sdk_version": textField("Version of the Vault SDK that it uses."),
 				})),
 		},

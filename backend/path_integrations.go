@@ -15,10 +15,10 @@ import (
 // integrationContent returns the schema of an integration read. A write accepts the same fields.
 func integrationContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"server_url": textField("Address of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
-			"The engine removes the path of a REST address or of a Fusion page. Required."),
-		"username": textField("User name of the Oracle integration user, spelled as in Fusion. " +
-			"Only one integration per user and pod is allowed. Required."),
+		"server_url": textField("URL of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
+			"The engine removes the path from the URL of a REST resource or a Fusion page. Required."),
+		"username": textField("Name of the Oracle integration user, spelled as in Fusion. " +
+			"A user can have only one integration per pod. Required."),
 		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
 		"retry_attempts": intField("How often a request is repeated after a temporary failure, 0 to 10 (default 3). A failed login is never repeated."),
 		"modules": {
@@ -31,28 +31,28 @@ func integrationContent() map[string]*framework.FieldSchema {
 				"such as GL=11.13.18.05/ledgersLOV?limit=1. A patch changes only the modules that it names, and null removes one.",
 		},
 		"policy": textField(`Name of the policy (default "default").`),
-		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
-		"proxy_url": textField("Address of this integration's proxy, such as http://127.0.0.1:9721. " +
-			"connector/ then returns this address, and a password that works only for the proxy."),
-		"directory": textField("Name of a directory that has this user and is allowed to read it. Empty for none."),
+		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or instead of it. Empty for none."),
+		"proxy_url": textField("URL of this integration's proxy, such as http://127.0.0.1:9721. " +
+			"connector/ then returns this URL, and a password that works only for the proxy."),
+		"directory": textField("Name of a directory that has this user and may read it. Empty for none."),
 		"password_set_time": {
 			Type: framework.TypeTime,
-			Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
+			Description: "When the password was set in Oracle (RFC 3339 or a date, default: the time of the write). " +
 				"The engine calculates the expiry from it. It ignores, with a warning, a date that belongs to an earlier password. " +
 				"An empty value keeps the date of an unchanged password, and null resets it.",
 		},
 		"ca_cert": textField("PEM certificates to trust for this pod in addition to the system's."),
 		"paused_until": {
 			Type: framework.TypeTime,
-			Description: "Pause scheduled checks until this time (RFC 3339). " +
+			Description: "Pause scheduled checks and rotations until this time (RFC 3339). " +
 				"Needs pause_reason. null, an empty value or a past time ends the pause.",
 		},
 		"pause_reason": textField("Reason for the pause."),
-		"owner":        textField("Person or team that is responsible for the integration, up to 200 characters."),
+		"owner":        textField("Person or team responsible for the integration, up to 200 characters."),
 		"description":  textField("Purpose of the integration, up to 1,000 characters."),
 		"disabled": {
 			Type: framework.TypeBool,
-			Description: "Answer 403 to creds/, connector/ and token/, which also stops proxies (default false). " +
+			Description: "Return 403 from creds/, connector/ and token/, which also stops proxies (default false). " +
 				"Checks and rotations continue.",
 		},
 		"auto_rotate": {
@@ -67,7 +67,7 @@ func integrationContent() map[string]*framework.FieldSchema {
 				"Needs accept_broad_privilege.",
 		},
 		"standby_username": textField("User name of a second account for rotation without downtime. " +
-			"A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
+			"A rotation changes this account's password, then swaps the two accounts. Needs directory."),
 		"password_set_source": textField("Read only: source of password_set_time: operator, engine or assumed."),
 		"former_usernames":    formerUsernamesField(),
 		"credential_version":  intField("Read only: starts at 1 and grows by 1 with every new password."),
@@ -107,7 +107,7 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Type: framework.TypeInt,
 		Description: "Write only if this equals the current credential_version. " +
 			"0 only creates. With cas, the engine also accepts a password that a rotation has replaced. " +
-			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or refused one. Not stored.",
+			"With 0 and auto_rotate=false, as in an import, it never tries a replaced or rejected one. Not stored.",
 	}
 
 	all["rotate_proxy_password"] = &framework.FieldSchema{
@@ -118,27 +118,27 @@ func integrationFields() map[string]*framework.FieldSchema {
 
 	all["forget_former_users"] = &framework.FieldSchema{
 		Type: framework.TypeCommaStringSlice,
-		Description: "Former users, or the user of an integration without a password, that replace, recover and retire shall leave alone. " +
+		Description: "Former users, or the user of an integration without a password, that replace, recover and retire should skip. " +
 			"Send it once their old passwords have ended in another way. Send a name with a comma or a leading @ in a JSON list. Not stored.",
 	}
 
 	all["dry_run"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Check all that needs no request to Oracle, including the lockout guard, " +
+		Description: "Check everything that needs no request to Oracle, including the lockout guard, " +
 			"and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
 	}
 
 	all["if_refused"] = &framework.FieldSchema{
 		Type: framework.TypeBool,
-		Description: "Take password or standby_password only if Oracle refuses the stored one, " +
-			"and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
+		Description: "Take password or standby_password only if Oracle rejects the stored one, " +
+			"and never try one that the account had earlier or that Oracle rejected (default false). Not stored.",
 	}
 
 	all["retry_refused"] = retryRefusedField()
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "For a delete: delete the integration even if a rotation is not finished (default false).",
+		Description: "For a delete: delete the integration even if a rotation is unfinished (default false).",
 	}
 	for alias, name := range aliases {
 		all[alias] = &framework.FieldSchema{
@@ -156,9 +156,9 @@ func pathIntegrations(b *backend) *framework.Path {
 		"credential_version":   {Type: framework.TypeInt, Description: "Version of the stored password."},
 		"state":                {Type: framework.TypeString, Description: "The state after the write."},
 		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
-		"password_expiry_time": {Type: framework.TypeTime, Description: "Time at which the password expires, calculated from its age."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "When the password expires, calculated from its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
-		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose answer has no version, state or severity."},
+		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose response has no version, state or severity."},
 	}
 
 	write := func(verb, summary string) *framework.PathOperation {
@@ -183,10 +183,11 @@ func pathIntegrations(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "One Oracle integration user on one Fusion pod.",
 		HelpDescription: `
-A write verifies the user first: the engine logs in and reads one row from each selected
-module. If Oracle refuses the login, nothing is stored. Keep the password off the command
-line: write it to a file, and name the file with @. If you replace the stored user by another
-one, add cas or replace_user=true, because the engine then deletes the old user's password.
+An integration resembles a static role in Vault's LDAP or database engine. A write verifies the
+user first: the engine logs in and reads one row from each selected module. If Oracle rejects
+the login, nothing is stored. To keep the password off the command line, pass it as @FILE. To
+switch to another user, add cas or replace_user=true, because the engine then deletes the old
+user's password.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER \
@@ -194,8 +195,7 @@ one, add cas or replace_user=true, because the engine then deletes the old user'
     vault patch oracle-financials/integrations/gl-prod password=@new-password.txt
     vault read oracle-financials/integrations/gl-prod
 
-The connector's own field names (oracle-financials-server-url, -username, -password,
--timeout, -retry-attempts) are accepted too.
+The connector's own field names, such as oracle-financials-username, work too.
 `,
 	}
 }

@@ -34,7 +34,7 @@ func pathInvalidate(r retirement) *framework.Path {
 					"throttled": {
 						Type:        framework.TypeBool,
 						Required:    true,
-						Description: "True if Oracle answered 429, so the request should be repeated later.",
+						Description: "True if Oracle returned 429. Repeat the request later.",
 					},
 				})),
 		},

@@ -25,7 +25,7 @@ func pathMove(b *backend) *framework.Path {
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("move"),
 			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name. Required if that shows target_changed."},
-			"after":   {Type: framework.TypeString, Description: "The value of next in the previous answer."},
+			"after":   {Type: framework.TypeString, Description: "The value of next in the previous response."},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -42,11 +42,11 @@ func pathMove(b *backend) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-An entry is changed only if its login works at the new address. An account whose rotation is
+An entry is changed only if its login works at the new URL. An account whose rotation is
 unfinished, or whose password is known not to work, moves without a login, so that it can be
 repaired there. Passwords keep their age. One request works for a few seconds,
 and the agent's move command repeats it. Each attempt is in the audit record. A repeated move
-tries a refused password again, within operator_login_budget.
+tries a rejected password again, within operator_login_budget.
 
     vault read oracle-financials/moves/prod
     vault write oracle-financials/move/prod id=ID

@@ -19,8 +19,8 @@ import (
 
 func moveFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"server_url":     {Type: framework.TypeString, Description: "Stored address of the pod. Required."},
-		"new_server_url": {Type: framework.TypeString, Description: "New address (default: the same)."},
+		"server_url":     {Type: framework.TypeString, Description: "Stored URL of the pod. Required."},
+		"new_server_url": {Type: framework.TypeString, Description: "New URL (default: the same)."},
 		"new_ca_cert":    {Type: framework.TypeString, Description: "New ca_cert, or empty for none. If omitted, each entry keeps its own."},
 	}
 }
@@ -38,11 +38,11 @@ func pathMoves(b *backend) *framework.Path {
 	}
 	content["target_changed"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "This name permitted another address or CA in the last 7 days, so move/ requires id.",
+		Description: "This name permitted another URL or CA in the last 7 days, so move/ requires id.",
 	}
 	content["ca_changed"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "This name permitted the same address without these certificates in the last 7 days.",
+		Description: "This name permitted the same URL without these certificates in the last 7 days.",
 	}
 
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
@@ -57,10 +57,10 @@ func pathMoves(b *backend) *framework.Path {
 			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, answers("The move.", content)),
 			logical.DeleteOperation: op("delete", "Withdraw the permission.", b.moveDelete, noAnswer()),
 		},
-		HelpSynopsis: "An administrator's permission to move a pod to a new address or certificate authority.",
+		HelpSynopsis: "An administrator's permission to move a pod to a new URL or certificate authority (CA).",
 		HelpDescription: `
 Nothing is sent until an operator writes move/. Give nobody both paths, because together they
-send stored passwords to a new address.
+send stored passwords to a new URL.
 
     vault write oracle-financials/moves/prod server_url=https://abcd.fa.us2.oraclecloud.com \
         new_server_url=https://abcd.fa.ocs.oraclecloud.com

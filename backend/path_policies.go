@@ -32,11 +32,11 @@ func policyRows() []policyField {
 	return []policyField{
 		{
 			"check_period", func(p *account.Policy) any { return &p.CheckPeriod }, true,
-			"Interval between two checks, at least 1m (default 1h). Not together with check_schedule.",
+			"Interval between checks, at least 1m (default 1h). Not together with check_schedule.",
 		},
 		{
 			"check_schedule", func(p *account.Policy) any { return &p.CheckSchedule }, true,
-			"Times of the checks, as a cron expression of five fields in UTC, such as 0 6 * * 1-5. Not together with check_period.",
+			"Times of the checks, as a five-field cron expression in UTC, such as 0 6 * * 1-5. Not together with check_period.",
 		},
 		{
 			"password_max_age", func(p *account.Policy) any { return &p.PasswordMaxAge }, false,
@@ -60,7 +60,7 @@ func policyRows() []policyField {
 		},
 		{
 			"operator_login_window", func(p *account.Policy) any { return &p.OperatorLoginWindow }, false,
-			"Length of the window of operator_login_budget, at least 1m (default 1h).",
+			"Time window of operator_login_budget, at least 1m (default 1h).",
 		},
 		{
 			"hold_period", func(p *account.Policy) any { return &p.HoldPeriod }, false,
@@ -69,16 +69,16 @@ func policyRows() []policyField {
 		},
 		{
 			"unlock_delay", func(p *account.Policy) any { return &p.UnlockDelay }, false,
-			"How long the engine waits before it logs in again after a directory shows that the account was unlocked (default 1h, " +
-				"0 allowed). Oracle's API can refuse the right password for a while.",
+			"How long the engine waits to log in again after a directory shows an unlock (default 1h, " +
+				"0 allowed). Oracle's API can reject the right password for a while.",
 		},
 		{
 			"rotation_period", func(p *account.Policy) any { return &p.RotationPeriod }, true,
-			"Interval between two rotations, at least 1m (default: none). 0 for none. Not together with rotation_schedule.",
+			"Interval between rotations, at least 1m (default 0: none). Not together with rotation_schedule.",
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
-			"Times of the rotations, as a cron expression of five fields in UTC, such as 0 2 1 * * (default: none). Not together with rotation_period.",
+			"Times of the rotations, as a five-field cron expression in UTC, such as 0 2 1 * * (default: none). Not together with rotation_period.",
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,
@@ -194,12 +194,11 @@ The policy "default" always exists, and deleting it restores its default values.
 effect at once.
 
 A policy rotates passwords only if it has rotation_period, rotation_schedule or
-rotate_before_expiry. If it has several, the earliest time counts. rotation_period also
-starts again after a rotation by a person. Without rotate_before_expiry, it ends at the latest
-three days before a password that a person has stored expires. Integrations with the same
-policy rotate at slightly different times, so that the load is spread. If Vault was down at
-the time of a rotation, the engine rotates once soon afterwards. With a rotation_window that
-has ended, it waits for the next time instead.
+rotate_before_expiry. If it has several, the earliest time counts. A manual rotation also
+restarts rotation_period. Without rotate_before_expiry, that period ends at the latest three
+days before a manually stored password expires. To spread the load, integrations with the same
+policy rotate at slightly different times. If Vault was down when a rotation was due, the
+engine rotates once soon afterwards, unless rotation_window has ended.
 
 On Vault Enterprise, the engine also registers rotation_period and rotation_schedule with
 Vault's rotation manager. If that fails, the write returns a warning, and the engine's own

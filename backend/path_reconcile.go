@@ -82,19 +82,18 @@ func pathReconcile(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "Release a hold, name the valid password, or store one that was set by hand.",
 		HelpDescription: `
-After a failed login, the engine stops logging in, so that Oracle does not lock the account.
-Look at the account in Fusion first, because about five failed logins lock it. If the stored
-password is right, use action=release. The engine then logs in once, which counts against
-operator_login_budget, and works as before if Oracle accepts the login. For about an hour
-after an unlock, Oracle's API can refuse the right password. The engine then tries once more
-when unlock_delay is over.
+After a failed login, the engine stops logging in, because about five failures lock the
+account. Look at the account in Fusion first. If the stored password is right, use
+action=release. The engine then logs in once, which counts against operator_login_budget, and
+resumes if Oracle accepts the login. For about an hour after an unlock, Oracle's API can reject
+the right password. The engine then tries once more when unlock_delay is over.
 
 After four failed logins in a row, whoever caused them, the engine allows no login at all.
 Unlock the account or sign in once with the right password, then add count_reset=true.
 
 In the state unresolved, it is unclear which password is valid after a rotation, and the
 engine keeps all of them. Name the valid one with use_current, use_pending, use_previous or
-adopt. Each of them logs in once, and changes nothing if Oracle refuses the password.
+adopt. Each logs in once, and changes nothing if Oracle rejects the password.
 
     vault write oracle-financials/reconcile/gl-prod action=release
     vault write oracle-financials/reconcile/gl-prod action=use_pending

@@ -16,10 +16,10 @@ func pathRelease(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern: "release$",
 		Fields: map[string]*framework.FieldSchema{
-			"server_url": {Type: framework.TypeString, Description: "Address of the pod. Required."},
+			"server_url": {Type: framework.TypeString, Description: "URL of the pod. Required."},
 			"count_reset": {
 				Type:        framework.TypeBool,
-				Description: "State that Oracle did not count the failed logins, or counts from 0 again (default false).",
+				Description: "Confirm that Oracle did not count the failed logins, or counts from 0 again (default false).",
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -35,8 +35,8 @@ func pathRelease(b *backend) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-Does what reconcile with action=release does, for each held integration and fusion directory of
-the pod. Each login counts against operator_login_budget. Paused integrations are left out.
+Works like reconcile with action=release for each held integration and fusion directory of
+the pod. Each login counts against operator_login_budget. Paused integrations are skipped.
 
     vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
 `,

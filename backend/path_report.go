@@ -28,7 +28,7 @@ func pathReport(b *backend) *framework.Path {
 			"since": {
 				Type:        framework.TypeString,
 				Query:       true,
-				Description: "Revision of an earlier report. The answer then has only the changes since that report.",
+				Description: "Revision of an earlier report, to read only the changes since then.",
 			},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
@@ -39,13 +39,12 @@ func pathReport(b *backend) *framework.Path {
 					"revision": {
 						Type:        framework.TypeString,
 						Required:    true,
-						Description: "Revision of the report. Send it as since to read only later changes.",
+						Description: "Revision of the report, to send as since.",
 					},
 					"full": {
-						Type:     framework.TypeBool,
-						Required: true,
-						Description: "False if the report has only the changes since the given revision. " +
-							"True also if the engine can no longer compare that revision.",
+						Type:        framework.TypeBool,
+						Required:    true,
+						Description: "False if the report has only the changes since the given revision.",
 					},
 					"counts": {Type: framework.TypeMap, Required: true, Description: "Number of integrations by state, for the whole mount."},
 					"integrations": {
@@ -87,9 +86,9 @@ func pathReport(b *backend) *framework.Path {
 		HelpDescription: `
 Read all pages once, then send since to read only the changes. Use the revision of the first
 page, so that you miss no change between two pages. If full is true although you sent since,
-replace everything that you stored by this report, because the engine cannot say what changed.
-This mostly happens after a restart. Fields that change with time alone (days_until_expiry,
-held, usage) do not count as a change.
+the engine cannot say what changed, usually because of a restart. The report then replaces
+everything that you stored. Fields that change with time alone (days_until_expiry, held, usage)
+do not count as a change.
 
     vault read oracle-financials/report
     vault read oracle-financials/report limit=100 after=gl-prod

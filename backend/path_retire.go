@@ -40,7 +40,7 @@ func pathRetire(r retirement) *framework.Path {
 			"invalidate": {
 				Type: framework.TypeBool,
 				Description: "Also let the directory set a password that nobody knows (default false). " +
-					"A program that still sends the old one can lock the account.",
+					"An application that still sends the old one can lock the account.",
 			},
 			"dry_run": dryRunField(),
 		},

@@ -35,14 +35,14 @@ The engine stores the new password before it sends it to Oracle. creds/ never wa
 returns the new password as soon as a login has verified it. For a single account that was
 rotated before, it does so as soon as Oracle has confirmed the change.
 
-The answer is the status, and never contains the password. It has rotated=true if the rotation
-has finished. Otherwise a warning says why not. An unfinished rotation continues in the
+The response is the status, without the password. It has rotated=true if the rotation has
+finished, or else a warning that says why not. An unfinished rotation continues in the
 background, and rotation_phase in the status shows its progress. If the password certainly did
-not change, the answer is an error with the reason.
+not change, the response is an error with the reason.
 
 A rotation needs a directory on the integration (or self_managed), and a stored password that
 has worked before. With a directory, it also restores access if the password in Oracle was
-changed and lost. The first rotation of a single account also needs an answer from the pod,
+changed and lost. The first rotation of a single account also needs a response from the pod,
 unless the integration is disabled.
 
     vault write -f oracle-financials/rotate/gl-prod

@@ -30,7 +30,7 @@ func pathSignerCertificate(b *backend) *framework.Path {
 					"phase":       text("next or current."),
 					"sha1":        text("Thumbprint of the certificate, as Oracle's console shows it."),
 					"sha256":      text("Its fingerprint."),
-					"not_after":   {Type: framework.TypeTime, Required: true, Description: "Time at which the certificate expires."},
+					"not_after":   {Type: framework.TypeTime, Required: true, Description: "When the certificate expires."},
 					"steps":       {Type: framework.TypeStringSlice, Required: true, Description: "Steps in Oracle's console, in order."},
 				})),
 		},

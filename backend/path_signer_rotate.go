@@ -10,8 +10,8 @@ import (
 
 func pathSignerRotate(b *backend) *framework.Path {
 	path := signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
-The current key stays in use until the identity domain trusts the next one. If there is a
-next key already, it stays. After a leak, discard_next=true replaces it too.
+The current key stays in use until the identity domain trusts the next one. An existing next
+key stays, unless you add discard_next=true.
 
     vault write -f oracle-financials/signers/fin/rotate
     vault read oracle-financials/signers/fin/certificate
@@ -20,7 +20,7 @@ next key already, it stays. After a leak, discard_next=true replaces it too.
 
 	path.Fields["discard_next"] = &framework.FieldSchema{
 		Type:        framework.TypeBool,
-		Description: "Replace a next key that exists already, because it may have leaked with the current one (default false).",
+		Description: "Replace an existing next key, because it may have leaked with the current one (default false).",
 	}
 	return path
 }

@@ -19,7 +19,7 @@ import (
 // signerContent returns the schema of a signer read. A write accepts the same fields.
 func signerContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"url": textField("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
+		"url": textField("URL of the identity domain. Changing it replaces the keys, so a new certificate must be imported. Required."),
 		"client_id": textField("ID of the confidential application in that domain that requests the tokens. " +
 			"You can add it later, because the application needs the signer's certificate first."),
 		"scope": textField("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). " +
@@ -33,7 +33,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"allowed_server_hosts": {
 			Type: framework.TypeCommaStringSlice,
 			Description: "Hosts of the pods whose users are in this domain. " +
-				"Once a pod has accepted a token, every other address must be listed exactly, with its port unless that is 443. Required.",
+				"Once a pod has accepted a token, the host of every other URL must be listed exactly, with its port unless that is 443. Required.",
 		},
 		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            durationField("Lifetime of a token, 2m to 1h (default 15m)."),
@@ -46,10 +46,10 @@ func signerContent() map[string]*framework.FieldSchema {
 		"timeout": durationField("Time limit for one request, 1s to 1m (default 30s)."),
 		"disabled": {
 			Type:        framework.TypeBool,
-			Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue.",
+			Description: "Return 403 from token/ for all integrations of this signer (default false). Checks and key renewal continue.",
 		},
 		"state":             textField("Read only: state of the signer: unproven, ok, refused or unreachable."),
-		"state_since":       {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
+		"state_since":       {Type: framework.TypeTime, Description: "Read only: start of the current state."},
 		"message":           textField("Read only. " + messageHelp),
 		"action":            textField("Read only. " + actionHelp),
 		"warnings":          {Type: framework.TypeStringSlice, Description: "Read only. " + warningsHelp},
@@ -90,10 +90,10 @@ func pathSigners(b *backend) *framework.Path {
 		},
 		HelpSynopsis: "A key with which the engine gets access tokens for integration users, without a password.",
 		HelpDescription: `
-The engine creates the key, and nobody can read it. Once a year, its certificate must be
-imported into Oracle, by a person or by a directory's client. Allow only administrators to
-write signers, because a signer can get tokens for every Fusion user that allowed_usernames
-matches.
+A signer gets tokens through OAuth 2.0's JWT bearer grant. The engine creates the signer's key,
+which nobody can read. Once a year, a person or a directory's client must import its
+certificate into Oracle. Allow only administrators to write signers, because a signer can get
+tokens for every Fusion user that allowed_usernames matches.
 
     vault write oracle-financials/signers/fin url=https://idcs-0123.identity.oraclecloud.com \
         allowed_usernames='INT_*' allowed_server_hosts=abcd.fa.us2.oraclecloud.com

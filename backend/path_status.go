@@ -18,7 +18,7 @@ Returns the last known state and its reason. The field message says what is wron
 do, and action holds the command for it. Reading the status sends nothing to Oracle.
 
 Two fields count failures. refused_logins counts failed logins, which can lock the account.
-consecutive_failures counts checks that got no usable answer, as during an outage. A refused
+consecutive_failures counts checks that got no usable response, as during an outage. A rejected
 login therefore shows consecutive_failures 0. It also shows confidence confirmed, which means
 that the state comes from Oracle, and not that the login works.
 

@@ -37,10 +37,10 @@ func pathSweep(b *backend) *framework.Path {
 					"due":     number("Number of due checks and rotations."),
 					"checked": number("Checks made."),
 					"rotated": number("Rotations made."),
-					"skipped": number("Integrations that were skipped because they are paused or held."),
+					"skipped": number("Integrations skipped because they are paused or held."),
 					"failed": number(
 						"Rotations that failed, and checks that could not run or could not be stored."),
-					"remaining": number("Checks and rotations that are not finished, including those that limit left out."),
+					"remaining": number("Unfinished checks and rotations, including those that limit left out."),
 					"results":   {Type: framework.TypeSlice, Required: true, Description: "For each integration: name, action, state, reason, due_since."},
 				})),
 		},

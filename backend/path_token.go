@@ -30,7 +30,7 @@ func pathToken(b *backend) *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{Sensitive: true},
 		},
 		"token_type":   {Type: framework.TypeString, Required: true, Description: "Bearer."},
-		"expires_time": {Type: framework.TypeTime, Required: true, Description: "Time at which the token expires."},
+		"expires_time": {Type: framework.TypeTime, Required: true, Description: "When the token expires."},
 		"ttl": {
 			Type:        framework.TypeInt64,
 			Required:    true,
@@ -38,7 +38,7 @@ func pathToken(b *backend) *framework.Path {
 		},
 		"rotation_period": {Type: framework.TypeInt64, Required: true, Description: "Lifetime of a token, in seconds."},
 		"username":        {Type: framework.TypeString, Required: true, Description: "User for whom the token was issued."},
-		"server_url":      {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
+		"server_url":      {Type: framework.TypeString, Required: true, Description: "URL of the pod."},
 		"rest_api_url":    {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
 		"timeout":         {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"retry_attempts": {

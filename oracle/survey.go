@@ -29,9 +29,9 @@ type ModuleResult string
 const (
 	Accessible    ModuleResult = "accessible" // it returned a row
 	Empty         ModuleResult = "empty"      // it returned no row, because there is none or data access is missing
-	NoPrivilege   ModuleResult = "forbidden"  // it answers 403, because the privilege is missing
+	NoPrivilege   ModuleResult = "forbidden"  // it returns 403, because the privilege is missing
 	Missing       ModuleResult = "not_found"  // none of its resources exists on this pod
-	ModuleInError ModuleResult = "error"      // it gave another answer, or none
+	ModuleInError ModuleResult = "error"      // it gave another response, or none
 )
 
 // A Finding is the result of reading one module. It is stored as JSON. A new field needs omitempty, but no new storage version.

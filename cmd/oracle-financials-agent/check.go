@@ -33,7 +33,7 @@ func checkCommand(s *settings) *cobra.Command {
 module. After a failed login, the lockout guard holds further logins, so that Oracle does not lock
 the account. If one check fails, the others continue.
 
-A check has no result if Oracle does not answer, or if the guard allows no login. The command then
+A check has no result if Oracle does not respond, or if the guard allows no login. The command then
 says why on standard error, and does not show the integration as ok. It exits with 3, unless an
 integration is critical.
 

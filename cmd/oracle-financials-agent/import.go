@@ -22,7 +22,7 @@ engine and its subfolders. Both versions of KV work. To read standard input, giv
 import takes up to 8 MiB and 10,000 users.
 
 The engine verifies each user with a login, and a bad row does not stop the others. If a user is
-already stored, it gets the imported password only if Oracle refuses the stored one. Imported users
+already stored, it gets the imported password only if Oracle rejects the stored one. Imported users
 do not rotate until you set auto_rotate=true.
 
 The names of columns and keys are matched to these fields, in any letter case:
@@ -35,7 +35,7 @@ other modules in a column, or with a flag such as --set modules=AP. If a user ha
 integration is named after the path of the KV secret, or in a file after the user.
 
 Use --map if your columns have other names. The exports of KeePass, KeePassXC, Bitwarden, 1Password,
-LastPass, Chrome and CyberArk work without it. If a row or secret has the address of another site,
+LastPass, Chrome and CyberArk work without it. If a row or secret has the URL of another site,
 its password is never sent to a pod.
 
 The command needs an operator's token (deploy/policies/operator.hcl). With --kv, the token also
@@ -113,7 +113,7 @@ func importCommand(s *settings) *cobra.Command {
 	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads the field from the column or key LABEL, and FIELD= ignores it; can be repeated")
 	flags.StringVar(&options.Name, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
 	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
-	flags.BoolVar(&retry, "retry-refused", false, "try again the passwords that Oracle has refused, as far as operator_login_budget allows")
+	flags.BoolVar(&retry, "retry-refused", false, "try again the passwords that Oracle has rejected, as far as operator_login_budget allows")
 	s.dryRunFlag(cmd)
 	return cmd
 }

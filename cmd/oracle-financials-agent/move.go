@@ -16,19 +16,19 @@ func moveCommand(s *settings) *cobra.Command {
 	var fingerprints []string
 	cmd := &cobra.Command{
 		Use:   "move MOVE",
-		Short: "Give a pod the new address or CA that an administrator has permitted",
-		Long: `Gives all integrations of a pod, and its directories of type fusion, a new address or a new CA. An
+		Short: "Give a pod the new URL or CA that an administrator has permitted",
+		Long: `Gives all integrations of a pod, and its directories of type fusion, a new URL or a new CA. An
 administrator has to permit this first, by writing moves/MOVE. The command itself needs an
 operator's token (deploy/policies/operator.hcl). Nobody reads a password, and passwords keep their
 age.
 
-The engine verifies each login at the new address, and leaves the entry unchanged if that fails. If
+The engine verifies each login at the new URL, and leaves the entry unchanged if that fails. If
 a password is already known not to work, its entry moves without a login, and the result says so.
 
-Name the address that you expect with --to, and a new CA with --ca-fingerprint. If the move leads
+Name the URL that you expect with --to, and a new CA with --ca-fingerprint. If the move leads
 anywhere else, nothing is sent. Both flags are optional, unless moves/MOVE was changed in the last
-seven days. If it permitted another target in that time, you need --to. If it permitted the same
-address without the new CA, you also need --ca-fingerprint.
+seven days. If it permitted another target in that time, you need --to. If it permitted the same URL
+without the new CA, you also need --ca-fingerprint.
 
 ` + bulkHelp,
 		Example: `  oracle-financials-agent move prod --to wxyz.fa.us2.oraclecloud.com --dry-run
@@ -52,7 +52,7 @@ address without the new CA, you also need --ca-fingerprint.
 	}
 
 	s.confirmFlags(cmd)
-	cmd.Flags().StringVar(&to, "to", "", "move only if the new address is this `URL` or host")
+	cmd.Flags().StringVar(&to, "to", "", "move only if the target is this `URL` or host")
 	cmd.Flags().StringSliceVar(&fingerprints, "ca-fingerprint", nil,
 		"move only if the new CA has this `SHA256` fingerprint; repeat it for each CA of a bundle")
 	return cmd

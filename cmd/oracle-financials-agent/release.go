@@ -14,11 +14,11 @@ func releaseCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "release [NAME...]",
 		Short: "Allow logins again that the lockout guard holds",
-		Long: `After Oracle has refused a login, the lockout guard holds further logins. This command tests each
+		Long: `After Oracle has rejected a login, the lockout guard holds further logins. This command tests each
 held account with one login, and lifts the hold if Oracle accepts it. Use it when the stored
 passwords are right, for example after an outage. After an environment refresh, use recover instead.
 
-Each refused login brings the account closer to a lock, and counts against the policy's
+Each rejected login brings the account closer to a lock, and counts against the policy's
 operator_login_budget. If you select all integrations of a pod, the command also releases the pod's
 directories of type fusion.` + operatorHelp,
 		Example: `  oracle-financials-agent release gl-prod

@@ -33,7 +33,7 @@ func runCommand(s *settings) *cobra.Command {
 		Long: `Runs until it is stopped. Once in each interval, it starts the checks and rotations that are due,
 reads what has changed, and notifies the configured receivers. While Vault is unavailable, the agent
 keeps running, shows the last known state, and reports the mount as down. If heartbeat_url_file is
-set, it calls that address once a minute for as long as it is able to report a problem.
+set, it calls that URL once a minute for as long as it is able to report a problem.
 
 Its HTTP server has the status page at /, Prometheus metrics at /metrics, all data as JSON at
 /api/v1/report, and the probes /-/healthy and /-/ready.

@@ -12,7 +12,7 @@ Usage:
       --username API_USER -o pod.md
 
 Use a test pod. The test needs no Vault, and only reads unless you permit a change below. If the pod
-refuses the password, it stops after that one failed login: find the cause before you run it again.
+rejects the password, it stops after that one failed login: find the cause before you run it again.
 
   -o FILE                              write the report, which has no secret, host or user name
   --list                               list the checks, and send nothing
@@ -40,7 +40,7 @@ type group struct {
 func groups() []group {
 	return []group{
 		{"The pod and its user", []option{
-			{"SERVER_URL", "URL", "the pod's address (required)"},
+			{"SERVER_URL", "URL", "the pod's URL (required)"},
 			{"USERNAME", "NAME", "an integration user (required)"},
 			{"PASSWORD_FILE", "FILE", "its password; without it or a token, the test asks for it"},
 			{"CA_CERT", "FILE", "PEM certificates to trust beside the system's"},
@@ -57,7 +57,7 @@ func groups() []group {
 		{"To test access tokens too, or without a password", []option{
 			{"TOKEN_FILE", "FILE", "the user's token, from the engine's path token/NAME"},
 		}},
-		{"To test refusals, which can count towards a lock", []option{
+		{"To test rejected logins, which can count towards a lock", []option{
 			{"SPEND_ONE_REFUSED_LOGIN", "NAME", "the user's name again: permits one wrong password"},
 			{"ENDED_TOKEN_FILE", "FILE", "an expired token of a user that nobody needs; sent once"},
 		}},

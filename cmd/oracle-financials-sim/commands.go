@@ -46,7 +46,7 @@ func podCommands() []command {
 		{
 			name:    "module remove",
 			args:    "MODULE",
-			summary: "answer 404 for all resources of a module",
+			summary: "return 404 for all resources of a module",
 			details: "Modules: GL, AP, AR, FA, CM, PA; PO (suppliers) and COMMON.",
 			example: "module remove FA",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
@@ -56,7 +56,7 @@ func podCommands() []command {
 		{
 			name:    "resource remove",
 			args:    "NAME",
-			summary: "answer 404 for one resource",
+			summary: "return 404 for one resource",
 			example: "resource remove ledgersLOV",
 			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.remove(ctx, s, "/resources/", args[0])

@@ -16,14 +16,14 @@ func faultCommands() []command {
 			args:    "KIND",
 			summary: "simulate a fault of the pod or of a proxy in front of it",
 			details: "Kinds:\n" +
-				"  status            answer --status with --body and --retry-after\n" +
-				"  sso_page          answer 200 with the HTML of a sign-in page\n" +
-				"  maintenance_page  answer 200 with the HTML of a maintenance page\n" +
-				"  redirect          answer 302, or --status, to --location\n" +
-				"  truncated         answer JSON that ends in the middle\n" +
-				"  huge              answer --mib mebibytes of JSON\n" +
+				"  status            return --status with --body and --retry-after\n" +
+				"  sso_page          return 200 with the HTML of a sign-in page\n" +
+				"  maintenance_page  return 200 with the HTML of a maintenance page\n" +
+				"  redirect          return 302, or --status, to --location\n" +
+				"  truncated         return JSON that ends in the middle\n" +
+				"  huge              return --mib mebibytes of JSON\n" +
 				"  slow              continue after --delay of real time\n" +
-				"  hang              read the request and never answer\n" +
+				"  hang              read the request and never respond\n" +
 				"  reset             read the request and reset the connection\n" +
 				"  lost_reply        carry out the request, login included, and reset the connection\n" +
 				"  late              reset the connection; \"fault release\" carries out the request, login included\n" +
@@ -85,12 +85,12 @@ func defineFault(flags *pflag.FlagSet) action {
 	flags.IntVar(&f.Skip, "skip", 0, "let `N` matching requests pass first")
 	flags.IntVar(&f.Count, "count", 0, "clear the fault after `N` requests; 0 = never")
 	flags.BoolVar(&f.AfterLogin, "after-login", false, "authenticate first, which counts as a login")
-	flags.IntVar(&f.Status, "status", 0, "`CODE` to answer")
+	flags.IntVar(&f.Status, "status", 0, "`CODE` to return")
 	flags.StringVar(&f.Body, "body", "", "`FORM` of the body: empty, adf_json, plain or html")
 	flags.StringVar(&f.RetryAfter, "retry-after", "", "`VALUE` of the Retry-After header")
 	flags.StringVar(&f.Location, "location", "", "`URL` to redirect to")
 	flags.StringVar(&f.Delay, "delay", "", "`DURATION` to wait")
-	flags.IntVar(&f.MiB, "mib", 0, "answer `N` mebibytes")
+	flags.IntVar(&f.MiB, "mib", 0, "return `N` mebibytes")
 	return func(ctx context.Context, s streams, c *client, args []string) error {
 		f.Kind = args[0]
 		return c.faults(ctx, s, http.MethodPost, f)

@@ -24,7 +24,7 @@ func logCommands() []command {
 		{
 			name:    "requests",
 			summary: "list the requests that reached the pod or its identity domain, oldest first",
-			details: "One line a request: time on the pod's clock, method, path, status (0 = no answer), user name, and\n" +
+			details: "One line a request: time on the pod's clock, method, path, status (0 = no response), user name, and\n" +
 				"whether it carried a password; for the domain also the client whose access token it carried.",
 			example: "requests",
 			run:     listRequests,

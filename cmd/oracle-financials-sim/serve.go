@@ -27,7 +27,7 @@ func serveCommand() command {
 		name:    "serve",
 		summary: "serve a pod until it is interrupted",
 		details: "The pod and the identity domain use HTTPS with a certificate for localhost, 127.0.0.1 and ::1. A new\n" +
-			"authority issues it at each start. The control port uses plain HTTP\n" +
+			"certificate authority (CA) issues it at each start. The control port uses plain HTTP\n" +
 			"without authentication, on the loopback interface only. With port 0 the simulator uses a free port.",
 		example: "serve --ca-file ca.pem --user INT_GL --password-file password.txt",
 		define: func(flags *pflag.FlagSet) action {
@@ -35,7 +35,7 @@ func serveCommand() command {
 			flags.StringVar(&o.listen, "listen", defaultListen, "`ADDRESS` of the pod")
 			flags.StringVar(&o.domain, "domain", "", "`ADDRESS` of an identity domain, such as 127.0.0.1:8445 (default: no identity domain)")
 			flags.StringVar(&o.control, "control", defaultControl, "`ADDRESS` of the control port")
-			flags.StringVar(&o.caFile, "ca-file", "", "`PATH` to write the authority's certificate to, as PEM")
+			flags.StringVar(&o.caFile, "ca-file", "", "`PATH` to write the CA certificate to, as PEM")
 			flags.StringVar(&o.user, "user", "", "`NAME` of a first user, with access to all modules")
 			flags.StringVar(&o.passwordFile, "password-file", "", "`PATH` of that user's password, - for standard input")
 			flags.BoolVar(&o.identityAdmin, "identity-admin", false, "grant that user access to SCIM and userAccounts")
@@ -44,7 +44,7 @@ func serveCommand() command {
 			flags.StringVar(&o.application, "application", "", "`ID` of a first application of the domain, which can request tokens for users")
 			flags.StringVar(&o.applicationSecretFile, "application-secret-file", "", "`PATH` of its optional secret, - for standard input")
 			flags.StringVar(&o.smtp, "smtp", "", "`ADDRESS` of a mail server that prints all mail and forwards none, such as 127.0.0.1:2525")
-			flags.StringVar(&o.readyFile, "ready-file", "", "`PATH` of a file that exists while the pod is served, with its addresses")
+			flags.StringVar(&o.readyFile, "ready-file", "", "`PATH` of a file that exists while the pod is served, with its URLs")
 			return func(ctx context.Context, s streams, _ *client, _ []string) error { return o.serve(ctx, s) }
 		},
 	}

@@ -16,7 +16,7 @@ This is the Oracle Financials secrets engine. Vault starts it after you have reg
 it, as docs/install.md explains. You can run it yourself with one of these flags:
 
   -version       print the name and version
-  -copy-to DIR   copy this program to DIR/NAME-VERSION, as an init container does
+  -copy-to DIR   copy this binary to DIR/NAME-VERSION, as an init container does
   -help          print this text
 
 It also accepts the TLS flags of all Vault plugins, which only Vault before 1.12 needs:

@@ -26,7 +26,7 @@ var programFields = map[string]struct {
 		"doubted_version", "failed_logins", "password_state", "refused_age", "refused_logins", "refused_version", "reported_logins",
 		"standby_username", "test_result", "watch",
 	}},
-	"/integrations/{name}": {"Fields for `import` and other programs", []string{
+	"/integrations/{name}": {"Fields for `import` and other tools", []string{
 		"cas", "if_refused", "retry_refused", "oracle-financials-password", "oracle-financials-retry-attempts",
 		"oracle-financials-server-url", "oracle-financials-timeout", "oracle-financials-username",
 	}},

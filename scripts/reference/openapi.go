@@ -8,7 +8,7 @@ import (
 )
 
 const about = "Paths of the Oracle Financials secrets engine, below its mount. Generated from the engine's own schema, as Vault " +
-	"serves it at /v1/sys/internal/specs/openapi. A schema of an answer describes what Vault puts into its field data; " +
+	"serves it at /v1/sys/internal/specs/openapi. A response schema describes what Vault puts into its field data; " +
 	"warnings are beside it. What is wrong with a request is a 400 or 404 with a list of sentences in errors."
 
 // openAPI returns the contents of docs/openapi.json. Vault's own document covers all mounts, names no server and has Vault's
