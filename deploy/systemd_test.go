@@ -39,34 +39,34 @@ func read(t *testing.T, file string) string {
 }
 
 const (
-	setupPage       = "../docs/setup.md"
+	deployPage      = "README.md"
 	receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
 	heartbeatDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/heartbeat.conf"
 )
 
-// hereDocument returns the text that the commands of the set-up page write to a file.
+// hereDocument returns the text that the commands of the README write to a file.
 func hereDocument(t *testing.T, file string) string {
 	t.Helper()
-	found := regexp.MustCompile(`(?s)cat >>? `+regexp.QuoteMeta(file)+` <<'END'\n(.*?)END\n`).FindAllStringSubmatch(read(t, setupPage), -1)
+	found := regexp.MustCompile(`(?s)cat >>? `+regexp.QuoteMeta(file)+` <<'END'\n(.*?)END\n`).FindAllStringSubmatch(read(t, deployPage), -1)
 	var text strings.Builder
 	for _, part := range found {
 		text.WriteString(part[1])
 	}
 	if text.Len() == 0 {
-		t.Fatalf("the set-up page does not write %s", file)
+		t.Fatalf("the README does not write %s", file)
 	}
 	return text.String()
 }
 
-// The service can read only the credentials that systemd passes to it. So the unit or the set-up page's drop-in must load each secret
-// of the page's configuration, from a file that the page creates.
+// The service can read only the credentials that systemd passes to it. So the unit or the README's drop-in must load each secret
+// of the README's configuration, from a file that the README creates.
 func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 	loaded := map[string]bool{}
 	for _, text := range []string{read(t, "systemd/oracle-financials-agent.service"), hereDocument(t, receiversDropIn), hereDocument(t, heartbeatDropIn)} {
 		for _, credential := range regexp.MustCompile(`(?m)^LoadCredential=([^:\n]+):(\S+)$`).FindAllStringSubmatch(text, -1) {
 			loaded["/run/credentials/oracle-financials-agent.service/"+credential[1]] = true
-			if !strings.Contains(read(t, setupPage), "> "+credential[2]) {
-				t.Errorf("the set-up page does not make %s", credential[2])
+			if !strings.Contains(read(t, deployPage), "> "+credential[2]) {
+				t.Errorf("the README does not make %s", credential[2])
 			}
 		}
 	}

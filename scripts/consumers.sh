@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the shipped examples on Vault Agent, Vault Proxy, Terraform, OpenTofu, Ansible, Alertmanager and Mailpit, and zeep,
-# node-soap and JAX-WS through the proxy. It also runs the Python and Java programs of docs/consumers.md. It gets what is missing, and
+# node-soap and JAX-WS through the proxy. It also runs the Python and Java examples in docs/examples. It gets what is missing, and
 # fails if it cannot.
 #
 # zeep and JAX-WS come from Debian's packages. On other systems, set ZEEP_PYTHON to a Python that has zeep and JAXWS_JAR to the

@@ -1,9 +1,9 @@
-# Values for HashiCorp's Helm chart hashicorp/vault that put the plugin into every Vault pod. docs/install.md has the steps.
+# Values for HashiCorp's Helm chart hashicorp/vault that put the plugin into every Vault pod. docs/platforms.md has the steps.
 #
 # If you already run Vault, copy the entries into your own values instead of passing this file to Helm. Helm does not merge lists or
 # the text of a configuration, so this file would replace your volumes and your settings for TLS, storage and unsealing.
 server:
-  # To upgrade, add a second init container, as docs/upgrade.md describes. If you only change the tag, the file that Vault has
+  # To upgrade, add a second init container, as docs/platforms.md describes. If you only change the tag, the file that Vault has
   # registered disappears, and every read answers "No value found".
   extraInitContainers:
     - name: oracle-financials-v0-1-0

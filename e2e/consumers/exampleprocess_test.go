@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -22,11 +21,11 @@ import (
 // exampleFilter tells the requests of an example program from the engine's in the pod's log. It arrives only if it is encoded.
 const exampleFilter = "Name LIKE '%Bank & Müller #1+%';LedgerId>0"
 
-// An exampleProgram is the program in Python or Java that docs/consumers.md shows, with the mount and the pod of one test.
+// An exampleProgram is the program in Python or Java in docs/examples, with the mount and the pod of one test.
 type exampleProgram struct {
 	e2etest.Mount
 	pod      *oraclesim.Server
-	language string // as in the page's code fence
+	language string // the name of its folder
 }
 
 // forEachExample runs a test once for each language.
@@ -44,31 +43,27 @@ func forEachExample(t *testing.T, test func(*testing.T, exampleProgram)) {
 	}
 }
 
-// command saves the program from the page, and returns a command that runs it and trusts the pod.
+// command returns a command that runs the program and trusts the pod.
 func (e exampleProgram) command() *exec.Cmd {
 	t := e.T
 	t.Helper()
-	blocks := regexp.MustCompile("(?s)```"+e.language+"\n(.*?)```").FindAllSubmatch(e2etest.ReadAll(t, "../../docs/consumers.md"), -1)
-	if len(blocks) != 1 {
-		t.Fatalf("docs/consumers.md has %d blocks of %s, want 1", len(blocks), e.language)
-	}
 	home := t.TempDir()
 	save := func(name string, content []byte) string {
 		path := filepath.Join(home, name)
 		e2etest.MustDo(t, os.WriteFile(path, content, 0o600))
 		return path
 	}
-	source, authority := blocks[0][1], save("pod.pem", e.pod.CACertPEM())
+	authority := save("pod.pem", e.pod.CACertPEM())
 	if e.language == "python" {
 		save(".netrc", []byte("machine localhost login "+e2etest.User+" password outdated\n")) // must never be sent
-		cmd := exec.CommandContext(t.Context(), os.Getenv("HVAC_PYTHON"), save("fusion.py", source))
+		cmd := exec.CommandContext(t.Context(), os.Getenv("HVAC_PYTHON"), "../../docs/examples/python/fusion.py")
 		cmd.Env = []string{"HOME=" + home, "REQUESTS_CA_BUNDLE=" + authority}
 		return cmd
 	}
 	store := filepath.Join(home, "trust.p12")
 	runClient(t, "keytool", "-importcert", "-noprompt", "-alias", "pod", "-file", authority, "-keystore", store, "-storepass", "changeit")
 	return exec.CommandContext(t.Context(), "java", "-XX:TieredStopAtLevel=1", "-cp", os.Getenv("GSON_JAR"),
-		"-Djavax.net.ssl.trustStore="+store, "-Djavax.net.ssl.trustStorePassword=changeit", save("Fusion.java", source))
+		"-Djavax.net.ssl.trustStore="+store, "-Djavax.net.ssl.trustStorePassword=changeit", "../../docs/examples/java/Fusion.java")
 }
 
 // start runs the program until the test ends, with a path of the mount and a Vault token that has only this shipped policy.

@@ -21,6 +21,7 @@ import (
 // These tests run the commands of these pages.
 const (
 	installPage      = "../../docs/install.md"
+	platformsPage    = "../../docs/platforms.md"
 	applicationsPage = "../../docs/consumers.md"
 )
 
@@ -30,7 +31,7 @@ func TestGoInstallFromClone(t *testing.T) {
 	server, bin := emptyVault(t), t.TempDir()
 	developer := newGitShell(t).with("GOBIN="+bin, "PATH="+bin+":"+programs(t, "vault")+":"+os.Getenv("PATH"),
 		"VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
-	commands := shellBlocks(t, installPage, "Get the programs")[0]
+	commands := shellBlocks(t, installPage, "Get the binaries")[0]
 	for _, heading := range []string{"go install", "Register the plugin"} {
 		commands += shellBlocks(t, installPage, heading)[0]
 	}

@@ -39,7 +39,7 @@ func TestUpgradeByImages(t *testing.T) {
 	clone.run("git clone -q https://git.example.com/team/oracle-financials.git .")
 	older, newer := buildImage(t, clone, "v1.0.0"), buildImage(t, clone, "v1.1.0")
 	e2etest.MustDo(t, os.RemoveAll(clone.dir))
-	upgrade := shellBlocks(t, upgradePage, "Upgrade in Kubernetes")
+	upgrade := shellBlocks(t, platformsPage, "Upgrade in Kubernetes")
 	tune, deregister, pin := upgrade[0], upgrade[1], shellBlocks(t, upgradePage, "A pinned version")[0]
 
 	for name, switchVersion := range map[string]string{"tuned": tune, "pinned": pin} {
@@ -123,7 +123,7 @@ func installImage(t *testing.T, img image) statefulSet {
 		img.runInitContainer(t, node.PluginDir())
 	}
 	set := statefulSet{t, cluster}
-	set.run(img, strings.Join(shellBlocks(t, installPage, "Vault in Kubernetes")[2:], ""))
+	set.run(img, strings.Join(shellBlocks(t, platformsPage, "Vault in Kubernetes")[2:], ""))
 	wantMainJob(t, set.active(), imageCommit)
 	return set
 }
@@ -131,7 +131,7 @@ func installImage(t *testing.T, img image) statefulSet {
 // register runs the manual's registration, and reports whether it succeeded.
 func (s statefulSet) register(img image) bool {
 	s.t.Helper()
-	output := s.run(img, "set +e\n"+shellBlocks(s.t, installPage, "Vault in Kubernetes")[2]+`echo "exit $?"`)
+	output := s.run(img, "set +e\n"+shellBlocks(s.t, platformsPage, "Vault in Kubernetes")[2]+`echo "exit $?"`)
 	s.t.Log(output)
 	return strings.HasSuffix(output, "exit 0")
 }

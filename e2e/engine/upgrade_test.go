@@ -12,7 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 )
 
-const upgradePage = "../../docs/upgrade.md"
+const (
+	upgradePage     = "../../docs/upgrade.md"
+	earlyBuildsPage = "../../docs/upgrade-early-builds.md"
+)
 
 // The old build is an untagged commit in a shallow clone. The new one adds an uncommitted file, so the two versions differ only
 // after the plus sign, which comparisons of semantic versions ignore.
@@ -65,11 +68,11 @@ func TestDocumentedUpgradeAndRollback(t *testing.T) {
 
 	m.Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"disabled": true, "auto_rotate": false}).Want(http.StatusOK)
-	admin.run(section("Undo newer formats"))
+	admin.run(shellBlocks(t, earlyBuildsPage, "Storage formats")[0])
 	for _, path := range []string{"signers/fin", "integrations/gl"} {
 		if got := m.Read(path).Want(http.StatusOK); got.Text("disabled") == "true" || got.Text("auto_rotate") == "false" {
 			t.Errorf("%s still needs storage format 3: %s", path, got.Raw)
 		}
 	}
-	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+section("Go back"))
+	switchTo(oldVersion, oldChecksum, "OLD="+oldVersion+"\n"+section("Downgrade"))
 }

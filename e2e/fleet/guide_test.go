@@ -29,13 +29,28 @@ func guideSteps(t *testing.T) (steps []step) {
 				role = name
 				continue
 			}
-			steps = append(steps, step{role, line})
+			for _, command := range forEachPod(line) {
+				steps = append(steps, step{role, command})
+			}
 			if !single.MatchString(line) {
 				t.Fatalf("not a single command: %s", line)
 			}
 		}
 	}
 	return steps
+}
+
+// forEachPod returns a command for the pod prod once for each pod, as the guide asks. It returns an import or any other command alone.
+func forEachPod(command string) []string {
+	if !strings.Contains(command, "prod") || strings.Contains(command, " import ") {
+		return []string{command}
+	}
+
+	var all []string
+	for _, pod := range []string{"dev", "test", "prod"} {
+		all = append(all, strings.NewReplacer("prod", pod, "PROD", strings.ToUpper(pod)).Replace(command))
+	}
+	return all
 }
 
 type user struct {

@@ -15,14 +15,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// The agent reports a lock when it runs in a folder of its own, as the setup page describes.
+// The agent reports a lock when it runs in a folder of its own, as the page about its deployment describes.
 func TestAgentWithoutSystemd(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS == "darwin" {
 		t.Skip("on macOS, SSL_CERT_FILE does not make the agent trust the test's mail server")
 	}
 	r := newReader(t, vaultdev.StartDev)
-	service := r.setUp()
+	r.setUp()
+	service := section(t, r.steps(deployPage), "Install the service")
 	e2etest.MustDo(t, r.oracle.Pod().Lock("API_USER"))
 	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"state": "locked"})
 	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
@@ -30,7 +31,7 @@ func TestAgentWithoutSystemd(t *testing.T) {
 
 	found := regexp.MustCompile(`(?s)agent\.yaml <<'END'\n(.*?)END\n`).FindStringSubmatch(joinCommands(service))
 	if found == nil {
-		t.Fatal("the setup page does not write agent.yaml")
+		t.Fatal("the page does not write agent.yaml")
 	}
 	config := strings.NewReplacer("https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer).Replace(found[1])
 	e2etest.MustDo(t, os.WriteFile(filepath.Join(r.dir, "agent.yaml"), []byte(config), 0o600))
@@ -38,14 +39,11 @@ func TestAgentWithoutSystemd(t *testing.T) {
 
 	createRole := service[0].commands
 	r.run(installer, createRole+createRole) // The second time, AppRole is already enabled.
-	commands := strings.TrimSpace(joinCommands(section(t, r.steps(setupPage), "Without systemd")))
+	commands := strings.TrimSpace(joinCommands(section(t, r.steps(deployPage), "Without systemd")))
 	lastLine := strings.LastIndexByte(commands, '\n') + 1
 	r.wantIn(r.run(installer, commands[:lastLine]), "delivered")
 
-	agent := r.shell(t.Context(), anonymous, "exec "+commands[lastLine:])
-	agent.Stderr = t.Output()
-	e2etest.MustDo(t, agent.Start())
-	t.Cleanup(func() { _ = agent.Wait() }) // The end of the test's context kills it.
+	r.startAgent(anonymous, commands[lastLine:])
 	e2etest.Await(t, 2*time.Minute, "the mail about the lock", func() bool {
 		return strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] gl-prod: locked")
 	})

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -20,6 +19,7 @@ import (
 func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
 
 const (
+	deployPage  = "deploy/README.md"
 	installPage = "docs/install.md"
 	setupPage   = "docs/setup.md"
 	tokensPage  = "docs/move-off-passwords.md"
@@ -32,7 +32,6 @@ func TestGuidesInOrder(t *testing.T) {
 	r.setUp()
 	r.follow(r.steps("docs/oracle-administrator.md"))
 	r.storeWithFusion()
-	r.follow(r.steps("docs/guarantees.md"))
 	r.rotate()
 	r.moveOffPasswords()
 	r.useProxy()
@@ -51,30 +50,27 @@ func TestGuidesInOrder(t *testing.T) {
 	r.follow(section(t, readSteps(t, installPage, installer), "Uninstall"))
 }
 
-// install registers and mounts the plugin. The programs are on the reader's PATH already.
+// install registers and mounts the plugin. The binaries are on the reader's PATH already.
 func (r *reader) install() {
 	r.follow(section(r.t, readSteps(r.t, installPage, installer), "Register the plugin"))
 }
 
-// setUp installs the plugin and follows the setup page, which writes the Vault policies, connects both directories and stores gl-prod.
-// It returns the steps that install the agent, which need systemd.
-func (r *reader) setUp() (agent []step) {
+// setUp installs the plugin, stores gl-prod, writes the Vault policies and connects both directories. It starts no agent.
+func (r *reader) setUp() {
 	r.install()
-	policies, rest := cut(r.t, r.steps(setupPage), "Allow your pods")
-	engine, rest := cut(r.t, rest, "Run the agent")
-	agent, rest = cut(r.t, rest, "Without systemd")
-	_, result := cut(r.t, rest, "Look at the result")
-	r.follow(asInstaller(policies))
-	r.follow(engine)
-	r.wantIn(r.follow(result), r.password)
-	return agent
+	shortWay, production := cut(r.t, readSteps(r.t, setupPage, installer), "Hand out Vault policies")
+	r.follow(shortWay[:1])
+	r.follow(production)
+	r.follow(r.steps("docs/directories.md"))
+
+	r.run("operator", "oracle-financials-agent check gl-prod")
+	r.wantIn(r.follow(section(r.t, r.steps("docs/consumers.md"), "Read the password")), r.password)
 }
 
-// storeWithFusion stores ap-prod as the setup page says for a directory of the type fusion.
+// storeWithFusion stores ap-prod with the directory of the type fusion.
 func (r *reader) storeWithFusion() {
-	store := section(r.t, r.steps(setupPage), "Store a user")[0]
-	store.commands = strings.NewReplacer("gl-prod", "ap-prod", "API_USER", "INT_AP", "directory=idcs", "directory=pod").Replace(store.commands)
-	r.follow([]step{store})
+	r.run("operator", "vault write oracle-financials/integrations/ap-prod server_url="+r.oracle.URL()+
+		" ca_cert=@ca.pem username=INT_AP password=@password.txt modules=GL,AP directory=pod")
 }
 
 // steps returns the steps of a guide. Those that name no role run without a Vault token.
@@ -117,9 +113,9 @@ func (r *reader) moveOffPasswords() {
 	r.makeMistakes()
 }
 
-// makeMistakes causes the mistakes in the table "What goes wrong", and compares the signer's message with the table.
+// makeMistakes causes the mistakes in the runbook's table about a refused signer, and compares the signer's message with the table.
 func (r *reader) makeMistakes() {
-	page := string(e2etest.ReadAll(r.t, filepath.Join(root, tokensPage)))
+	page := string(e2etest.ReadAll(r.t, filepath.Join(root, "docs/runbook/tokens.md")))
 	pod, admin := r.oracle.Pod(), r.as("administrator")
 	must := func(err error) { e2etest.MustDo(r.t, err) }
 	patch := func(field, value string) {

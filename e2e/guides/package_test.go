@@ -20,11 +20,10 @@ import (
 func TestTutorialFromPackage(t *testing.T) {
 	t.Parallel()
 	home := t.TempDir()
-	shown := blocksUnder(t, filepath.Join(root, installPage), "A package")
-	makePackage(t, shown[0], home)
+	makePackage(t, blocksUnder(t, filepath.Join(root, installPage), "Build a package")[0], home)
 	env := []string{"HOME=" + home, "PATH=" + standardPrograms(t), anyPagePort}
 	first := newTerminal(t, home, env)
-	first.enter(shown[1])
+	first.enter(blocksUnder(t, filepath.Join(root, installPage), "Unpack a package")[0])
 	unpacked := strings.TrimSpace(first.enter(block{text: "pwd"}))
 	page := filepath.Join(unpacked, installPage)
 	second := newTerminal(t, unpacked, env)
@@ -94,7 +93,11 @@ func startPractice(first, second *terminal, page string) (inbox func() []string)
 		t.Cleanup(port.Close)
 		pairs = append(pairs, fixed, strings.TrimPrefix(port.Address(), "127.0.0.1"))
 	}
-	free := strings.NewReplacer(pairs...).Replace
+	for _, name := range []string{"start.sh", "env.sh"} {
+		script := filepath.Join(filepath.Dir(page), "examples", "practice", name)
+		edited := strings.NewReplacer(pairs...).Replace(string(e2etest.ReadAll(t, script)))
+		e2etest.MustDo(t, os.WriteFile(script, []byte(edited), 0o600)) // The file keeps the mode that the package gave it.
+	}
 	blocks := blocksUnder(t, page, "Practise without a pod")
 
 	screen := filepath.Join(t.TempDir(), "screen")
@@ -102,13 +105,11 @@ func startPractice(first, second *terminal, page string) (inbox func() []string)
 	parts := func() []string {
 		return strings.Split(string(e2etest.ReadAll(t, screen)), strings.Repeat("=", 72)+"\n")
 	}
-	first.enter(block{text: "(\n" + free(blocks[0].text) + ") > '" + screen + "' 2>&1 &"})
+	first.enter(block{text: "(\n" + blocks[0].text + ") > '" + screen + "' 2>&1 &"})
 	e2etest.Await(t, time.Minute, "the simulator", func() bool { return strings.Contains(parts()[0], "serving") })
 	wantShown(t, blocks[1], parts()[0])
 
-	for _, b := range blocks[2:] {
-		second.enter(block{text: free(b.text)})
-	}
+	second.enter(blocks[2])
 	e2etest.Await(t, time.Minute, "Vault", func() bool {
 		_, code := second.run("vault token lookup > /dev/null")
 		return code == 0

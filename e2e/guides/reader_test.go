@@ -69,6 +69,7 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 		"https://"+domainHost, strings.Replace(r.oracle.DomainURL(), "localhost", "127.0.0.1", 1), domainHost, "127.0.0.1",
 		"urn:opc:resource:faaas:fa:SYSTEMurn:opc:resource:consumer::all", r.oracle.Pod().Domain.FusionScope(),
 		"export CA=", "export CA=ca.pem",
+		"password_set_time=2026-12-01", "password_set_time="+time.Now().UTC().Format(time.DateOnly),
 	)
 	return r
 }
@@ -212,6 +213,14 @@ func (r *reader) startProxy(role, command string) {
 		conn, err := (&net.Dialer{}).DialContext(r.t.Context(), "tcp", r.proxy)
 		return err == nil && conn.Close() == nil
 	})
+}
+
+// startAgent runs a command that starts the agent's daemon, until the test ends.
+func (r *reader) startAgent(role, command string) {
+	agent := r.shell(r.t.Context(), role, "exec env "+command)
+	agent.Stderr = r.t.Output()
+	e2etest.MustDo(r.t, agent.Start())
+	r.t.Cleanup(func() { _ = agent.Wait() }) // The end of the test's context kills it.
 }
 
 // importCertificate imports fin.pem in both places, as the administrator of the identity domain does.

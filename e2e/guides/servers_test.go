@@ -50,8 +50,8 @@ func startDev(t *testing.T, dir string) (greeting string, inbox func() []string)
 	return strings.ReplaceAll(parts()[0], dir+"/", ""), func() []string { return parts()[1:] }
 }
 
-// startMailServer starts a mail server that requires STARTTLS and the setup page's login. It returns the address, the file with the
-// certificate, and a function that returns the mails so far.
+// startMailServer starts a mail server that requires STARTTLS and, unless password is empty, the manual's login. It returns the address,
+// the file with the certificate, and a function that returns the mails so far.
 func startMailServer(t *testing.T, password string) (address, caFile string, inbox func() []string) {
 	t.Helper()
 	web := httptest.NewTLSServer(nil) // Only its certificate for 127.0.0.1 is used.
@@ -62,14 +62,19 @@ func startMailServer(t *testing.T, password string) (address, caFile string, inb
 	e2etest.MustDo(t, err)
 	var mu sync.Mutex
 	var mails []string
-	server := mailbox.Serve(listener, mailbox.Options{
-		StartTLS: web.TLS, Username: "vault@example.com", Password: password,
+	options := mailbox.Options{
+		StartTLS: web.TLS,
 		Receive: func(m mailbox.Message) {
 			mu.Lock()
 			defer mu.Unlock()
 			mails = append(mails, m.Text())
 		},
-	})
+	}
+	if password != "" {
+		options.Username = "vault@example.com"
+		options.Password = password
+	}
+	server := mailbox.Serve(listener, options)
 	t.Cleanup(server.Close)
 	return listener.Addr().String(), caFile, func() []string {
 		mu.Lock()

@@ -28,7 +28,7 @@ echo SSL_CERT_FILE=/etc/oracle-financials-agent/smtp-ca.pem > /etc/oracle-financ
 // invocation expands to an ID that changes with each start of the agent's service.
 const invocation = `"$(systemctl show --value --property InvocationID oracle-financials-agent)"`
 
-// daemonChecks runs after the setup page. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
+// daemonChecks runs after the service is installed. It waits for the heartbeat, and for the service's own mail about the locked ap-prod.
 const daemonChecks = `
 oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml
 timeout 60 sh -c 'until journalctl _SYSTEMD_INVOCATION_ID=` + invocation + ` | grep "the heartbeat was accepted"; do sleep 1; done'
@@ -67,7 +67,7 @@ test -z "$(find /etc /run/systemd/system /usr/local /var/lib -name '*oracle-fina
 touch /work/well
 `
 
-// A real systemd runs the services as the setup page and deploy/README.md install them, with their sandbox settings. The mail server
+// A real systemd runs the services as deploy/README.md installs them, with their sandbox settings. The mail server
 // requires STARTTLS and a login. The removal leaves nothing behind.
 func TestServicesUnderSystemd(t *testing.T) {
 	t.Parallel()
@@ -75,7 +75,7 @@ func TestServicesUnderSystemd(t *testing.T) {
 		t.Skip("only root can start a systemd, and where there is one: the services are not tried")
 	}
 	r := newReader(t, vaultdev.StartDev)
-	daemon := r.setUp()
+	r.setUp()
 	r.storeWithFusion()
 	r.follow(section(t, r.steps("docs/rotation.md"), "Pairs"))
 	e2etest.MustDo(t, r.oracle.Pod().Lock("INT_AP"))
@@ -104,7 +104,7 @@ func TestServicesUnderSystemd(t *testing.T) {
 	agent := exec.CommandContext(t.Context(), "go", "build", "-C", root, "-o", work+"/bin/", "./cmd/oracle-financials-agent")
 	agent.Env, agent.Stderr = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=false"), t.Output()
 	e2etest.MustDo(t, agent.Run())
-	runUnderSystemd(t, work, r.servicesScript(daemon, smtpServer, monitor.URL))
+	runUnderSystemd(t, work, r.servicesScript(smtpServer, monitor.URL))
 
 	r.wantIn(strings.Join(inbox(), ""), "Subject: [test]")
 	if heartbeats.Load() == 0 {
@@ -131,11 +131,15 @@ func runUnderSystemd(t *testing.T, work, script string) {
 	}
 }
 
-// servicesScript returns the steps of daemon and those of deploy/README.md, with this test's addresses and its answers to the prompts.
-func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) string {
+// servicesScript returns the steps of deploy/README.md for systemd, with this test's addresses and its answers to the prompts.
+func (r *reader) servicesScript(smtpServer, monitor string) string {
+	steps := r.steps(deployPage)
+	daemon, _ := cut(r.t, steps, "Without systemd")
+
 	var script strings.Builder
 	script.WriteString("trap 'test -e /work/well || journalctl --lines 40' EXIT\n" +
 		"cd /work; cp bin/vault /usr/local/bin\n" +
+		"sed -i s,https://service.example.com,MONITOR, deploy/copies/update-example.sh\n" +
 		"export HOME=/root PATH=$PATH:/work/bin VAULT_ADDR=" + r.vault.Address() + " VAULT_TOKEN=" + r.token(installer) + privateAuthorities)
 	for _, s := range daemon {
 		answer := r.password
@@ -151,11 +155,8 @@ func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) strin
 		}
 	}
 	script.WriteString(daemonChecks)
-	before, removal, found := strings.Cut(joinCommands(section(r.t, r.steps("deploy/README.md"), "systemd")), "systemctl stop ")
-	if !found {
-		r.t.Fatal("deploy/README.md does not remove the services")
-	}
-	script.WriteString(before + serviceChecks + "systemctl stop " + removal + removalChecks)
+	script.WriteString(joinCommands(section(r.t, steps, "More systemd units")) + serviceChecks)
+	script.WriteString(joinCommands(section(r.t, steps, "Change, upgrade, uninstall")) + removalChecks)
 
 	addresses := make([]string, 2)
 	for i := range addresses {
@@ -166,7 +167,6 @@ func (r *reader) servicesScript(daemon []step, smtpServer, monitor string) strin
 	}
 	return strings.NewReplacer(
 		"https://vault.example.com:8200", r.vault.Address(), "smtp.example.com:587", smtpServer, "MONITOR", monitor,
-		"https://service.example.com", monitor,
 		"mounts: [oracle-financials]", "mounts: [oracle-financials]\nlisten: "+addresses[0], "127.0.0.1:9720", addresses[0],
 		"listen: 127.0.0.1:9721", "listen: "+addresses[1]+"\n    server_ca_cert: /etc/oracle-financials-agent/ca.pem", "PROXY", addresses[1],
 	).Replace(script.String())

@@ -73,7 +73,7 @@ func wantShown(t *testing.T, b block, output string) {
 
 // countCommands returns the number of commands in a block. A continued line or a here-document does not begin a new one.
 func countCommands(text string) int {
-	text = regexp.MustCompile(`(?s)\\\n|<<END\n.*?\nEND`).ReplaceAllString(text, "")
+	text = regexp.MustCompile(`(?s)\\\n|<<'?END'?\n.*?\nEND`).ReplaceAllString(text, "")
 	return len(regexp.MustCompile(`\n|&&|\||;`).FindAllString(text, -1))
 }
 

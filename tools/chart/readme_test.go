@@ -13,9 +13,9 @@ var (
 	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
 )
 
-// The agent and the chart accept the files that deploy/README.md and docs/setup.md tell operators to copy.
+// The agent and the chart accept the files that deploy/README.md tells operators to copy.
 func TestReadmeConfigurationsAreValid(t *testing.T) {
-	page := read(t, deploy+"/README.md") + read(t, deploy+"/../docs/setup.md")
+	page := read(t, deploy+"/README.md")
 	files := map[string]string{}
 	for _, match := range hereDocument.FindAllStringSubmatch(page, -1) {
 		files[match[1]] = match[2]
@@ -33,7 +33,7 @@ func TestReadmeConfigurationsAreValid(t *testing.T) {
 			t.Errorf("%s is not where systemd puts the secrets", path)
 		}
 	}
-	if notifying := agentConfig(t, files["notify-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {
+	if notifying := agentConfig(t, files["agent-values.yaml"]); notifying["heartbeat_url_file"] == nil || notifying["receivers"] == nil {
 		t.Error("the values of the page give no heartbeat or no receiver")
 	}
 	added := valuesToAdd.FindStringSubmatch(page)

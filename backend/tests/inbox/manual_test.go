@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// The page about notifications shows the first message of a story, as a mail and as an event.
+// The manual shows the first message of a story, as a mail and as an event.
 func TestManualShowsRealMessages(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/receivers.md")
@@ -28,10 +28,14 @@ func TestManualShowsRealMessages(t *testing.T) {
 
 	mail := deliver(t, []receiver.Message{first})[0]
 	body, _, _ := strings.Cut(mail.Body, "Sent by")
-	for _, want := range []string{"Subject: " + mail.Get("Subject") + "\n\n" + body, eventOf(t, first)} {
-		if !strings.Contains(words(string(page)), words(want)+" ```") {
-			t.Errorf("the page does not show:\n%s", want)
-		}
+	if want := "Subject: " + mail.Get("Subject") + "\n\n" + body; !strings.Contains(words(string(page)), words(want)+" ```") {
+		t.Errorf("the page does not show:\n%s", want)
+	}
+
+	example, err := os.ReadFile("../../../docs/examples/webhook/event.json")
+	mounttest.Must(t, err)
+	if want := eventOf(t, first); words(string(example)) != words(want) {
+		t.Errorf("the example is not:\n%s", want)
 	}
 }
 

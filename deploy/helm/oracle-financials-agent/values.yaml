@@ -41,7 +41,7 @@ config:
   # Receivers of notifications (see docs/receivers.md). Put their secrets into credentialsSecret. If networkPolicy is enabled, allow
   # the receivers in networkPolicy.egress.
   receivers: []
-  # A file with the heartbeat URL of a monitoring service, which alerts you if the agent stops (see docs/setup.md). Put the file into
+  # A file with the heartbeat URL of a monitoring service, which alerts you if the agent stops (see deploy/README.md). Put the file into
   # credentialsSecret. If networkPolicy is enabled, allow the service in networkPolicy.egress.
   # heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
 
