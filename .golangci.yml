@@ -214,7 +214,7 @@ linters:
   exclusions:
     rules:
       # Commands print to the terminal.
-      - path: ^(cmd|scripts|tools/release)/
+      - path: ^(cmd|docs/examples|scripts|tools/release)/
         linters: [forbidigo]
         text: fmt\.Print
       - path: ^rotation/store/

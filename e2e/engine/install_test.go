@@ -50,15 +50,12 @@ func TestGoInstallFromClone(t *testing.T) {
 	wantMainJob(t, server, commit)
 }
 
-// Each replace line on the page is enough to build the program that docs/consumers.md shows.
+// Each replace line on the page is enough to build the example in Go.
 func TestPackageClientInAnotherModule(t *testing.T) {
 	t.Parallel()
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
-	program := regexp.MustCompile("(?s)```go\n(package main.*?)```").FindStringSubmatch(string(e2etest.ReadAll(t, applicationsPage)))
-	if program == nil {
-		t.Fatal("docs/consumers.md shows no program in Go")
-	}
-	source := strings.Replace(program[1], "oracle-financials/creds/gl-prod", m.Path+"/creds/gl", 1)
+	program := string(e2etest.ReadAll(t, "../../docs/examples/go/main.go"))
+	source := strings.Replace(program, "oracle-financials/creds/gl-prod", m.Path+"/creds/gl", 1)
 	certificate := filepath.Join(t.TempDir(), "pod-ca.pem")
 	e2etest.MustDo(t, os.WriteFile(certificate, pod.CACertPEM(), 0o600))
 	text := string(e2etest.ReadAll(t, applicationsPage))

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 
 	"vault-plugin-secrets-oracle-financials/tools/bench/faketime"
 )
@@ -26,7 +25,6 @@ func (b *bench) measureLocks(ctx context.Context) error {
 		b.set(fmt.Sprint("mailAnyTime", size), median(locks.AnyTime))
 		b.set(fmt.Sprint("mailAfterLookUp", size), median(locks.AfterLookUp))
 		b.set(fmt.Sprint("mailAfterCheck", size), median(locks.AfterCheck))
-		b.set(fmt.Sprint("mailSlowestAfterLookUp", size), slices.Max(locks.AfterLookUp))
 		b.set(fmt.Sprint("mailSlowest", size), locks.Slowest())
 
 		quiet, err := runInFakeTime[faketime.Traffic](ctx, b, "TestQuietRounds", size)

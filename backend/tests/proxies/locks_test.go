@@ -16,7 +16,7 @@ type exception string
 
 // These are the exceptions of docs/guarantees.md, in its words.
 const (
-	lostRefusals exception = "Refusals get lost"
+	lostRefusals exception = "Rejections get lost"
 	lateLogins   exception = "A service checks logins late"
 	unreported   exception = "Vault has not heard of the failed logins"
 	wrongRepair  exception = "An operator tries a wrong password"
