@@ -6,10 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
@@ -18,16 +16,12 @@ import (
 // The agent reports a lock when it runs in a folder of its own, as the page about its deployment describes.
 func TestAgentWithoutSystemd(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "darwin" {
-		t.Skip("on macOS, SSL_CERT_FILE does not make the agent trust the test's mail server")
-	}
 	r := newReader(t, vaultdev.StartDev)
+	smtpServer, inbox := r.prepareAgent(r.password)
 	r.setUp()
 	service := section(t, r.steps(deployPage), "Install the service")
 	e2etest.MustDo(t, r.oracle.Pod().Lock("API_USER"))
 	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"state": "locked"})
-	smtpServer, smtpCA, inbox := startMailServer(t, r.password)
-	r.exports += "export SSL_CERT_FILE=" + smtpCA + " ORACLE_FINANCIALS_AGENT_LISTEN=none ORACLE_FINANCIALS_AGENT_INTERVAL=1s\n"
 
 	found := regexp.MustCompile(`(?s)agent\.yaml <<'END'\n(.*?)END\n`).FindStringSubmatch(joinCommands(service))
 	if found == nil {
@@ -44,7 +38,5 @@ func TestAgentWithoutSystemd(t *testing.T) {
 	r.wantIn(r.run(installer, commands[:lastLine]), "delivered")
 
 	r.startAgent(anonymous, commands[lastLine:])
-	e2etest.Await(t, 2*time.Minute, "the mail about the lock", func() bool {
-		return strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] gl-prod: locked")
-	})
+	awaitSubject(t, inbox, "[critical] gl-prod: locked")
 }

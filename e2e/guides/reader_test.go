@@ -215,14 +215,6 @@ func (r *reader) startProxy(role, command string) {
 	})
 }
 
-// startAgent runs a command that starts the agent's daemon, until the test ends.
-func (r *reader) startAgent(role, command string) {
-	agent := r.shell(r.t.Context(), role, "exec env "+command)
-	agent.Stderr = r.t.Output()
-	e2etest.MustDo(r.t, agent.Start())
-	r.t.Cleanup(func() { _ = agent.Wait() }) // The end of the test's context kills it.
-}
-
 // importCertificate imports fin.pem in both places, as the administrator of the identity domain does.
 func (r *reader) importCertificate() {
 	certificate := e2etest.ReadAll(r.t, filepath.Join(r.dir, "fin.pem"))

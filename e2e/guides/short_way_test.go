@@ -3,10 +3,8 @@
 package guides_test
 
 import (
-	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
@@ -18,13 +16,9 @@ const shortWayCommands = 8
 // The short way alone leads from an installed plugin to a test mail, and to an agent that reports a lockout.
 func TestShortWayReportsLockout(t *testing.T) {
 	t.Parallel()
-	if runtime.GOOS == "darwin" {
-		t.Skip("on macOS, SSL_CERT_FILE does not make the agent trust the test's mail server")
-	}
 	r := newReader(t, vaultdev.StartDev)
+	relay, inbox := r.prepareAgent("")
 	r.install()
-	relay, relayCA, inbox := startMailServer(t, "")
-	r.exports += "export SSL_CERT_FILE=" + relayCA + " ORACLE_FINANCIALS_AGENT_LISTEN=none ORACLE_FINANCIALS_AGENT_INTERVAL=1s\n"
 
 	steps := section(t, readSteps(t, setupPage, installer), "The short way")
 	if n := countCommands(joinCommands(steps)); n > shortWayCommands {
@@ -41,7 +35,5 @@ func TestShortWayReportsLockout(t *testing.T) {
 	r.startAgent(installer, steps[last].commands)
 	e2etest.MustDo(t, r.oracle.Pod().Lock("API_USER"))
 	r.as(installer).Write("check/gl-prod", nil).Has(e2etest.Fields{"state": "rejected"})
-	e2etest.Await(t, 2*time.Minute, "the mail about the lockout", func() bool {
-		return strings.Contains(strings.Join(inbox(), ""), "Subject: [critical] gl-prod: rejected")
-	})
+	awaitSubject(t, inbox, "[critical] gl-prod: rejected")
 }

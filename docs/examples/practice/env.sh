@@ -1,9 +1,12 @@
 # shellcheck shell=bash
 # Prepares a terminal for the tutorial, while start.sh runs. Source it in the top folder of the unpacked package.
-export PATH="$PWD/bin:$PATH"
-cd practice || return
+
+# These come first, so that no command of the tutorial reaches your own Vault if a later line fails.
 unset VAULT_AGENT_ADDR VAULT_NAMESPACE
 export VAULT_ADDR=http://127.0.0.1:8210 VAULT_TOKEN=practice
+
+export PATH="$PWD/bin:$PATH"
+cd practice || return
 export ORACLE_FINANCIALS_SIM_CONTROL=127.0.0.1:8444
 export POD_URL=https://localhost:8443 DOMAIN=https://localhost:8445 CA=pod-ca.pem
 export DIRECTORY_CLIENT=0a1b2c SMTP_SERVER=127.0.0.1:2525
