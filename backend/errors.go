@@ -52,9 +52,6 @@ func errorResponse(mount shell.Mount, err error) (*logical.Response, error) {
 	return nil, err
 }
 
-// adviceToSkipLogin ends the error of a write to an unreachable pod. A move and a retirement have no such field.
-const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
-
 // checkEnabled returns an error that names the integration or signer if it is disabled. The error offers no command, because
 // enabling during a change of the password locks the account. Proxies tell it from Vault's own denial by the text "disabled=false".
 func checkEnabled(ref store.Reference, disabled bool) error {

@@ -101,7 +101,7 @@ func moveEntry(ctx context.Context, writer *rotation.Writer, req request, move s
 	if err != nil {
 		message := shell.Mount(req.MountPoint).Fill(err.Error())
 		row["result"] = "failed"
-		row["error"] = strings.Replace(message, adviceToSkipLogin, "Then repeat the move.", 1)
+		row["error"] = strings.Replace(message, usererror.SkipLoginHint, "Then repeat the move.", 1)
 	} else if len(untested) > 0 {
 		row["untested_usernames"] = untested
 	}

@@ -158,9 +158,9 @@ func passwordRemovalPatch(req request) patch.Integration {
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
 func (r retirement) removePasswords(ctx context.Context, req request) error {
 	_, err := r.writer.WriteIntegration(ctx, passwordRemovalPatch(req))
-	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
+	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, usererror.SkipLoginHint) {
 		reworded := *refusal
-		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)
+		reworded.Text = strings.Replace(refusal.Text, usererror.SkipLoginHint, "Then retire it again.", 1)
 		return &reworded
 	}
 	return err

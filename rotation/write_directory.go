@@ -168,7 +168,7 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
 	}
 
-	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.",
+	return usererror.New(usererror.Unreachable, "nothing was stored: %s "+usererror.SkipLoginHint,
 		account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 

@@ -77,10 +77,10 @@ func loginError(verification account.Verification, policy account.Policy, server
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-				"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
+				usererror.SkipLoginHint, account.CouldNotAsk(f, serverURL))
 	case oracle.LoginUnproved:
 		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: "+
-			"%s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
+			"%s "+usererror.SkipLoginHint, account.CouldNotAsk(f, serverURL)))
 	}
 
 	return nil

@@ -63,12 +63,12 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 			entry.Username, oracle.Host(entry.ServerURL), entry.Signer)
 	case f.Login != oracle.LoginAccepted && f.Probe != "":
 		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
-			"nothing was stored, because the user's token could not be tested: %s To store it anyway, send verify_connection=false.",
+			"nothing was stored, because the user's token could not be tested: %s "+usererror.SkipLoginHint,
 			account.CouldNotAsk(f, entry.ServerURL)))
 	case f.Login != oracle.LoginAccepted:
 		return nil, usererror.ThrottledIf(f.Cause.Throttled(),
 			usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). "+
-				"To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
+				usererror.SkipLoginHint, account.AnswerText(f.Cause)))
 	}
 
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {

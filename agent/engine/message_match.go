@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// This file has every match on the wording of a response. Each is needed because Vault, or an engine of an earlier version, gives no
-// code for the case. Package login does the same for the errors of Vault as a whole.
+// This file has this package's matches on the wording of a response. Each is needed because Vault, or an engine of an earlier version,
+// gives no code for the case. TestReleasedPhrasesStay in package backend lists the engine's phrases that any package matches.
 
 // saysInvalidToken reports whether Vault's 403 is about the token itself, not about its policies.
 func saysInvalidToken(message string) bool { return strings.Contains(message, "invalid token") }

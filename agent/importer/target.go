@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -146,9 +147,6 @@ func (t *target) create(ctx context.Context, u User, dryRun bool) fleet.Result {
 	return result
 }
 
-// adviceToSkipLogin is the end of the engine's error for an unreachable pod. send replaces it, because import has no such option.
-const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
-
 // send lets the engine verify and store the user's values in body, or only check them in a dry run.
 func (t *target) send(ctx context.Context, write fleet.Send, u User, name string, body engine.Fields, dryRun bool) fleet.Result {
 	if t.retryRefused {
@@ -165,7 +163,7 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 		return fleet.Resultf(fleet.Failed, "this version of the engine cannot retry a refused password: upgrade it, or omit --retry-refused")
 	case err != nil:
 		result := fleet.Failure(err)
-		result.Message = u.redact(strings.Replace(result.Message, adviceToSkipLogin, "Then run the import again.", 1))
+		result.Message = u.redact(strings.Replace(result.Message, usererror.SkipLoginHint, "Then run the import again.", 1))
 		return result
 	case dryRun:
 		for i, warning := range warnings { // no login has shown yet that the values are in the right columns

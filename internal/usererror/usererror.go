@@ -34,9 +34,6 @@ func ThrottledIf(throttled bool, err error) error {
 	return err
 }
 
-// FileHint ends the text about a secret that Oracle refused. Without the @, the vault command sends the name of the file.
-const FileHint = "; if you meant a file, put @ before its name, as in password=@FILE"
-
 // WithFileHint returns err, with FileHint at its end if Oracle refused a login.
 func WithFileHint(err error) error {
 	if user, ok := errors.AsType[*Error](err); ok && user.Code == LoginRefused {

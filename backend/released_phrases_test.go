@@ -1,0 +1,170 @@
+package backend_test
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+const skipLogin = `To store it anyway, send verify_connection=false\.`
+
+// releasedPhrases lists the wording that released agents, proxies and versions of package client match. The patterns repeat theirs, and
+// use no constant of the engine, because those binaries cannot be changed. Each case begins with a working integration gl.
+var releasedPhrases = map[string]struct {
+	pattern string
+	text    func(m *mounttest.Mount) string
+}{
+	"client falls back from token/ to creds/": {"has no access tokens", func(m *mounttest.Mount) string {
+		return said(m, logical.ReadOperation, "token/gl", nil)
+	}},
+	"client falls back from creds/ to token/": {"has no password", func(m *mounttest.Mount) string {
+		m.AddSigner(nil)
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin", "password": nil})
+		return said(m, logical.ReadOperation, "creds/gl", nil)
+	}},
+	"a proxy tells a disabled integration from Vault's denial": {"disabled=false", func(m *mounttest.Mount) string {
+		patchGL(m, "disabled", "true")
+		return said(m, logical.ReadOperation, "creds/gl", nil)
+	}},
+	"import replaces the hint after an outage": {skipLogin, func(m *mounttest.Mount) string {
+		inject(m, mounttest.Unavailable)
+		return patchGL(m, "password", "Other-Horse-1")
+	}},
+	"import replaces the hint after a lost response": {skipLogin, func(m *mounttest.Mount) string {
+		inject(m, oraclesim.Fault{Kind: oraclesim.FaultReset})
+		return patchGL(m, "password", "Other-Horse-1")
+	}},
+	"import replaces the hint for a token": {skipLogin, func(m *mounttest.Mount) string {
+		m.AddSigner(nil)
+		inject(m, mounttest.Unavailable)
+		return patchGL(m, "signer", "fin")
+	}},
+	"the agent removes the hint for the vault command": {
+		"; if you meant a file, put @ before its name, as in password=@FILE$",
+		func(m *mounttest.Mount) string { return patchGL(m, "password", "password.txt") },
+	},
+	"the agent recognizes an older engine": {"^unknown field;.*dry_run", func(m *mounttest.Mount) string {
+		return said(m, logical.PatchOperation, "integrations/gl", map[string]any{"dry_run": true, "pasword": "x"})
+	}},
+	"bulk commands wait after Oracle's 429": {`\b(HTTP|answers|answered) 429\b`, func(m *mounttest.Mount) string {
+		inject(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusTooManyRequests})
+		return patchGL(m, "password", "Other-Horse-1")
+	}},
+	"check exits 3 after an outage": {"^the check had no result", func(m *mounttest.Mount) string {
+		inject(m, mounttest.Unavailable)
+		return said(m, logical.UpdateOperation, "check/gl", nil)
+	}},
+	"check notices a hold": {"^no login was sent", func(m *mounttest.Mount) string {
+		rejectStoredPassword(m)
+		return said(m, logical.UpdateOperation, "check/gl", nil)
+	}},
+	"check notices an unfinished rotation": {"^no check was made", func(m *mounttest.Mount) string {
+		addDomain(m)
+		m.Client.After(func(*mounttest.Call) { inject(m, mounttest.Unavailable) }, mounttest.CallSet, mounttest.CallSetByToken)
+		said(m, logical.UpdateOperation, "rotate/gl", nil)
+		return said(m, logical.UpdateOperation, "check/gl", nil)
+	}},
+	"change-password tries a check after the operators' budget": {"operator_login_budget", func(m *mounttest.Mount) string {
+		rejectStoredPassword(m)
+		releaseGL(m)
+		releaseGL(m)
+		return releaseGL(m)
+	}},
+	"change-password asks about an unlock after four failures": {"count_reset", func(m *mounttest.Mount) string {
+		rejectStoredPassword(m)
+		for range 3 {
+			releaseGL(m)
+			time.Sleep(2 * time.Hour)
+		}
+		return releaseGL(m)
+	}},
+	"the page omits the offer to turn rotation on": {"auto_rotate=true", func(m *mounttest.Mount) string {
+		addDomain(m)
+		patchGL(m, "auto_rotate", "false")
+		return fmt.Sprint(m.Read("status/gl")["warnings"])
+	}},
+	"the agent omits the repair without it": {`^\[Without the agent: `, func(m *mounttest.Mount) string {
+		rejectStoredPassword(m)
+		return fmt.Sprint(m.Read("status/gl")["warnings"])
+	}},
+}
+
+func TestReleasedPhrasesStay(t *testing.T) {
+	t.Parallel()
+	for name, tt := range releasedPhrases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) {
+				mounttest.StartClock()
+				m := mounttest.NewMount(t)
+				m.Write()
+
+				if got := tt.text(m); !regexp.MustCompile(tt.pattern).MatchString(got) {
+					t.Errorf("got %q, want a match for %q", got, tt.pattern)
+				}
+			})
+		})
+	}
+}
+
+// Released agents find the code of a failed rotation by looking for the words of last_rotation_error in the request's error.
+func TestFailedRotationRepeatsLastRotationError(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	addDomain(m)
+	inject(m, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusForbidden, Domain: true})
+
+	got := said(m, logical.UpdateOperation, "rotate/gl", nil)
+
+	_, want, _ := strings.Cut(fmt.Sprint(m.Read("status/gl")["last_rotation_error"]), ": ")
+	if want == "" || !strings.Contains(got, want) {
+		t.Errorf("the error is %q, want the words of last_rotation_error, %q", got, want)
+	}
+}
+
+// said sends a request, and returns its error or else its warnings, one on each line.
+func said(m *mounttest.Mount, operation logical.Operation, path string, data map[string]any) string {
+	m.T.Helper()
+	response, err := m.Do(operation, path, data)
+	switch {
+	case err != nil:
+		return err.Error()
+	case response == nil:
+		return ""
+	case response.IsError():
+		return response.Error().Error()
+	}
+	return strings.Join(response.Warnings, "\n")
+}
+
+func patchGL(m *mounttest.Mount, field, value string) string {
+	return said(m, logical.PatchOperation, "integrations/gl", map[string]any{field: value})
+}
+
+func releaseGL(m *mounttest.Mount) string {
+	return said(m, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
+}
+
+func inject(m *mounttest.Mount, fault oraclesim.Fault) {
+	mounttest.Must(m.T, m.Sim.Pod().Inject(fault))
+}
+
+func rejectStoredPassword(m *mounttest.Mount) {
+	m.ChangePassword("Changed-Horse-2")
+	m.Check()
+}
+
+func addDomain(m *mounttest.Mount) {
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
+}

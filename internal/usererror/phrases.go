@@ -1,0 +1,11 @@
+package usererror
+
+// Released agents recognize these phrases in the engine's responses, so they must not change. TestReleasedPhrasesStay in package backend
+// lists all such phrases.
+const (
+	// SkipLoginHint ends the error of a write that could not reach Oracle. Commands without that field replace it.
+	SkipLoginHint = "To store it anyway, send verify_connection=false."
+
+	// FileHint ends the error about a rejected secret that looks like the name of a file. Without the @, the vault command sends that name.
+	FileHint = "; if you meant a file, put @ before its name, as in password=@FILE"
+)
