@@ -14,7 +14,7 @@ import (
 // whose directory has rotated its own password, a retired password, and a hold.
 func TestStorageOfReleasesOpens(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401"} {
+	for _, commit := range []string{"511a03e", "6d67d466", "d24cafb7", "26a7c401", "7e167ad5"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			openRelease(t, "testdata/storage-"+commit+".json")
@@ -86,7 +86,7 @@ func TestUpgradedDirectoryKeepsRotatingAtAddressesInUse(t *testing.T) {
 // TestReleasedSettingsAndLockSurviveUpgrade checks what the mounts of d24cafb7 and later store beyond those of earlier releases.
 func TestReleasedSettingsAndLockSurviveUpgrade(t *testing.T) {
 	t.Parallel()
-	for _, commit := range []string{"d24cafb7", "26a7c401"} {
+	for _, commit := range []string{"d24cafb7", "26a7c401", "7e167ad5"} {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			checkSettingsAndLock(t, "testdata/storage-"+commit+".json")
@@ -112,10 +112,20 @@ func checkSettingsAndLock(t *testing.T, file string) {
 	mounttest.AssertFields(t, "the unlock", checked, map[string]any{"reason": "unlocked_waiting", "held": true})
 }
 
-// TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with 26a7c401.
+// TestReleasedChangeByHandSurvivesUpgrade finishes a change of a password that began with a released commit.
 func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	t.Parallel()
-	m, written := openGolden(t, "testdata/storage-26a7c401.json")
+	for _, commit := range []string{"26a7c401", "7e167ad5"} {
+		t.Run(commit, func(t *testing.T) {
+			t.Parallel()
+			finishChangeByHand(t, "testdata/storage-"+commit+".json")
+		})
+	}
+}
+
+func finishChangeByHand(t *testing.T, file string) {
+	t.Helper()
+	m, written := openGolden(t, file)
 
 	// Somebody has stored a new password with change-password, which no login has verified yet.
 	status := m.Read("status/changing")
@@ -129,4 +139,41 @@ func TestReleasedChangeByHandSurvivesUpgrade(t *testing.T) {
 	checked := m.Ok(logical.UpdateOperation, "check/changing", nil).Data
 	mounttest.AssertFields(t, "the finished change", checked, map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "its password", m.Read("creds/changing"), map[string]any{"password": written.Live["API_CHANGING"]})
+}
+
+func TestReleasedProbeSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	const probe = "11.13.18.05/erpintegrations?limit=1"
+	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
+
+	opened := m.Read("status/probed")
+	checked := m.Ok(logical.UpdateOperation, "check/probed", nil).Data
+
+	mounttest.AssertFields(t, "the integration", m.Read("integrations/probed"), map[string]any{"probes": map[string]string{"GL": probe}})
+	for what, status := range map[string]map[string]any{"opened": opened, "checked": checked} {
+		mounttest.AssertFields(t, what, status, map[string]any{"state": "ok", "reason": "no_rows"})
+		mounttest.AssertFields(t, what+", GL", moduleOf(status, "GL"), map[string]any{"result": "empty", "http_status": 200, "probe": probe})
+	}
+}
+
+func TestReleasedForbiddenModuleSurvivesUpgrade(t *testing.T) {
+	t.Parallel()
+	m, _ := openGolden(t, "testdata/storage-7e167ad5.json")
+
+	opened := m.Read("status/forbidden")
+	checked := m.Ok(logical.UpdateOperation, "check/forbidden", nil).Data
+
+	mounttest.AssertFields(t, "opened", opened, map[string]any{"state": "limited", "severity": "warning", "reason": "module_forbidden"})
+	mounttest.AssertFields(t, "opened, GL", moduleOf(opened, "GL"), map[string]any{"result": "accessible", "http_status": 200})
+	mounttest.AssertFields(t, "opened, AP", moduleOf(opened, "AP"), map[string]any{"result": "forbidden", "http_status": 403})
+	// The new simulator denies nothing, so a check sees that the privilege is back.
+	mounttest.AssertFields(t, "checked", checked, map[string]any{"state": "ok", "reason": "logged_in"})
+	mounttest.AssertFields(t, "checked, AP", moduleOf(checked, "AP"), map[string]any{"result": "accessible", "http_status": 200})
+}
+
+// moduleOf returns what a status says about a module, or nil.
+func moduleOf(status map[string]any, code string) map[string]any {
+	modules, _ := status["modules"].(map[string]any)
+	module, _ := modules[code].(map[string]any)
+	return module
 }
