@@ -2,12 +2,17 @@ package account
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-const statusForbidden = 403 // this package may not import net/http
+// This package may not import net/http.
+const (
+	statusOK        = 200
+	statusForbidden = 403
+)
 
 // The other repairs for a user whom every module answers with 403.
 const (
@@ -80,8 +85,19 @@ func (t messageInput) allModulesForbidden() diagnosis {
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 
+// MissingModules lists the modules whose resources do not exist, each with the first path that was requested for it.
+func MissingModules(findings []oracle.Finding) string {
+	var missing []string
+	for _, f := range findings {
+		if f.Result == oracle.Missing {
+			missing = append(missing, moduleName(f.Module)+" at "+oracle.ProbePath(f.Probe))
+		}
+	}
+	return strings.Join(missing, ", or ")
+}
+
 func (t messageInput) moduleMissing() diagnosis {
-	return because(fmt.Sprintf("This pod has no REST resource for %s.", modulesIn(t.record.Modules, oracle.Missing))).
+	return because("This pod has no REST resource for "+MissingModules(t.record.Modules)+".").
 		do("Deselect the module, or set probes to a resource that the pod has.", "")
 }
 
@@ -112,12 +128,26 @@ func ModuleErrors(findings []oracle.Finding) string {
 	return ""
 }
 
+// CauseText ends with one of these if the probe is public, or the response is no collection. The record has only that text, and
+// unexpectedText needs the difference to word the next step.
+const (
+	provesNoLogin = " may be public, so it proves no login"
+	lacksItems    = ", instead of JSON with the array items"
+)
+
 // CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
 func CauseText(f oracle.Findings) string {
 	answer := f.Cause
+	collection, described := oracle.CollectionFor(f.Probe)
 	switch text := AnswerText(answer); {
 	case f.Probe == "" || answer.Delivery == oracle.NotSent:
 		return text
+	case answer.HTTPStatus == statusOK && oracle.MayBePublic(f.Probe), answer.Outcome == oracle.NotFound && described:
+		return "unlike " + collection + ", the probe " + f.Probe + provesNoLogin
+	case answer.HTTPStatus == statusOK && answer.Outcome != oracle.Timeout:
+		return text + ", for " + oracle.ProbePath(f.Probe) + lacksItems
+	case answer.Outcome == oracle.NotFound:
+		return text + ", for " + requestedPaths(f)
 	case answer.HTTPStatus == statusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
 		return text + ", for " + resourceText(f.Probe)
 	case answer.Outcome == oracle.Timeout || answer.Outcome == "":
@@ -125,6 +155,15 @@ func CauseText(f oracle.Findings) string {
 	default:
 		return text
 	}
+}
+
+// requestedPaths names the first and the last of the resources that a survey has not found.
+func requestedPaths(f oracle.Findings) string {
+	exists := func(module oracle.Finding) bool { return module.Result != oracle.Missing }
+	if len(f.Modules) == 0 || f.Modules[0].Probe == f.Probe || slices.ContainsFunc(f.Modules, exists) {
+		return oracle.ProbePath(f.Probe)
+	}
+	return oracle.ProbePath(f.Modules[0].Probe) + " and all others up to " + oracle.ProbePath(f.Probe)
 }
 
 // resourceText names a probe's resource and, if it is known, the privilege that opens it.

@@ -48,7 +48,7 @@ func unanswered(reason Reason, serverURL, detail string) (cause, next string) {
 // notAsked is like unanswered, but returns one sentence for an error or a warning.
 func notAsked(reason Reason, serverURL, detail string) string {
 	cause, next := unanswered(reason, serverURL, detail)
-	return cause + ", so the login could not be verified: " + next + "."
+	return cause + ": " + next + "."
 }
 
 // failedCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
@@ -122,10 +122,14 @@ const firewallAdvice = "have Vault's outgoing address allowed in the access cont
 // unreachableText returns a clause that says what is wrong with a pod that gave no usable answer, and a clause with the next step.
 // Both are empty for any other reason.
 func unreachableText(reason Reason, detail string) (cause, next string) {
+	if strings.HasSuffix(detail, provesNoLogin) {
+		return "was not asked for a collection", "set probes to that collection"
+	}
+
 	switch reason {
 	case ReasonNoOracleAPI:
-		cause = "answers 404 to every request"
-		next = "check that server_url is the address of the Fusion application, or set probes to resources that the pod has"
+		cause = "has none of the requested resources"
+		next = "check that server_url is the pod's URL, or set probes to a resource that it has"
 	case ReasonNoConnection:
 		cause = "cannot be reached"
 		next = "check whether the pod is down, and then server_url, the network and the egress proxy"
@@ -153,15 +157,23 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		next = "grant the user the privilege, or set probes to a resource that it may read; " +
 			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 	case ReasonUnexpected:
-		if strings.HasPrefix(detail, "HTTP 400") {
-			return "rejected the request", "correct probes, because some resources need a finder or a query; without probes, check server_url"
-		}
-		cause = "gave an answer that is not from Oracle's REST API"
-		next = "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
+		return unexpectedText(detail)
 	default: // the pod answered
 	}
 
 	return cause, next
+}
+
+// unexpectedText is like unreachableText, for a response that Oracle's REST API would not send.
+func unexpectedText(detail string) (cause, next string) {
+	const unexpected = "sent an unexpected response"
+	switch {
+	case strings.HasPrefix(detail, "HTTP 400"):
+		return "rejected the request", "correct probes, because some resources need a finder or a query; without probes, check server_url"
+	case strings.HasSuffix(detail, lacksItems) && !strings.HasPrefix(detail, "HTTP 200: "): // the body is neither a page nor a message
+		return unexpected, "check that server_url is the pod's URL, or set probes to a collection"
+	}
+	return unexpected, "check whether the pod is in maintenance, and then whether server_url leads to a sign-on page"
 }
 
 // CouldNotAsk returns the message for a check that could not verify the login.

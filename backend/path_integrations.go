@@ -16,7 +16,7 @@ import (
 func integrationContent() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"server_url": textField("URL of the pod: https, host and optional port, such as https://abcd.fa.us2.oraclecloud.com. " +
-			"The engine removes the path from the URL of a REST resource or a Fusion page. Required."),
+			"The engine adds a missing https://, and removes the path from the URL of a REST resource or a Fusion page. Required."),
 		"username": textField("Name of the Oracle integration user, spelled as in Fusion. " +
 			"A user can have only one integration per pod. Required."),
 		"timeout":        {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1s to 1m (default 30s)."},
@@ -28,7 +28,8 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"probes": {
 			Type: framework.TypeKVPairs,
 			Description: "REST resources with which to verify modules, each as module=path and query below /fscmRestApi/resources/, " +
-				"such as GL=11.13.18.05/ledgersLOV?limit=1. A patch changes only the modules that it names, and null removes one.",
+				"such as GL=11.13.18.05/ledgersLOV?limit=1, or with the full path. " +
+				"A patch changes only the modules that it names, and null removes one.",
 		},
 		"policy": textField(`Name of the policy (default "default").`),
 		"signer": textField("Name of the signer that gets access tokens for this user, in addition to the password or instead of it. Empty for none."),

@@ -84,7 +84,7 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 		"a sign-on page": {
 			func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.SsoPage)) },
 			nil, usererror.Unreachable,
-			[]string{"REST API"},
+			[]string{"Sign In"},
 		},
 		"an unknown authority": {func(*mounttest.Mount) {}, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}},
 		"a pod that never answers": {

@@ -64,7 +64,7 @@ func TestErrorsNameTheMistake(t *testing.T) {
 	}{
 		{"integrations/gl", m.Fields(), "omit both user names"},
 		{"integrations/gl", map[string]any{"ca_cert": "ca.pem"}, "ca_cert=@FILE"},
-		{"integrations/gl", map[string]any{"probes": "GL=/fscmRestApi/resources/latest/ledgersLOV"}, "without /fscmRestApi/resources/"},
+		{"integrations/gl", map[string]any{"probes": "GL=https://pod/fscmRestApi/resources/latest/ledgersLOV"}, "without https://"},
 		{"integrations/files", m.Fields(map[string]any{"username": "FILES"}), "probes='GL=11.13.18.05/erpintegrations?limit=1'"},
 		{"directories/pod", m.DomainFields(map[string]any{"url": m.Sim.URL()}), "url"},
 	} {

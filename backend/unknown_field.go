@@ -42,7 +42,7 @@ var noSuchField = map[string]string{
 }
 
 const (
-	noAPIToken     = "the engine stores no API token, because Fusion's REST API takes a user name and password"
+	noAPIToken     = "omit it, because Fusion's REST API takes a user name and password, and a signer gets tokens from the identity domain"
 	alwaysVerified = "the engine always verifies certificates, and takes a private authority as ca_cert"
 )
 
@@ -112,13 +112,16 @@ func (b *backend) checkNames(path *framework.Path, req *logical.Request) error {
 }
 
 // withoutRedundantFields returns a write's data without the unknown fields that ask for nothing: a name that repeats the last part of the
-// path, and empty lists. Bank-Vaults adds both to every write.
+// path, and empty lists, both of which Bank-Vaults adds to every write; and the empty API token of a connector's form.
 func withoutRedundantFields(path *framework.Path, req *logical.Request) map[string]any {
 	lastPart := req.Path[strings.LastIndex(req.Path, "/")+1:]
 	sent := maps.Clone(req.Data)
 	maps.DeleteFunc(sent, func(field string, value any) bool {
 		if list, isList := value.([]any); isList {
 			return len(list) == 0 && !accepts(path, field)
+		}
+		if noSuchField[plainName(field)] == noAPIToken && accepts(path, "username") {
+			return value == nil || strings.TrimSpace(fmt.Sprint(value)) == ""
 		}
 		return field == "name" && value == lastPart
 	})
@@ -131,7 +134,7 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 		return ""
 	}
 
-	normalized := strings.ReplaceAll(strings.ToLower(name), "-", "_")
+	normalized := plainName(name)
 
 	// The name is another spelling of a field of this path, or a synonym.
 	for _, field := range fieldNames(path) {
@@ -163,6 +166,11 @@ func (b *backend) explainField(path *framework.Path, name string) string {
 		}
 	}
 	return ""
+}
+
+// plainName returns a field's name in the engine's spelling, and without the prefix that connectors use.
+func plainName(name string) string {
+	return strings.TrimPrefix(strings.ReplaceAll(strings.ToLower(name), "-", "_"), "oracle_financials_")
 }
 
 // accepts reports whether a request to path may have the field. The field "name" is in the schema, but comes from the path.

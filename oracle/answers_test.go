@@ -53,11 +53,11 @@ func TestAnswers(t *testing.T) {
 		"200 with items that are null": {
 			pod: serving(body(200, "application/json", `{"items":null,"count":0}`)), want: answer(oracle.UnexpectedContent, 200, ""), logins: 1,
 		},
-		"200 with a count that is null": {
-			pod: serving(body(200, "application/json", `{"items":[],"count":null}`)), want: answer(oracle.UnexpectedContent, 200, ""), logins: 1,
+		"200 without a count": {
+			pod: serving(body(200, "application/json", `{"items":[{}]}`)), want: answer(oracle.OK, 200, ""), logins: 1,
 		},
 		"200 with a count that is a text": {
-			pod: serving(body(200, "application/json", `{"items":[],"count":"0"}`)), want: answer(oracle.UnexpectedContent, 200, ""), logins: 1,
+			pod: serving(body(200, "application/json", `{"items":[],"count":"0"}`)), want: answer(oracle.NoRows, 200, ""), logins: 1,
 		},
 		"200 with the names in other letters": { // DynamoDB's envelope is Items and Count
 			pod: serving(body(200, "application/json", `{"Items":[{}],"Count":1}`)), want: answer(oracle.UnexpectedContent, 200, ""), logins: 1,
@@ -69,7 +69,7 @@ func TestAnswers(t *testing.T) {
 			pod: serving(body(200, "text/html", envelope)), want: answer(oracle.UnexpectedContent, 200, "HTML"), logins: 1,
 		},
 		"200 with JSON called nothing": {
-			pod: serving(body(200, "", envelope)), want: answer(oracle.UnexpectedContent, 200, "items"), logins: 1,
+			pod: serving(body(200, "", envelope)), want: answer(oracle.OK, 200, ""), logins: 1,
 		},
 		"200 with HTML called JSON": {
 			pod: serving(body(200, "application/json", html)), want: answer(oracle.UnexpectedContent, 200, "Sign In"), logins: 1,

@@ -67,5 +67,15 @@ func probe(auth credential, resource string) request {
 		accept: acceptADF,
 		auth:   auth,
 		parse:  parseCollection,
+		override: func(response reply, outcome Outcome) Outcome {
+			switch {
+			case response.status != http.StatusOK || !response.whole:
+			case MayBePublic(resource): // the list of versions has items too
+				outcome = UnexpectedContent
+			case outcome == UnexpectedContent && !looksLikeHTML(response.header, response.body): // the media type may be wrong
+				outcome, _ = parseCollection(response.status, response.body)
+			}
+			return outcome
+		},
 	}
 }

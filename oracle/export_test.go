@@ -34,7 +34,7 @@ func Outcomes() []Outcome {
 }
 
 func Read(response *http.Response, login Login) Answer {
-	return probe(credential{login: login}, "").read(response)
+	return probe(credential{login: login}, "latest/ledgersLOV").read(response)
 }
 
 // A Response is a server's response.

@@ -309,19 +309,18 @@ func outcomeOf(status int) (oracle.Outcome, bool) {
 	return oracle.UnexpectedContent, true
 }
 
-// itemsOf parses a collection as the REST guides describe it: an object with the array items and the number count.
+// itemsOf parses a collection as the REST guides describe it: an object with the array items.
 func itemsOf(contentType string, body []byte) (count int, envelope bool) {
-	media, _, err := mime.ParseMediaType(contentType)
-	if err != nil || (media != "application/json" && !strings.HasSuffix(media, "+json")) {
+	if media, _, _ := mime.ParseMediaType(contentType); media == "text/html" {
 		return 0, false
 	}
-	var object map[string]any
-	if json.Unmarshal(body, &object) != nil {
+
+	var object map[string]json.RawMessage
+	var items []json.RawMessage
+	if json.Unmarshal(body, &object) != nil || json.Unmarshal(object["items"], &items) != nil {
 		return 0, false
 	}
-	items, isArray := object["items"].([]any)
-	_, isNumber := object["count"].(float64)
-	return len(items), isArray && isNumber
+	return len(items), items != nil
 }
 
 // FuzzSetting checks that a password counts as set only after a 200 or 201 in JSON that names the user, or an empty 204. It

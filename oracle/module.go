@@ -1,7 +1,9 @@
 package oracle
 
 import (
+	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -44,8 +46,21 @@ func (m Module) Title() string {
 	return string(m)
 }
 
-// ParseModule parses a code or name, ignoring case: "gl", "General Ledger", "Accounts Payable".
+var errModule = errors.New("a module must be one of GL, AP, AR, FA, CM, PA, or its full name such as General Ledger")
+
+// moduleLabel matches two names of a module, the second in brackets. In a checklist, a box precedes them.
+var moduleLabel = regexp.MustCompile(`^[\s☐☑☒]*([^()]+)\(([^()]+)\)\s*$`)
+
+// ParseModule parses a code, a name or both, ignoring case: "gl", "Accounts Payable", "General Ledger (GL)".
 func ParseModule(text string) (Module, error) {
+	if names := moduleLabel.FindStringSubmatch(text); names != nil {
+		first, err := ParseModule(names[1])
+		if second, _ := ParseModule(names[2]); second != first {
+			return "", errModule
+		}
+		return first, err
+	}
+
 	folded := strings.Join(strings.Fields(strings.ToLower(text)), " ")
 	switch strings.TrimPrefix(folded, "accounts ") {
 	case "payable", "payables":
@@ -59,7 +74,7 @@ func ParseModule(text string) (Module, error) {
 			return m, nil
 		}
 	}
-	return "", fmt.Errorf("a module must be one of GL, AP, AR, FA, CM, PA, or its full name such as General Ledger")
+	return "", errModule
 }
 
 // ParseModules reads a list and returns it without repeats, in the order in which it was written.

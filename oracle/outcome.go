@@ -101,14 +101,12 @@ func classify(
 	return UnexpectedContent, ""
 }
 
-// parseCollection classifies the response to a query for rows. It requires the members "items" and "count", which every Oracle collection
-// has (Navigate a Collection, REST guide). A 200 without them may come from a sign-on page, a network proxy or another product.
+// parseCollection classifies the response to a query for rows. It requires the array "items", which every Oracle collection has (Navigate
+// a Collection, REST guide). A 200 without it may come from a sign-on page, a network proxy or another product.
 func parseCollection(status int, body []byte) (Outcome, string) {
-	envelope := objectFrom(body)
-	items, isList := envelope.list("items")
-	_, counted := envelope.number("count")
+	items, isList := objectFrom(body).list("items")
 	switch {
-	case status != http.StatusOK || !isList || !counted:
+	case status != http.StatusOK || !isList:
 		return UnexpectedContent, ""
 	case len(items) == 0:
 		return NoRows, ""

@@ -4,8 +4,11 @@ import (
 	"errors"
 	"net/url"
 	"path"
+	"regexp"
 	"strings"
 	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/internal/evidence"
 )
 
 // resourcesPath is the base path of the Financials REST resources on every pod (Financials REST guide, Quick Start).
@@ -28,12 +31,13 @@ type Plan struct {
 }
 
 // PlanFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
-// plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them.
+// plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them, and
+// by the requests with which connectors' set-up guides test a login.
 func PlanFor(m Module, own string) Plan {
 	if own != "" {
 		return Plan{Module: m, Candidates: []string{own}}
 	}
-	return Plan{Module: m, Candidates: documentedProbes(m)}
+	return Plan{Module: m, Candidates: append(documentedProbes(m), guideProbes(m)...)}
 }
 
 // documentedProbes returns the built-in queries for a module. Each reads one complete row (up to maxAnswer bytes). The queries avoid the
@@ -47,7 +51,6 @@ func documentedProbes(m Module) []string {
 			"chartOfAccountsLOV?onlyData=true&limit=1",
 			"chartOfAccounts?onlyData=true&limit=1",
 			"ledgerBalances?onlyData=true&limit=1",
-			"chartOfAccounts/describe",
 		}
 	case Payables:
 		resources = []string{
@@ -78,6 +81,37 @@ func documentedProbes(m Module) []string {
 	return resources
 }
 
+// guideProbes returns the queries for a module as connectors' set-up guides spell them. A gateway may serve only those.
+func guideProbes(m Module) []string {
+	return map[Module][]string{
+		GeneralLedger: {"latest/chartOfAccounts?limit=1", "latest/ledgerBalances?limit=1"},
+		Payables:      {"latest/suppliers?limit=1"},
+		Receivables:   {"latest/customers?limit=1"},
+	}[m]
+}
+
+// ProbePath returns the path that a probe requests, without its query.
+func ProbePath(probe string) string {
+	resource, _, _ := strings.Cut(probe, "?")
+	return resourcesPath + resource
+}
+
+// MayBePublic reports whether a pod may serve a probe without a login, as it may the list of versions and a describe action.
+func MayBePublic(probe string) bool {
+	needsLogin := func(decoded string) bool { return !evidence.MayBePublic(path.Clean(decoded)) }
+	return !everyDecoding(ProbePath(probe), needsLogin)
+}
+
+var describeAction = regexp.MustCompile(`(?i)^([^/?]+/[^/?]+)/describe\b`)
+
+// CollectionFor returns the probe to use in place of a public one, and reports whether the public one describes that collection.
+func CollectionFor(public string) (probe string, described bool) {
+	if match := describeAction.FindStringSubmatch(public); match != nil {
+		return match[1] + "?limit=1", true
+	}
+	return "latest/ledgersLOV?limit=1", false
+}
+
 // ResourceName returns the REST resource that a probe reads, without its version and query.
 func ResourceName(probe string) string {
 	resource, _, _ := strings.Cut(probe, "?")
@@ -101,14 +135,18 @@ func Privilege(resource string) string {
 }
 
 // errProbe states the rule for probes without quoting the invalid value.
-var errProbe = errors.New("a probe must be a path and query without " + resourcesPath +
-	" before it, such as 11.13.18.05/ledgersLOV?limit=1, and without a scheme, //, @, .. or \\ in any encoding")
+var errProbe = errors.New("a probe must be a path and query below " + resourcesPath +
+	", such as latest/ledgersLOV?limit=1, without https:// and the host, and without //, @, .. or \\ in any encoding")
 
-// ParseProbe validates a probe, the path and query that an operator configures for a module's check. It returns the text to send.
+// basePath matches resourcesPath at the beginning of a probe.
+var basePath = regexp.MustCompile(`^(/?fscmRestApi/resources/)+`)
+
+// ParseProbe validates a probe, the path and query that an operator configures for a module's check. It returns the part below
+// /fscmRestApi/resources/, with which the text may begin.
 //
 // An accepted probe cannot leave /fscmRestApi/resources/ on the pod, which matters because the request carries the password.
 func ParseProbe(text string) (string, error) {
-	text = strings.TrimSpace(text)
+	text = basePath.ReplaceAllString(strings.TrimSpace(text), "")
 	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, plainProbe) {
 		return "", errProbe
 	}

@@ -49,7 +49,8 @@ func TestParseProbeRejectsUnsafePath(t *testing.T) {
 		"a slash first":                     "/11.13.18.05/ledgersLOV",
 		"an escaped slash first":            "%2f11.13.18.05/ledgersLOV",
 		"an escaped slash first, twice":     "%252f11.13.18.05/ledgersLOV",
-		"the whole path":                    "/fscmRestApi/resources/11.13.18.05/ledgersLOV",
+		"the whole path, then up":           "/fscmRestApi/resources/../x",
+		"the whole path of another API":     "/hcmRestApi/resources/latest/workers",
 		"a dot":                             ".",
 		"an escaped dot":                    "%2e",
 		"a query alone":                     "?limit=1",
@@ -131,7 +132,7 @@ func TestDocumentedProbes(t *testing.T) {
 			if got, err := oracle.ParseProbe(candidate); err != nil || got != candidate {
 				t.Errorf("%s: ParseProbe(%q) = %q, %v", m, candidate, got, err)
 			}
-			if !strings.Contains(candidate, "limit=1") && !strings.HasSuffix(candidate, "/describe") {
+			if !strings.Contains(candidate, "limit=1") {
 				t.Errorf("%s: %q asks for more than a row", m, candidate)
 			}
 			if strings.Contains(candidate, "fields=") {

@@ -25,14 +25,17 @@ const maxHostLength = 253
 var (
 	hostLabels  = regexp.MustCompile(`^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$`)
 	hostPattern = regexp.MustCompile(`^[a-z0-9_.*:-]+$`)
+	// bareHost matches an address without a scheme. Other single words are more likely a name or a password in the wrong field.
+	bareHost = regexp.MustCompile(`(?i)^(localhost|[\w-]+(\.[\w-]+)+\.?|\[[0-9a-f:.]+\])(:\d+)?(/|$)`)
 	// podPath matches a URL whose path begins with one of the applications that a pod serves.
-	podPath = regexp.MustCompile(`(?i)^\s*(https://[^/?#]+)/+` +
+	podPath = regexp.MustCompile(`(?i)^(https://[^/?#]+)/+` +
 		`((fscm|hcm|crm)(RestApi|Service|UI)|fndSetup|homePage|xmlpserver|analytics)([/?#;]|\s*$)`)
 )
 
 // ParseServerURL returns a canonical server URL: https, a lower-case host, the port unless it is 443, and no path. It is idempotent.
+// The text may omit https://.
 func ParseServerURL(text string) (string, error) {
-	text = strings.TrimSpace(text)
+	text = withScheme(text)
 	if scheme, _, found := strings.Cut(text, "://"); found && !strings.EqualFold(scheme, "https") {
 		return "", ErrServerURLScheme
 	}
@@ -81,11 +84,20 @@ func ParseServerURL(text string) (string, error) {
 	return "https://" + host + ":" + strconv.FormatUint(number, 10), nil
 }
 
+// withScheme returns text without surrounding space, and with https:// in front if it begins with a host.
+func withScheme(text string) string {
+	text = strings.TrimSpace(text)
+	if bareHost.MatchString(text) {
+		return "https://" + text
+	}
+	return text
+}
+
 // CutPodPath returns the URL of one of a pod's REST resources, services or pages without its path and query, and reports whether it
 // removed them. It returns any other text unchanged: an unknown path may belong to a sign-in page or a gateway, whose host must not get
 // the password.
 func CutPodPath(text string) (address string, cut bool) {
-	if match := podPath.FindStringSubmatch(text); match != nil {
+	if match := podPath.FindStringSubmatch(withScheme(text)); match != nil {
 		return match[1], true
 	}
 	return text, false

@@ -63,8 +63,8 @@ func TestParseServerURLRejectsInvalidURL(t *testing.T) {
 	}{
 		"nothing":                        {"", oracle.ErrServerURL},
 		"a password":                     {password, oracle.ErrServerURL},
-		"a host alone":                   {pod, oracle.ErrServerURL},
-		"a host and a port":              {pod + ":443", oracle.ErrServerURL},
+		"a single word":                  {"abcd", oracle.ErrServerURL},
+		"a bare host with a path":        {pod + "/sso", oracle.ErrServerURLPath},
 		"no scheme":                      {"//" + pod, oracle.ErrServerURL},
 		"another scheme":                 {"http://" + pod, oracle.ErrServerURLScheme},
 		"another scheme in capitals":     {"HTTP://" + pod, oracle.ErrServerURLScheme},

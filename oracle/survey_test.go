@@ -58,7 +58,7 @@ func TestSurvey(t *testing.T) {
 		},
 		"403 pages prove nothing, and every resource is tried": {
 			modules: []oracle.Module{ap, "FA"}, faults: []fault{{Kind: "status", Status: 403, Body: "html"}},
-			want: surveyResult{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers fixedAssetBooksLOV"},
+			want: surveyResult{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers suppliers fixedAssetBooksLOV"},
 		},
 		"an empty 403, then the next module proves the login": {
 			modules: []oracle.Module{"FA", gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
@@ -70,7 +70,7 @@ func TestSurvey(t *testing.T) {
 		},
 		"an empty 403, then 404s": {
 			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}, {Kind: "status", Status: 404}},
-			want: surveyResult{"unproved", false, "blocked", "", "invoices payablesPayments suppliers"},
+			want: surveyResult{"unproved", false, "blocked", "", "invoices payablesPayments suppliers suppliers"},
 		},
 		"an empty 403, then 401": {
 			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}}, wrong: true,
@@ -85,12 +85,12 @@ func TestSurvey(t *testing.T) {
 			want: surveyResult{"accepted", false, "rows", "AP accessible 200", "invoices payablesPayments"},
 		},
 		"400 on every resource says nothing about the login": {
-			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 400, Count: 3}},
-			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
+			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 400, Count: 4}},
+			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers suppliers ledgersLOV"},
 		},
 		"a 400 says more than the 404s before it": {
-			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 404, Count: 2}, {Kind: "status", Status: 400, Count: 1}},
-			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
+			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 404, Count: 3}, {Kind: "status", Status: 400, Count: 1}},
+			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers suppliers ledgersLOV"},
 		},
 		"a missing module does not end it": {
 			modules: []oracle.Module{"FA", gl}, setUp: func(p *oraclesim.Pod) error { return p.RemoveModule(oraclesim.FixedAssets) },
@@ -100,7 +100,7 @@ func TestSurvey(t *testing.T) {
 			modules: []oracle.Module{gl, "FA"}, faults: []fault{{Kind: "status", Status: 404}},
 			want: surveyResult{
 				"unproved", false, "not_found", "GL not_found 404, FA not_found 404",
-				"ledgersLOV chartOfAccountsLOV chartOfAccounts ledgerBalances chartOfAccounts/describe fixedAssetBooksLOV",
+				"ledgersLOV chartOfAccountsLOV chartOfAccounts ledgerBalances chartOfAccounts ledgerBalances fixedAssetBooksLOV",
 			},
 		},
 		"the first 401 ends it": {

@@ -71,7 +71,7 @@ func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		"a sign-on page": {
 			"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.SsoPage) }),
 			nil, usererror.Unreachable,
-			[]string{"REST API"},
+			[]string{"Sign In"},
 			false,
 		},
 		"a page for a token": {"identity_domain", pod(func(p *oraclesim.Pod) error {

@@ -128,9 +128,8 @@ func moduleWarnings(f oracle.Findings) []string {
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
 		warnings = append(warnings, "the login works, but Oracle answers 403, so the user has no privilege for "+account.MissingPrivileges(f.Modules))
 	}
-	if names := modulesWith(f, oracle.Missing); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("this pod has no REST resource for %s: "+
-			"deselect the module, or set probes to a resource that the pod has", strings.Join(names, ", ")))
+	if missing := account.MissingModules(f.Modules); missing != "" {
+		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")
 	}
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("%s returned no row: "+

@@ -86,11 +86,14 @@ func Judge(x Exchange) Verdict {
 }
 
 // publicPath matches the REST catalog and the descriptions of resources, which some pods serve without looking at the login.
-var publicPath = regexp.MustCompile(`(?i)/resources(/[^/]*)?/?$|/describe`)
+var publicPath = regexp.MustCompile(`(?i)api/resources(/[^/]*)?/?$|/describe`)
+
+// MayBePublic reports whether a pod may serve the decoded path without a login, so that a success proves none.
+func MayBePublic(path string) bool { return publicPath.MatchString(path) }
 
 // needsLogin reports whether the pod can serve a request only by checking its login. A cookie may belong to a session.
 func needsLogin(request *http.Request) bool {
-	return request.Header.Get("Cookie") == "" && !publicPath.MatchString(request.URL.Path)
+	return request.Header.Get("Cookie") == "" && !MayBePublic(request.URL.Path)
 }
 
 func mediaType(contentType string) string {

@@ -35,7 +35,7 @@ func moduleChecks() []check {
 		checks = append(checks, check{
 			name:     "module-" + strings.ToLower(string(module)),
 			question: "Which resources of " + module.Title() + " exist?",
-			assumes:  presence(oracle.PlanFor(module, "").Candidates),
+			assumes:  presence(candidatesOf(module)),
 			ask:      func(ctx context.Context, s *session) finding { return askModule(ctx, s, module) },
 		})
 	}
@@ -78,8 +78,12 @@ func nameOf(candidate string) string {
 }
 
 func isAbsentName(candidate string) bool {
-	name, _, _ := strings.Cut(nameOf(candidate), "/")
-	return slices.Contains(absentNames(), name)
+	return slices.Contains(absentNames(), nameOf(candidate))
+}
+
+// candidatesOf returns the engine's probes for a module, without those that repeat a resource below latest/, which has its own check.
+func candidatesOf(module oracle.Module) []string {
+	return slices.DeleteFunc(oracle.PlanFor(module, "").Candidates, func(probe string) bool { return !strings.HasPrefix(probe, apiVersion) })
 }
 
 func askCatalogue(ctx context.Context, s *session) finding {
@@ -128,7 +132,7 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 	var first *exchange
 	var said []string
 	asAssumed := true
-	for _, candidate := range oracle.PlanFor(module, "").Candidates {
+	for _, candidate := range candidatesOf(module) {
 		answer, err := s.get(ctx, candidate, acceptADF)
 		if err != nil {
 			return notAsked(err)
@@ -163,10 +167,9 @@ func askIntegrations(ctx context.Context, s *session) finding {
 
 	var collection struct {
 		Items []json.RawMessage `json:"items"`
-		Count *int              `json:"count"`
 	}
 	err = json.Unmarshal(answer.body, &collection)
-	if err != nil || answer.status != http.StatusOK || !answer.isJSON() || collection.Items == nil || collection.Count == nil {
+	if err != nil || answer.status != http.StatusOK || !answer.isJSON() || collection.Items == nil {
 		return judge(false, "no collection: "+form(answer), answer)
 	}
 
