@@ -1,7 +1,6 @@
 package backend
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -10,9 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // policyField describes one field of a policy.
@@ -271,84 +268,17 @@ func (b *backend) nextPolicy(ctx context.Context, req request, old account.Polic
 	if req.fields.has("rotation_schedule") {
 		warnings = append(warnings, account.RotationCronWarnings(next.RotationSchedule)...)
 	}
+	if next.RotationKey() != "" && (sendsSchedule(req.fields) || req.fields.has("rotate_before_expiry")) {
+		warnings = append(warnings, unrotatedWarnings(b.cache, req.name)...)
+	}
 	if due := rotationsMadeDue(b.cache, req.name, next); len(due) > 0 {
-		name := "NAME" // a placeholder in the commands, unless there is only one integration
-		if len(due) == 1 {
-			name = due[0]
-		}
-		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(name))
+		warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice(nameInCommand(due)))
 	}
 	if singleAccounts := singleAccountsGainingSchedule(b.cache, req.name, next); len(singleAccounts) > 0 {
 		warnings = append(warnings, inPlaceWarning(singleAccounts...))
 	}
 
 	return next, slices.Concat(warnings, lifetimeWarnings(b.cache, req.name, next), scheduleWarnings(b.cache, req.name, next)), nil
-}
-
-// lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.
-func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
-	next.Modified = now
-	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
-		s, _ := cache.Snapshot(name)
-		if warning := withPolicy(s, next).LifetimeWarning(now); warning != "" {
-			return []string{warning}
-		}
-	}
-	return nil
-}
-
-// scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
-func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
-	first := ""
-	var names []string
-	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
-		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone
-	}) {
-		s, _ := cache.Snapshot(name)
-		s = s.At(string(shell.AnyMount))
-		if warning := withPolicy(s, next).ScheduleWarning(now); warning != "" && warning != s.ScheduleWarning(now) {
-			first = cmp.Or(first, "for "+name+", "+warning)
-			names = append(names, name)
-		}
-	}
-
-	switch len(names) {
-	case 0:
-		return nil
-	case 1:
-		return []string{first}
-	}
-	return []string{first + "; the status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
-}
-
-// rotationsMadeDue returns the integrations that would be rotated at once if next replaced the named policy, and otherwise not.
-func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
-	now := time.Now()
-	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
-	return slices.DeleteFunc(names, func(name string) bool {
-		s, _ := cache.Snapshot(name)
-		return !next.RotationDue(withPolicy(s, next).NextRotation(now), now) || s.Policy.RotationDue(s.NextRotation(now), now)
-	})
-}
-
-// singleAccountsGainingSchedule returns the single accounts that would get a rotation schedule if next replaced the named policy.
-func singleAccountsGainingSchedule(cache *store.Cache, policy string, next account.Policy) []string {
-	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
-	return slices.DeleteFunc(names, func(name string) bool {
-		before, _ := cache.Snapshot(name)
-		return before.RotatesInPlace() || !withPolicy(before, next).RotatesInPlace()
-	})
-}
-
-// withPolicy returns a copy of s in which both accounts have the given policy.
-func withPolicy(s account.Snapshot, p account.Policy) account.Snapshot {
-	s.Policy = p
-	if s.Standby != nil {
-		s.Standby = new(withPolicy(*s.Standby, p))
-	}
-	return s
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -1,0 +1,122 @@
+package backend
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// This file has the warnings about the effect of a policy's write on the integrations that use the policy.
+
+// unrotatedWarnings returns warnings about the passwords that a schedule in the named policy leaves out. An operator has chosen
+// auto_rotate=false, so those are named only if the schedule rotates no other.
+func unrotatedWarnings(cache *store.Cache, policy string) (warnings []string) {
+	var noDirectory, forbidden, turnedOff []string
+	rotatesAny := false
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoPassword }) {
+		s, _ := cache.Snapshot(name)
+		switch i := s.Integration; {
+		case i.Rotation.Method == account.MethodNone:
+			noDirectory = append(noDirectory, name)
+		case i.Rotation.Shared || i.DirectoryForbids() != nil:
+			forbidden = append(forbidden, name)
+		case i.NoAutoRotate:
+			turnedOff = append(turnedOff, name)
+		default:
+			rotatesAny = true
+		}
+	}
+
+	warn := func(names []string, advice, command string) {
+		if len(names) > 0 {
+			warnings = append(warnings, "the schedule does not rotate "+usererror.SomeOf(names)+", because "+advice+", run `"+command+"`")
+		}
+	}
+	warn(noDirectory, "the engine needs a directory to set a password: when you have created one",
+		shell.AnyMount.Patch("integrations/"+nameInCommand(noDirectory), "directory=DIRECTORY"))
+	warn(forbidden, "the directory may not set the password: to see why", shell.AnyMount.Read("status/"+nameInCommand(forbidden)))
+	if !rotatesAny {
+		warn(turnedOff, "auto_rotate is false: when all applications read the password from Vault",
+			shell.AnyMount.Patch("integrations/"+nameInCommand(turnedOff), "auto_rotate=true"))
+	}
+	return warnings
+}
+
+// nameInCommand returns the only one of names, or else a placeholder.
+func nameInCommand(names []string) string {
+	if len(names) == 1 {
+		return names[0]
+	}
+	return "NAME"
+}
+
+// lifetimeWarnings returns one warning if an identity domain would cancel a limit of next, which replaces the named policy.
+func lifetimeWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+	now := time.Now()
+	next.Modified = now
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy }) {
+		s, _ := cache.Snapshot(name)
+		if warning := withPolicy(s, next).LifetimeWarning(now); warning != "" {
+			return []string{warning}
+		}
+	}
+	return nil
+}
+
+// scheduleWarnings returns one warning if the schedule of next, which replaces the named policy, would newly let a password expire.
+func scheduleWarnings(cache *store.Cache, policy string, next account.Policy) []string {
+	now := time.Now()
+	first := ""
+	var names []string
+	for _, name := range cache.NamesWith(func(e store.IntegrationEntry) bool {
+		return e.Policy == policy && !e.NoAutoRotate && e.Method() != account.MethodNone
+	}) {
+		s, _ := cache.Snapshot(name)
+		s = s.At(string(shell.AnyMount))
+		if warning := withPolicy(s, next).ScheduleWarning(now); warning != "" && warning != s.ScheduleWarning(now) {
+			first = cmp.Or(first, "for "+name+", "+warning)
+			names = append(names, name)
+		}
+	}
+
+	switch len(names) {
+	case 0:
+		return nil
+	case 1:
+		return []string{first}
+	}
+	return []string{first + "; the status of " + usererror.SomeOf(names[1:]) + " has such a warning too"}
+}
+
+// rotationsMadeDue returns the integrations that would be rotated at once if next replaced the named policy, and otherwise not.
+func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
+	now := time.Now()
+	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
+	return slices.DeleteFunc(names, func(name string) bool {
+		s, _ := cache.Snapshot(name)
+		return !next.RotationDue(withPolicy(s, next).NextRotation(now), now) || s.Policy.RotationDue(s.NextRotation(now), now)
+	})
+}
+
+// singleAccountsGainingSchedule returns the single accounts that would get a rotation schedule if next replaced the named policy.
+func singleAccountsGainingSchedule(cache *store.Cache, policy string, next account.Policy) []string {
+	names := cache.NamesWith(func(e store.IntegrationEntry) bool { return e.Policy == policy && !e.NoAutoRotate })
+	return slices.DeleteFunc(names, func(name string) bool {
+		before, _ := cache.Snapshot(name)
+		return before.RotatesInPlace() || !withPolicy(before, next).RotatesInPlace()
+	})
+}
+
+// withPolicy returns a copy of s in which both accounts have the given policy.
+func withPolicy(s account.Snapshot, p account.Policy) account.Snapshot {
+	s.Policy = p
+	if s.Standby != nil {
+		s.Standby = new(withPolicy(*s.Standby, p))
+	}
+	return s
+}
