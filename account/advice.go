@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"unicode"
@@ -23,6 +24,7 @@ const maxWords = 50
 type diagnosis struct {
 	effect string   // what applications notice
 	causes []string // what is wrong, the most general first
+	quote  string   // Oracle's own words
 	step   string   // what a person has to do
 	action string   // the command that carries out or completes step
 	guided string   // the change-password command, if it leads through step; step and action then become a warning
@@ -43,6 +45,12 @@ func (d diagnosis) do(step, action string) diagnosis {
 // affecting returns d with the given effect on applications.
 func (d diagnosis) affecting(effect string) diagnosis {
 	d.effect = effect
+	return d
+}
+
+// quoting returns d with the given quotation, unless it has one.
+func (d diagnosis) quoting(quote string) diagnosis {
+	d.quote = cmp.Or(d.quote, quote)
 	return d
 }
 
@@ -78,8 +86,8 @@ func (d diagnosis) withRole(mount shell.Mount) diagnosis {
 // guidedStep is the step of every repair that change-password leads through.
 const guidedStep = "Run change-password before you change anything in Fusion."
 
-// advice returns d as an Advice. The message has the effect, the first cause and the step, and as many further causes and notes as fit
-// into maxWords. Notes that offer a command are always warnings.
+// advice returns d as an Advice. The message has the effect, the first cause, the quotation and the step, and as many further causes and
+// notes as fit into maxWords. Notes that offer a command are always warnings.
 func (d diagnosis) advice() Advice {
 	// If change-password leads through the repair, it becomes the action, and the manual repair a warning.
 	var warnings []string
@@ -93,7 +101,7 @@ func (d diagnosis) advice() Advice {
 	// Fill the message with causes and then notes. What does not fit becomes a warning.
 	var causes, notes []string
 	message := func(more ...string) string {
-		return strings.Join(sentences(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more)), " ")
+		return Paragraph(slices.Concat([]string{d.effect}, causes, []string{d.step}, notes, more)...)
 	}
 	fits := func(text string) bool { return len(strings.Fields(message(text))) <= maxWords }
 
@@ -104,6 +112,9 @@ func (d diagnosis) advice() Advice {
 			warnings = append(warnings, cause)
 		}
 	}
+
+	// The quotation is counted only from here, so that no server's text can displace a caution.
+	causes = append(causes, d.quote)
 	for _, note := range sentences(d.notes) {
 		hasCommand := strings.Contains(note, runs)
 		if fits(note) && !hasCommand {

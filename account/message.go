@@ -49,7 +49,8 @@ func (t messageInput) overtakenNote() string {
 	if !other.warning() {
 		return ""
 	}
-	return inputFor(t.Snapshot, other, t.now).ofReason().causes[0]
+	d := inputFor(t.Snapshot, other, t.now).ofReason()
+	return Paragraph(d.causes[0], d.quote)
 }
 
 // withDoubts returns d with the reasons why it may be outdated. A check without a result takes the place of the effect, which it puts
@@ -196,7 +197,9 @@ func (t messageInput) refused() diagnosis {
 	}
 
 	d := because(t.rejects() + ".")
-	d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
+	if t.quote() == "" {
+		d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
+	}
 	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
 }
 

@@ -35,8 +35,8 @@ func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + 
 // privilegeAdvice is the repair for a module that answers 403.
 const privilegeAdvice = "grant the privilege, set probes to a resource that the user may read, or deselect the module"
 
-// forbiddenModules lists the modules that answer 403, each with its resource and privilege.
-func forbiddenModules(findings []oracle.Finding) string {
+// ForbiddenModules lists the modules that answer 403, each with its resource and privilege.
+func ForbiddenModules(findings []oracle.Finding) string {
 	var missing []string
 	for _, f := range findings {
 		if f.Result == oracle.NoPrivilege {
@@ -46,10 +46,10 @@ func forbiddenModules(findings []oracle.Finding) string {
 	return strings.Join(missing, "; ")
 }
 
-// MissingPrivileges lists the modules that answer 403, followed by the repair. It returns "" if there are none.
+// MissingPrivileges lists the modules that answer 403, followed by Oracle's words and the repair. It returns "" if there are none.
 func MissingPrivileges(findings []oracle.Finding) string {
-	if missing := forbiddenModules(findings); missing != "" {
-		return missing + ": " + privilegeAdvice
+	if missing := ForbiddenModules(findings); missing != "" {
+		return Paragraph(missing+".", QuoteForbidden(findings), strings.TrimSuffix(sentence(privilegeAdvice), "."))
 	}
 	return ""
 }
@@ -63,7 +63,7 @@ func LackText(findings []oracle.Finding) string {
 		}
 	}
 
-	add("has no privilege for ", forbiddenModules(findings))
+	add("has no privilege for ", ForbiddenModules(findings))
 	add("gets no rows from ", modulesIn(findings, oracle.Empty))
 	add("finds no resource for ", modulesIn(findings, oracle.Missing))
 	add("gets no usable answer from ", modulesIn(findings, oracle.ModuleInError))
@@ -71,7 +71,8 @@ func LackText(findings []oracle.Finding) string {
 }
 
 func (t messageInput) moduleForbidden() diagnosis {
-	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, forbiddenModules(t.record.Modules))).
+	return because(fmt.Sprintf("%s has no privilege for %s.", t.Integration.Username, ForbiddenModules(t.record.Modules))).
+		quoting(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand())
 }
 
@@ -81,7 +82,8 @@ func (t messageInput) allModulesForbidden() diagnosis {
 		answers = "This pod has no REST resource for " + missing + ", and every other selected module answers 403"
 	}
 	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
-		answers, t.Integration.Username, forbiddenModules(t.record.Modules))).
+		answers, t.Integration.Username, ForbiddenModules(t.record.Modules))).
+		quoting(QuoteForbidden(t.record.Modules)).
 		do(sentence(privilegeAdvice), t.checkCommand()).note(LocationAdvice, FileTransferAdvice)
 }
 

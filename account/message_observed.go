@@ -148,7 +148,7 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	return d
 }
 
-// DirectoryText returns the directory's explanation of a failed or denied login as a clause for an error, or "" if it has none.
+// DirectoryText returns the directory's explanation of a failed or denied login as a sentence, or "" if it has none.
 func DirectoryText(l lockout.Ledger) string {
 	status, fresh := l.Evidence()
 	if !fresh {
@@ -157,18 +157,17 @@ func DirectoryText(l lockout.Ledger) string {
 
 	switch {
 	case status.Found == oracle.No:
-		return " the directory does not know this user;"
+		return "The directory does not know this user."
 	case status.Locked == oracle.Yes:
-		return " the directory shows that the account is locked;"
+		return shown("the account is locked")
 	case status.Active == oracle.No:
-		return " the directory shows that the account is not active;"
+		return shown("the account is not active")
 	case status.MustChange == oracle.Yes:
-		return " the directory shows that the password must be changed first;"
+		return shown("the password must be changed first")
 	case status.Expired == oracle.Yes:
-		return " the directory shows that the password has expired;"
+		return shown("the password has expired")
 	case blamesPassword(status):
-		return " the directory shows no other problem, so the password is probably wrong, " +
-			"unless a sign-on policy asks for a second factor or the environment refuses all logins for a while;"
+		return "The directory shows no other problem, so the password is probably wrong."
 	}
 
 	return ""

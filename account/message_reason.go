@@ -58,7 +58,10 @@ func (t messageInput) effect() string {
 }
 
 // ofReason returns the diagnosis that follows from the verdict's reason alone, without its effect.
-func (t messageInput) ofReason() diagnosis {
+func (t messageInput) ofReason() diagnosis { return t.ofAccountReason().quoting(t.quote()) }
+
+// ofAccountReason is like ofReason, without the quotation of a rejection.
+func (t messageInput) ofAccountReason() diagnosis {
 	switch t.verdict.Reason {
 	case ReasonLoggedIn:
 		return because("The login works, and every selected module answers.")
@@ -102,7 +105,7 @@ func (t messageInput) ofReason() diagnosis {
 	}
 }
 
-// ofEngineReason is like ofReason, for the reasons that concern the pod, Vault or a rotation.
+// ofEngineReason is like ofAccountReason, for the reasons that concern the pod, Vault or a rotation.
 func (t messageInput) ofEngineReason() diagnosis {
 	switch t.verdict.Reason {
 	case ReasonModuleForbidden:

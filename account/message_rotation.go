@@ -92,7 +92,7 @@ func (t messageInput) standbyTrouble() diagnosis {
 // standbyLacking returns d with the repair for a standby account that would give applications less than they have.
 func (s Snapshot) standbyLacking(d diagnosis, lacking []oracle.Finding) diagnosis {
 	lack := fmt.Sprintf("Rotations wait, because the standby account %s %s.", s.Standby.Integration.Username, LackText(lacking))
-	return d.do(lack+" Give it the roles and the data access of "+s.Integration.Username+" in Fusion.", s.checkCommand())
+	return d.do(Paragraph(lack, QuoteForbidden(lacking))+" Give it the roles and the data access of "+s.Integration.Username+" in Fusion.", s.checkCommand())
 }
 
 // settleText returns a sentence that says why the engine cannot find the valid password by itself.

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// ofTokenReason is like ofReason, for the reasons of an integration that has a signer.
+// ofTokenReason is like ofAccountReason, for the reasons of an integration that has a signer.
 func (t messageInput) ofTokenReason() diagnosis {
 	switch t.verdict.Reason {
 	case ReasonPasswordsEnded:

@@ -31,6 +31,9 @@ type Record struct {
 	ExcessProbed bool            `json:"excess_asked,omitempty"`
 	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
 	UserRefused bool `json:"user_refused,omitempty"`
+	// TokenExplanation is what the pod has said with its refusal of a token. The ledger has the same for a password, but forgets a
+	// refused token when the password logs in.
+	TokenExplanation string `json:"token_explanation,omitempty"`
 	// ForeignFailures is the directory's count of failed logins by other clients at the last check, or nil if it has no count.
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
 	// DirectorySilent is set if the integration's directory did not answer at the last check.
@@ -59,6 +62,7 @@ func (r Record) verified() bool { return r.Login == LoginAccepted && len(r.Modul
 // withAnswer returns the record after Oracle accepted or refused a login, which ends a series of checks without a usable answer.
 func (r Record) withAnswer(login LoginKnown) Record {
 	r.Login = login
+	r.TokenExplanation = ""
 	r.Failures = 0
 	r.Cause = ""
 	r.CauseDetail = ""

@@ -105,6 +105,7 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 
 	case f.Login == oracle.LoginRefused:
 		r = r.withAnswer(LoginRefused)
+		r.TokenExplanation = f.Cause.Detail
 		r.Modules = nil
 
 	default:

@@ -34,7 +34,7 @@ func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
 	t.Parallel()
 	refuse := func(m *mounttest.Mount, passwords ...string) {
 		for _, password := range passwords {
-			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": password}, "password=@FILE")
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": password})
 		}
 	}
 	for name, prepare := range map[string]func(*mounttest.Mount){

@@ -23,17 +23,17 @@ func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 		logins  int
 	}{
 		"locked":   {func(p *oraclesim.Pod) error { return p.Lock(mounttest.User) }, "no login was sent: the directory shows that the account is locked", 0},
-		"disabled": {func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) }, "the directory shows that the account is not active", 1},
+		"disabled": {func(p *oraclesim.Pod) error { return p.Disable(mounttest.User) }, "The directory shows that the account is not active", 1},
 		"must change": {
 			func(p *oraclesim.Pod) error { return p.SetMustChange(mounttest.User, true) },
-			"the directory shows that the password must be changed first", 1,
+			"The directory shows that the password must be changed first", 1,
 		},
-		"expired": {func(p *oraclesim.Pod) error { return p.Expire(mounttest.User) }, "the directory shows that the password has expired", 1},
+		"expired": {func(p *oraclesim.Pod) error { return p.Expire(mounttest.User) }, "The directory shows that the password has expired", 1},
 		"wrong": {
 			func(p *oraclesim.Pod) error { return p.SetPassword(mounttest.User, "Second-Horse-9") },
-			"the directory shows no other problem, so the password is probably wrong", 1,
+			"The directory shows no other problem, so the password is probably wrong", 1,
 		},
-		"unknown": {func(p *oraclesim.Pod) error { return p.RemoveUser(mounttest.User) }, "the directory does not know this user", 0},
+		"unknown": {func(p *oraclesim.Pod) error { return p.RemoveUser(mounttest.User) }, "The directory does not know this user", 0},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

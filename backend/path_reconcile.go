@@ -259,10 +259,11 @@ func statementError(result rotation.Reconciled, err error, owner account.Owner, 
 	case oracle.LoginAccepted:
 		return nil
 	case oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): "+
-			"look at the account in Fusion before you try another one, because about five failed logins in a row lock it. "+
-			"If it was unlocked within the last hour, Oracle's API can refuse the right password too: wait, then run `vault read MOUNT/%s`",
-			owner.StatusPath())
+		return usererror.New(usererror.LoginRefused, "%s", account.Paragraph(
+			"nothing changed, because Oracle rejected this password (HTTP 401).",
+			account.Quote(result.Findings.Cause.Detail),
+			"About five failed logins lock the account, so look at it in Fusion before you try again.",
+			"After an unlock, wait an hour, then run `vault read MOUNT/"+owner.StatusPath()+"`"))
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
 			account.CouldNotAsk(result.Findings, serverURL))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -26,6 +27,9 @@ const nameRule = `names are letters, digits, "_", "-" and ".", beginning with a 
 
 // namePattern captures a name at the end of a path.
 const namePattern = `(?P<name>\w[\w.-]*)`
+
+// fileName matches a secret that may be meant as the name of a file: it begins like a path, or ends in an extension or in "file".
+var fileName = regexp.MustCompile(`^([~.a-z_-]*|[A-Za-z]:)[/\\]|(\.[a-z]{2,8}|\.TXT|file)$`)
 
 // requestKey is the context key under which serve passes the parsed request to the operation.
 type requestKey struct{}
@@ -102,7 +106,9 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	case slices.ContainsFunc(secretFields, sent.has):
 		// A write of the stored secret succeeds without a login, so a refusal tells that a guess was wrong. It leaves no audit event.
 		b.Logger().Info("a write with a password was refused", "path", req.Path, "actor", parsed.actor)
-		err = usererror.WithFileHint(err)
+		if slices.ContainsFunc(secretFields, func(field string) bool { return fileName.MatchString(get(sent, field, "")) }) {
+			err = usererror.WithFileHint(err)
+		}
 	}
 
 	return answer, err

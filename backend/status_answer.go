@@ -108,6 +108,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, setSource
 	addAdvice(data, verdict.Advice)
 	if snapshot.Refusal().Refused {
 		data["password_refused"] = true
+		addTexts(data, map[string]string{"oracle_message": snapshot.Explanation()})
 	}
 	if checkResults.ExcessProbed {
 		data["excess_modules"] = moduleCodes(checkResults.Excess)

@@ -93,13 +93,13 @@ func TestAnswers(t *testing.T) {
 			want: answer(oracle.UnexpectedContent, 400, "A finder is required."), logins: 1,
 		},
 		"401 with nothing": {pod: status(oraclesim.Fault{Status: 401}), want: answer(oracle.Refused, 401, ""), logins: 1},
-		"401 with a page":  {pod: status(oraclesim.Fault{Status: 401, Body: "html"}), want: answer(oracle.Refused, 401, "401 Unauthorized"), logins: 1},
+		"401 with a page":  {pod: status(oraclesim.Fault{Status: 401, Body: "html"}), want: answer(oracle.Refused, 401, ""), logins: 1},
 		"401 with a body that breaks off": {
-			pod: serving(breakInBody(401)), want: answer(oracle.Refused, 401, "broke during the answer"), logins: 1,
+			pod: serving(breakInBody(401)), want: answer(oracle.Refused, 401, ""), logins: 1,
 		},
 		"403 from ADF":      {pod: prepared(access(oraclesim.AccessDenied)), want: answer(oracle.Forbidden, 403, "roles and privileges"), logins: 1},
 		"403 with nothing":  {pod: status(oraclesim.Fault{Status: 403}), want: answer(oracle.Blocked, 403, ""), logins: 1},
-		"403 in plain text": {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, "Forbidden"), logins: 1},
+		"403 in plain text": {pod: status(oraclesim.Fault{Status: 403, Body: "plain"}), want: answer(oracle.Blocked, 403, ""), logins: 1},
 		"403 with a page":   {pod: status(oraclesim.Fault{Status: 403, Body: "html"}), want: answer(oracle.UnexpectedContent, 403, "403 Forbidden"), logins: 1},
 		"403 with a page called JSON": {
 			pod:  serving(body(403, "application/json", "\n "+html)),

@@ -1,8 +1,11 @@
 package oracle
 
 import (
+	"bytes"
+	"encoding/json"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -10,44 +13,81 @@ var htmlTitle = regexp.MustCompile(`(?is)<title[^>]*>(.*?)</title>`)
 
 // detail extracts the message from an error body in JSON, HTML or plain text.
 func detail(header http.Header, body []byte) string {
-	switch {
-	case looksLikeHTML(header, body):
+	if looksLikeHTML(header, body) {
 		if title := htmlTitle.FindSubmatch(body); title != nil {
 			return "an HTML page with the title " + quoted(string(title[1]))
 		}
 		return "an HTML page"
-	case isJSON(header):
-		return jsonDetail(objectFrom(body))
 	}
-	return string(body)
+
+	// An array may hold rows of business data.
+	isArray := json.Unmarshal(body, new([]json.RawMessage)) == nil
+	if texts := messages(body); len(texts) > 0 && !isArray {
+		return texts[0]
+	}
+	return ""
 }
 
-// jsonDetail returns the most specific message of a JSON error. It knows these formats:
+// onlyStatus matches a text that says no more than the status 401 or 403, such as "Error 401--Unauthorized".
+var onlyStatus = regexp.MustCompile(`(?i)^(\PL|https?|error|status|unauthori[sz]ed|forbidden|authori[sz]ation|authentication|required)*$`)
+
+// explanation returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation.
+func explanation(header http.Header, body []byte) string {
+	texts := slices.DeleteFunc(messages(body), onlyStatus.MatchString)
+	if len(texts) == 0 || looksLikeHTML(header, body) {
+		return ""
+	}
+	return texts[0]
+}
+
+// messages returns the messages of a body in JSON or plain text, the most specific first. Servers mislabel both, so the content decides.
+func messages(body []byte) []string {
+	body = bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
+	if json.Valid(body) || bytes.HasPrefix(body, []byte("{")) {
+		return jsonMessages(body, maxMessageDepth)
+	}
+	return []string{string(body)}
+}
+
+// maxMessageDepth is how many objects and arrays may surround a message.
+const maxMessageDepth = 4
+
+// messageMembers lists the members of a JSON error that hold a message or further errors, the most specific first. They cover:
 //
 //   - ADF, o:errorDetails[].detail (ADF REST guide), whose status is a string on some pods and a number on others;
 //   - Fusion SCIM, Errors[].description (Reset User Password, Common Features REST guide), and detail beside it;
 //   - an identity domain's SCIM, detail (REST API responses, OCI IAM; RFC 7644, 3.12);
-//   - OAuth, error_description, else the code in error (RFC 6749, 5.2).
+//   - OAuth, error_description, else the code in error (RFC 6749, 5.2);
+//   - gateways and sign-on services, such as message, error.message and cause[].message.
 //
 // Status and codes are not read: the HTTP status says the same, and their types differ from server to server.
-func jsonDetail(failure object) string {
-	for _, place := range []struct{ list, text string }{
-		{"o:errorDetails", "detail"}, {"Errors", "description"}, {"Errors", "detail"},
-	} {
-		elements, _ := failure.list(place.list)
-		for _, element := range elements {
-			if text := objectFrom(element).text(place.text); text != "" {
-				return text
-			}
+var messageMembers = []string{
+	"o:errorDetails", "Errors", "errors", "cause", "description", "detail", "error_description", "message", "errorMessage", "reason",
+	"title", "error",
+}
+
+// jsonMessages returns the texts in value that messageMembers lead to.
+func jsonMessages(value []byte, depth int) (texts []string) {
+	var text string
+	if json.Unmarshal(value, &text) == nil && text != "" {
+		return []string{text}
+	}
+	if depth == 0 || len(value) == 0 {
+		return nil
+	}
+
+	var inner []json.RawMessage
+	if json.Unmarshal(value, &inner) != nil {
+		failure := objectFrom(value)
+		for _, name := range messageMembers {
+			inner = append(inner, failure[name])
 		}
 	}
 
-	for _, name := range []string{"detail", "error_description", "title", "error"} {
-		if text := failure.text(name); text != "" {
-			return text
-		}
+	for _, element := range inner {
+		texts = append(texts, jsonMessages(element, depth-1)...)
 	}
-	return ""
+	return texts
 }
 
 func quoted(text string) string { return `"` + strings.TrimSpace(text) + `"` }

@@ -96,7 +96,7 @@ func TestFusionAnswers(t *testing.T) {
 		"a list with 201":           {json(201, list(whole)), as(unproved, answered(oracle.UnexpectedContent, 201, ""), oracle.UserStatus{}), 1},
 		"a list with 400":           {json(400, list(whole)), as(unproved, answered(oracle.UnexpectedContent, 400, ""), oracle.UserStatus{}), 1},
 		"a list called HTML":        {body(200, "text/html", list()), as(unproved, odd("HTML"), oracle.UserStatus{}), 1},
-		"a list called text":        {body(200, "text/plain", list()), as(unproved, odd("Resources"), oracle.UserStatus{}), 1},
+		"a list called text":        {body(200, "text/plain", list()), as(unproved, odd(""), oracle.UserStatus{}), 1},
 		"a sign-in page":            {body(200, "text/html", "<title>Sign In</title>"), as(unproved, odd("Sign In"), oracle.UserStatus{}), 1},
 		"a page called JSON":        {json(200, "<title>Sign In</title>"), as(unproved, odd("Sign In"), oracle.UserStatus{}), 1},
 		"a redirect":                {redirectTo("/sso"), as(unproved, answered(oracle.UnexpectedContent, 302, "redirect"), oracle.UserStatus{}), 1},

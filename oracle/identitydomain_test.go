@@ -261,7 +261,7 @@ func TestDomainAnswers(t *testing.T) {
 			oracle.UserStatus{},
 			1,
 		},
-		"401":       {body(401, "text/html", "<p>"), answered(oracle.Forbidden, 401, "HTML"), oracle.UserStatus{}, 1},
+		"401":       {body(401, "text/html", "<p>"), answered(oracle.Forbidden, 401, ""), oracle.UserStatus{}, 1},
 		"403":       {json(403, `{"detail":"Not authorized.","status":403}`), answered(oracle.Blocked, 403, "Not authorized."), oracle.UserStatus{}, 1},
 		"403 SCIM":  {json(403, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"]}`), answered(oracle.Forbidden, 403, ""), oracle.UserStatus{}, 1},
 		"404":       {nil, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}, 1},

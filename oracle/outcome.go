@@ -72,8 +72,10 @@ const (
 type Answer struct {
 	Outcome    Outcome
 	Delivery   Delivery
-	HTTPStatus int    // 0 if there was no response
-	Detail     string // message from Oracle or the network, truncated and redacted
+	HTTPStatus int // 0 if there was no response
+	// Detail is a message from Oracle or the network, truncated and redacted. For a 401 with the outcome Refused, and a 403 with Forbidden
+	// or Blocked, it is only what the server has explained, so it can be quoted.
+	Detail string
 	// RetryAfter is the Retry-After delay of a failed UserToken request or of an identity domain's lookup, or 0.
 	RetryAfter time.Duration `json:"-"`
 }

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"encoding/base64"
+	"fmt"
 	"html"
 	"net/url"
 	"regexp"
@@ -20,23 +21,40 @@ const (
 	// maxEcho is how many characters of a message are searched for a credential. That is enough to find a credential that starts in
 	// the first maxDetail characters, even if the server escaped it twice.
 	maxEcho = 20 * maxDetail
+	// echoPrefix is how many characters from the beginning of a secret count as an echo, because servers shorten what they repeat.
+	echoPrefix = 12
 )
 
-// redactedDetail replaces a whole message that contains a credential. If only the credential were masked, a reader could guess it
+// Redacted replaces a whole message that contains a credential. If only the credential were masked, a reader could guess it
 // from the surrounding words.
-const redactedDetail = "(not shown, because the answer repeats a credential)"
+const Redacted = "(not shown, because the answer repeats a credential)"
 
-// sanitize returns a server's message as one printable line, truncated to maxDetail characters. It returns redactedDetail if the
+// sanitize returns a server's message as one printable line, truncated to maxDetail characters. It returns Redacted if the
 // message contains a credential.
 func sanitize(text string, auth credential) string {
 	line := oneLine(text)
 	if containsSecret(line, auth) {
-		return redactedDetail
+		return Redacted
 	}
 	if utf8.RuneCountInString(line) > maxDetail {
 		line = strings.TrimRight(string([]rune(line)[:maxDetail]), " ") + "…"
 	}
 	return line
+}
+
+// quotable is like sanitize, for the text of an error, which becomes part of the engine's own messages. It also looks for a secret
+// that the server has altered, and replaces backticks, which mark a command in those messages.
+func quotable(text string, auth credential) string {
+	var altered []string
+	for _, form := range auth.forms() {
+		prefix := fmt.Sprintf("%.*s", echoPrefix, form)
+		altered = append(altered, prefix, strings.ToLower(form), strings.ToUpper(form))
+	}
+
+	if containsAny(oneLine(text), altered) {
+		return Redacted
+	}
+	return strings.ReplaceAll(sanitize(text, auth), "`", "'")
 }
 
 // oneLine removes unprintable characters, collapses white space and truncates text to maxEcho characters.
@@ -66,10 +84,12 @@ func oneLine(text string) string {
 	return b.String()
 }
 
-// containsSecret reports whether line contains a secret of the credential. It undoes up to two layers of escaping, and ignores
-// white space because servers wrap long tokens.
-func containsSecret(line string, auth credential) bool {
-	forms := auth.forms()
+// containsSecret reports whether line contains a secret of the credential.
+func containsSecret(line string, auth credential) bool { return containsAny(line, auth.forms()) }
+
+// containsAny reports whether line contains one of the forms. It undoes up to two layers of escaping, and ignores white space because
+// servers wrap long tokens.
+func containsAny(line string, forms []string) bool {
 	if len(forms) == 0 {
 		return false
 	}

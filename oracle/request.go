@@ -183,8 +183,12 @@ func (r request) read(response *http.Response) Answer {
 
 	// The first case that applies gives the detail. The body is quoted only if nothing else explains the failure.
 	answer := Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: status}
+	denied := status == http.StatusUnauthorized || (status == http.StatusForbidden && outcome.MayLackPrivilege())
 	switch {
 	case outcome == OK || outcome == NoRows: // a success needs no detail
+	case denied && !complete: // a part of the body could end within a secret
+	case denied:
+		answer.Detail = quotable(explanation(header, body), r.auth)
 	case status >= 300 && status < 400:
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):
@@ -201,7 +205,7 @@ func (r request) read(response *http.Response) Answer {
 	case r.yieldsSecret && status < 300 && !looksLikeHTML(header, body):
 		answer.Detail = "an answer of another form (not shown, because it may contain a secret)"
 	default:
-		answer.Detail = sanitize(detail(header, body), r.auth)
+		answer.Detail = quotable(detail(header, body), r.auth)
 	}
 
 	return answer

@@ -146,9 +146,9 @@ func TestDetails(t *testing.T) {
 		"a problem's title":           {"application/json", `{"title":"T"}`, "T"},
 		"a status that is a number":   {adf, `{"title":"T","status":400,"o:errorDetails":[{"detail":"D","o:errorCode":27521}]}`, "D"},
 		"a status that is a text":     {adf, `{"title":"T","status":"400","o:errorDetails":[{"detail":"D","o:errorCode":"27521"}]}`, "D"},
-		"details of another type":     {adf, `{"title":"T","o:errorDetails":"x"}`, "T"},
-		"details that are no objects": {adf, `{"title":"T","o:errorDetails":["x",7,null,{"detail":7},{"detail":"D"}]}`, "D"},
-		"a title of another type":     {adf, `{"title":["T"],"detail":{"x":1},"error":"E"}`, "E"},
+		"details of another type":     {adf, `{"title":"T","o:errorDetails":7}`, "T"},
+		"details that are no objects": {adf, `{"title":"T","o:errorDetails":["",7,null,{"detail":7},{"detail":"D"}]}`, "D"},
+		"a title of another type":     {adf, `{"title":[7],"detail":{"x":1},"error":"E"}`, "E"},
 		"SCIM with a number as code":  {"application/json", `{"Errors":[{"description":"Invalid Password.","code":400}]}`, "Invalid Password."},
 		"SCIM with detail":            {"application/json", `{"Errors":[{"code":"400","detail":"Invalid Filter."}]}`, "Invalid Filter."},
 		"SCIM of a domain": {

@@ -99,7 +99,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"200 with a page":             {body(200, "text/html", page), unsure, unproved, answered(odd, 200, "Blocked")},
 		"200 with a page called JSON": {json(200, page), unsure, unproved, answered(odd, 200, "Blocked")},
 		"200 with the user as a page": {body(200, "text/html", whole), unsure, unproved, answered(odd, 200, "HTML")},
-		"200 with the user as a text": {body(200, "text/plain", whole), unsure, unproved, answered(odd, 200, guid)},
+		"200 with the user as a text": {body(200, "text/plain", whole), unsure, unproved, answered(odd, 200, "Clerk")},
 		"200 with a body that breaks": {breakInBody(200), unsure, unproved, answered(odd, 200, "broke during the answer")},
 		"202 with the user":           {json(202, whole), unsure, unproved, answered(odd, 202, "Clerk")}, // 202 means that it is not done yet
 		"205":                         {body(205, "", ""), unsure, unproved, answered(odd, 205, "")},
@@ -140,9 +140,9 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"400 with a page":         {body(400, "text/html", page), unsure, unproved, answered(odd, 400, "Blocked")},
 		"400 with a page as text": {body(400, "text/plain", "\ufeff "+page), unsure, unproved, answered(odd, 400, "Blocked")},
 		"400 that breaks":         {breakInBody(400), unsure, unproved, answered(odd, 400, "broke during the answer")},
-		"401 with a page":         {body(401, "text/html", page), denied, refused, answered(oracle.Refused, 401, "Blocked")},
+		"401 with a page":         {body(401, "text/html", page), denied, refused, answered(oracle.Refused, 401, "")},
 		"401 with the user":       {json(401, whole), denied, refused, answered(oracle.Refused, 401, "Clerk")},
-		"401 that breaks":         {breakInBody(401), denied, refused, answered(oracle.Refused, 401, "broke during the answer")},
+		"401 that breaks":         {breakInBody(401), denied, refused, answered(oracle.Refused, 401, "")},
 		"403 of Fusion": {
 			json(403, `{"Errors":[{"description":"You may not have the roles.","code":"403"}]}`), denied, accepted,
 			answered(oracle.Forbidden, 403, "roles"),

@@ -69,7 +69,7 @@ func TestLoginTimeouts(t *testing.T) {
 	}{
 		"no response":      {hang, timedOut(), 1},
 		"200, body stalls": {hangInBody(200), answered(oracle.Timeout, 200, incomplete), 1},
-		"401, body stalls": {hangInBody(401), answered(oracle.Refused, 401, incomplete), 1},
+		"401, body stalls": {hangInBody(401), answered(oracle.Refused, 401, ""), 1},
 		"503, body stalls": {hangInBody(503), answered(oracle.Unavailable, 503, incomplete), 2},
 	} {
 		inFakeTime(t, name, func(t *testing.T) {
@@ -134,8 +134,8 @@ func TestSetPasswordTimeouts(t *testing.T) {
 
 		"200, body stalls": {fusionAt, hangInBody(200), unknown, unproved, answered(oracle.Timeout, 200, incomplete)},
 		"400, body stalls": {fusionAt, hangInBody(400), unknown, unproved, answered(oracle.Timeout, 400, incomplete)},
-		"401, body stalls": {fusionAt, hangInBody(401), oracle.SetDenied, oracle.LoginRefused, answered(oracle.Refused, 401, incomplete)},
-		"403, body stalls": {fusionAt, hangInBody(403), unknown, unproved, answered(oracle.Blocked, 403, incomplete)},
+		"401, body stalls": {fusionAt, hangInBody(401), oracle.SetDenied, oracle.LoginRefused, answered(oracle.Refused, 401, "")},
+		"403, body stalls": {fusionAt, hangInBody(403), unknown, unproved, answered(oracle.Blocked, 403, "")},
 		"409, body stalls": {fusionAt, hangInBody(409), oracle.SetNotDone, unproved, answered(oracle.Timeout, 409, incomplete)},
 		"503, body stalls": {fusionAt, hangInBody(503), unknown, unproved, answered(oracle.Unavailable, 503, incomplete)},
 	} {

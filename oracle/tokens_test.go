@@ -57,7 +57,7 @@ func TestTokenAnswers(t *testing.T) {
 			answered(oracle.Refused, 401, "Client authentication failed."), 1,
 		},
 		"401 with a token":    {json(401, tokenAnswer), oracle.LoginRefused, answered(oracle.Refused, 401, ""), 1},
-		"401 with a page":     {body(401, "text/html", "<p>"), oracle.LoginRefused, answered(oracle.Refused, 401, "HTML"), 1},
+		"401 with a page":     {body(401, "text/html", "<p>"), oracle.LoginRefused, answered(oracle.Refused, 401, ""), 1},
 		"400, another client": {json(400, `{"error":"invalid_client"}`), oracle.LoginRefused, answered(oracle.Refused, 400, "invalid_client"), 1},
 		"400, another scope": {
 			json(400, `{"error":"invalid_scope","error_description":"No such scope."}`), oracle.LoginUnproved,
@@ -191,7 +191,7 @@ func TestRefusedNewTokenIsNotRenewed(t *testing.T) {
 	client := newClient(t)
 	for i := range 2 {
 		look := client.LookUp(within(t, patience), domainAt(p), someone)
-		wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 401, "HTML")})
+		wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 401, "")})
 		if want := strings.TrimPrefix(strings.Repeat(", token Basic, Users Bearer", i+1), ", "); asked(p) != want {
 			t.Fatalf("asked %s, want %s", asked(p), want)
 		}

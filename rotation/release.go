@@ -177,6 +177,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if look.Login != oracle.LoginRefused {
 		return nil
 	}
-	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): "+
-		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`", look.Answer.HTTPStatus, name)
+	return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle rejected client_id and client_secret (%s): "+
+		"create a new client secret in the identity domain, and run `vault patch MOUNT/directories/%s client_secret=@FILE`",
+		account.AnswerText(look.Answer), name)
 }

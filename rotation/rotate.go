@@ -210,7 +210,7 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	case err != nil || result.Accepted():
 		return Outcome{}, nil, err
 	case result.Refused():
-		return Outcome{Error: account.NotOwnPassword}, &result, nil
+		return Outcome{Error: account.NotOwnPassword, Detail: account.CauseText(result.Findings)}, &result, nil
 	case result.Decision.Denial != lockout.Allowed:
 		return heldBack(result.Decision), nil, nil
 	}

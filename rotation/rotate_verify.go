@@ -99,12 +99,16 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, test p
 	}
 
 	now := clock.Now()
-	outcome := Outcome{Error: account.NotProved, Denial: result.Decision.Denial, Until: result.Decision.Until}
+	outcome := Outcome{
+		Error:  account.NotProved,
+		Detail: account.CauseText(result.Findings),
+		Denial: result.Decision.Denial,
+		Until:  result.Decision.Until,
+	}
 	switch {
 	case result.Accepted():
 		return r.promote(ctx, cred, test.password, &result)
 	case !result.Refused(): // the guard denied the login, or its answer proves nothing
-		outcome.Detail = account.CauseText(result.Findings)
 		return r.stillUnverified(ctx, cred, outcome)
 	case tooEarlyToTell:
 		return r.stillUnverified(ctx, cred, outcome)

@@ -106,7 +106,7 @@ func (r *Rotator) lookUpSelf(ctx context.Context, cred account.Credential) (Seen
 	case verification.Decision.Denial != lockout.Allowed:
 		return Seen{}, heldBack(verification.Decision), nil
 	case look.Login == oracle.LoginRefused:
-		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
+		return Seen{}, Outcome{Error: account.CurrentRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome == "": // the ping failed, so no login was sent

@@ -153,13 +153,13 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 	case look.Answered():
 		return nil
 	case look.Login == oracle.LoginRefused && entry.Kind == oracle.IdentityDomain:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s): "+
 			"compare both with the application in the domain, and check that it is active and that url is the domain's, not the pod's",
-			userField, secretField, look.Answer.HTTPStatus)
+			userField, secretField, account.AnswerText(look.Answer))
 	case look.Login == oracle.LoginRefused:
-		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): "+
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected %s and %s (%s): "+
 			"look at the user in Oracle before you try again, because about five failed logins lock it",
-			userField, secretField, look.Answer.HTTPStatus)
+			userField, secretField, account.AnswerText(look.Answer))
 	case look.Answer.Outcome.MayLackPrivilege() && entry.Kind == oracle.FusionDirectory:
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the user is not allowed to look users up (%s): %s",
 			account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))

@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -54,26 +55,7 @@ func loginError(verification account.Verification, policy account.Policy, server
 	switch f.Login {
 	case oracle.LoginAccepted:
 	case oracle.LoginRefused:
-		hold := lockout.HoldOf(verification.Ledger, policy.Limits, time.Now())
-		hold.Refused += verification.Ledger.ReaderFailures // Oracle counts those of applications too
-		if until, lags := verification.Ledger.LagsUntil(policy.Limits, time.Now()); lags {
-			return usererror.New(usererror.LoginRefused,
-				"nothing was stored, because Oracle refused this user name and password (HTTP 401). "+
-					"They may be right, because the account may have been unlocked recently and Oracle's API may refuse it until %s; "+
-					"%s in a row now: if the password is right, store it with verify_connection=false, "+
-					"and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
-		}
-
-		if words := account.DirectoryText(verification.Ledger); words != "" {
-			return usererror.New(usererror.LoginRefused, "nothing was stored, "+
-				"because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
-		}
-
-		return usererror.New(usererror.LoginRefused,
-			"nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: "+
-				"they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
-				"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again, "+
-				"and wait for an hour after an unlock", refusedLogins(hold.Refused))
+		return errRejected(verification, policy)
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered,
 			"nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
@@ -86,31 +68,34 @@ func loginError(verification account.Verification, policy account.Policy, server
 	return nil
 }
 
-// errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
-func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error {
-	var tried []string
-	for _, finding := range f.Modules {
-		tried = append(tried, string(finding.Module))
-	}
+// errRejected returns the error for a login that Oracle has rejected. It guesses the cause only if nothing shows one.
+func errRejected(verification account.Verification, policy account.Policy) error {
+	now := time.Now()
+	ledger := verification.Ledger
+	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too
+	count := fmt.Sprintf("That was failed login %d, and about five lock the account", failures)
+	quote := account.Quote(verification.Findings.Cause.Detail)
 
-	selection := "The engine tried modules=" + strings.Join(tried, ",")
-	if modulesAssumed {
-		selection += ", which is only the default: if the user works with other modules, send those, as in modules=AP,AR"
+	cause := cmp.Or(account.Paragraph(quote, account.DirectoryText(ledger)), "The user name or password is probably wrong.")
+	step := ", so look at it in Fusion before you try again. After an unlock, wait an hour"
+	if until, lags := ledger.LagsUntil(policy.Limits, now); lags {
+		cause = account.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
+		step = ". If the password is right, store it with verify_connection=false, and the engine verifies it later"
 	}
-
-	text := fmt.Sprintf("nothing was stored: the %s works, but Oracle answers 403, so the user has no privilege for %s. %s",
-		proof, account.MissingPrivileges(f.Modules), selection)
-	if len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules) {
-		text += ". " + account.LocationAdvice + " " + account.FileTransferAdvice
-	}
-	return usererror.New(usererror.NoPrivilege, "%s", text)
+	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s%s", cause, count, step)
 }
 
-func refusedLogins(n int) string {
-	if n == 1 {
-		return "that is 1 failed login"
+// errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.
+func errNoPrivilege(proof string, f oracle.Findings, modulesAssumed bool) error {
+	text := account.MissingPrivileges(f.Modules)
+	switch {
+	case modulesAssumed:
+		text = account.Paragraph(account.ForbiddenModules(f.Modules)+".", account.QuoteForbidden(f.Modules),
+			"GL is only the default, so name the user's modules, as in modules=AP,AR.", account.FileTransferAdvice)
+	case len(modulesWith(f, oracle.NoPrivilege)) == len(f.Modules):
+		text = account.Paragraph(text+".", account.LocationAdvice, account.FileTransferAdvice)
 	}
-	return fmt.Sprintf("those are %d failed logins", n)
+	return usererror.New(usererror.NoPrivilege, "nothing was stored: the %s works, but Oracle returns 403 for %s", proof, text)
 }
 
 func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
@@ -126,7 +111,7 @@ func modulesWith(f oracle.Findings, result oracle.ModuleResult) []string {
 func moduleWarnings(f oracle.Findings) []string {
 	var warnings []string
 	if len(modulesWith(f, oracle.NoPrivilege)) > 0 {
-		warnings = append(warnings, "the login works, but Oracle answers 403, so the user has no privilege for "+account.MissingPrivileges(f.Modules))
+		warnings = append(warnings, "the login works, but Oracle returns 403 for "+account.MissingPrivileges(f.Modules))
 	}
 	if missing := account.MissingModules(f.Modules); missing != "" {
 		warnings = append(warnings, "this pod has no REST resource for "+missing+": deselect the module, or set probes to a resource that the pod has")

@@ -21,7 +21,7 @@ func TestLostModuleKeepsNoValidPasswordFromBeingStored(t *testing.T) {
 		m.SetPasswordAsAdmin(user, "Second-Horse-2")
 
 		answer := m.Ok(logical.PatchOperation, "integrations/gl", fields{field: "Second-Horse-2"})
-		if answer.Data["severity"] != "warning" || !strings.Contains(fmt.Sprint(answer.Warnings), "no privilege for") {
+		if answer.Data["severity"] != "warning" || !strings.Contains(fmt.Sprint(answer.Warnings), "403 for GL") {
 			t.Errorf("%s: the answer is %v with %q", field, answer.Data, answer.Warnings)
 		}
 		if status := m.Check(); status["severity"] != "warning" || status["password_refused"] != nil {

@@ -59,8 +59,8 @@ func (w *Writer) verifyToken(ctx context.Context, name string, entry store.Integ
 			entry.Username, account.AnswerText(f.Cause), entry.Signer)
 	case f.Login == oracle.LoginRefused:
 		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, "+
-			"but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
-			entry.Username, oracle.Host(entry.ServerURL), entry.Signer)
+			"but %s rejected it (%s): check that the signer %s has the domain and the scope of this pod",
+			entry.Username, oracle.Host(entry.ServerURL), account.AnswerText(f.Cause), entry.Signer)
 	case f.Login != oracle.LoginAccepted && f.Probe != "":
 		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable,
 			"nothing was stored, because the user's token could not be tested: %s "+usererror.SkipLoginHint,

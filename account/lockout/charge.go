@@ -26,6 +26,8 @@ type Charge struct {
 	Change bool `json:"change,omitempty"`
 	// Reporter is set if an application says that it sent this login in place of the engine's check. The engine has not seen it.
 	Reporter *Reporter `json:"reporter,omitempty"`
+	// Explanation is what Oracle has said with its refusal, if anything. Only messages use it.
+	Explanation string `json:"explanation,omitempty"`
 }
 
 // An Initiator identifies the party that caused a login.
@@ -80,6 +82,16 @@ func (l Ledger) Refusals() int {
 // RefusedSince reports whether the ledger holds a refusal at or after the given time.
 func (l Ledger) RefusedSince(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
+}
+
+// Explanation returns Oracle's words for the last matching refusal that the engine has seen. An unlock makes them outdated.
+func (l Ledger) Explanation(match func(Charge) bool) string {
+	for _, c := range slices.Backward(l.Charges) {
+		if c.State == ChargeRefused && c.Reporter == nil && !c.Time.Before(l.Lifted) && match(c) {
+			return c.Explanation
+		}
+	}
+	return ""
 }
 
 // TriedStored reports whether any failed or pending login used the stored password.

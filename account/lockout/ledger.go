@@ -86,6 +86,7 @@ func WithOutcome(l Ledger, charge Charge, f oracle.Findings, pinged bool, now ti
 		return l
 
 	case oracle.LoginRefused:
+		charge.Explanation = f.Cause.Detail
 		return l.Failed(charge, ChargeRefused, now)
 
 	case oracle.LoginUnanswered:

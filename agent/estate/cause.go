@@ -64,6 +64,11 @@ func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []
 	return series, rest
 }
 
+// WithQuote returns the message of PodAdvice, followed by what Oracle has said about the named integration.
+func WithQuote(message, name, oracleMessage string) string {
+	return message + " For " + name + ", " + account.Quote(oracleMessage)
+}
+
 // PodAdvice returns the advice for a pod that refuses the passwords of several users, and reports whether the reason is such a refusal.
 // The advice of each integration would have people change passwords that may be right. The first of them has the given name.
 func PodAdvice(mount, serverURL, first string, reason account.Reason) (account.Advice, bool) {

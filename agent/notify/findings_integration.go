@@ -90,6 +90,7 @@ func incidentOf(key string, status estate.Status, now time.Time) Incident {
 		URL:            status.ServerURL,
 		About:          aboutOf(status),
 		Expiry:         status.Expiry,
+		OracleMessage:  status.OracleMessage,
 		Groupable:      true,
 		ExpiryMisleads: status.ExpiryMisleads(now) || unenforcedExpiry,
 		PasswordEnded:  status.PasswordEnded(now),

@@ -36,6 +36,8 @@ type Incident struct {
 	About    receiver.About
 	Expiry   *time.Time
 	Members  []Member // set for a group or an outage
+	// OracleMessage is what Oracle has said about a rejected password. Text quotes it, but the advice for a whole pod replaces Text.
+	OracleMessage string
 	// Groupable means that the incident may share one message with similar incidents.
 	Groupable bool
 	// ExpiryMisleads means that the password is out of use before Expiry, or that Oracle does not expire it.

@@ -49,7 +49,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	heading := slackTextObject{Type: "plain_text", Text: slackEscaped(m.heading(), slackHeader)}
 	blocks := []slackBlock{{Type: "header", Text: &heading}}
 	if m.Text != "" {
-		blocks = append(blocks, slackSection(slackEscaped(m.text(), slackText)))
+		blocks = append(blocks, slackBlock{Type: "section", Text: slackPlain(m.text(), slackText)}) // it may quote Oracle
 	}
 	blocks = append(blocks, slackCommand(m.command())...)
 	for lines := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {

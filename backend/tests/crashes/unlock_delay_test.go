@@ -71,7 +71,7 @@ func TestWriteAfterUnlockDoesNotBlamePassword(t *testing.T) {
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
 		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl",
 			map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
-		if !strings.Contains(text, "may refuse it until") || strings.Contains(text, "so the password is probably wrong") {
+		if !strings.Contains(text, "may reject the right password until") || strings.Contains(text, "so the password is probably wrong") {
 			tr.T.Errorf("it is told %q", text)
 		}
 		tr.advance(time.Hour + 2*time.Minute)
