@@ -24,8 +24,9 @@ func pathHistory(b *backend) *framework.Path {
 	}, b.historyRead, fmt.Sprintf(`
 Each event shows what changed, when, why and by whom. The actor is the display name of a
 token, or %s. Checks are listed only if they changed something. seq corresponds to event_seq
-in status/.
+in status/. The agent prints the events as a table.
 
+    oracle-financials-agent history gl-prod
     vault read -format=json oracle-financials/history/gl-prod
 `, account.ActorEngine))
 }

@@ -12,8 +12,9 @@ import (
 
 // These names identify the JSON formats. A format may gain fields, but its existing fields never change.
 const (
-	StatusSchema = "oracle-financials.status/v1"
-	SweepSchema  = "oracle-financials.sweep/v1"
+	StatusSchema  = "oracle-financials.status/v1"
+	SweepSchema   = "oracle-financials.sweep/v1"
+	HistorySchema = "oracle-financials.history/v1"
 )
 
 type statusDocument struct {

@@ -105,7 +105,7 @@ func rootCommand(s *settings) *cobra.Command {
 	s.define(root)
 	root.Flags().BoolVar(&showVersion, "version", false, "print the version")
 	root.SetUsageFunc(writeUsage)
-	addGroup(root, "See the state", statusCommand(s), checkCommand(s), planCommand(s), exportCommand(s))
+	addGroup(root, "See the state", statusCommand(s), historyCommand(s), checkCommand(s), planCommand(s), exportCommand(s))
 	addGroup(root, "Add and change integrations",
 		importCommand(s), setCommand(s), changePasswordCommand(s), rotateCommand(s), moveCommand(s), retireCommand(s))
 	addGroup(root, "Repair after an incident", releaseCommand(s), replaceCommand(s), recoverCommand(s))
