@@ -29,6 +29,8 @@ type diagnosis struct {
 	action string   // the command that carries out or completes step
 	guided string   // the change-password command, if it leads through step; step and action then become a warning
 	notes  []string // other repairs and other problems, the most important first
+
+	guidedStep string // what a person has to do with guided, unless that is repairStep
 }
 
 // because returns a diagnosis with a cause, and nothing to do yet.
@@ -39,6 +41,13 @@ func (d diagnosis) do(step, action string) diagnosis {
 	d.step = step
 	d.action = action
 	d.guided = ""
+	d.guidedStep = ""
+	return d
+}
+
+// guidedBy returns d with the step that it has if change-password leads through it.
+func (d diagnosis) guidedBy(step string) diagnosis {
+	d.guidedStep = step
 	return d
 }
 
@@ -83,8 +92,20 @@ func (d diagnosis) withRole(mount shell.Mount) diagnosis {
 	return d
 }
 
-// guidedStep is the step of every repair that change-password leads through.
-const guidedStep = "Run change-password before you change anything in Fusion."
+// The steps of the repairs that change-password leads through.
+const (
+	repairStep   = "Run change-password before you change anything in Fusion."
+	expiryStep   = "Change it with change-password, before you do anything in Fusion."
+	reminderStep = "Change it with this command, before you do anything in Fusion."
+)
+
+// withoutAgent begins the warning that has the repair for people who cannot run change-password.
+const withoutAgent = "Without the agent: "
+
+// WarningsForAgent returns the warnings of a status that concern people who have the agent.
+func WarningsForAgent(warnings []string) []string {
+	return slices.DeleteFunc(slices.Clone(warnings), func(warning string) bool { return strings.HasPrefix(warning, withoutAgent) })
+}
 
 // advice returns d as an Advice. The message has the effect, the first cause, the quotation and the step, and as many further causes and
 // notes as fit into maxWords. Notes that offer a command are always warnings.
@@ -93,9 +114,9 @@ func (d diagnosis) advice() Advice {
 	var warnings []string
 	if d.guided != "" {
 		if d.action != "" {
-			warnings = append(warnings, "Without the agent: "+d.step+" "+orRun("To store the password", d.action))
+			warnings = append(warnings, withoutAgent+d.step+" "+orRun("To store the password", d.action))
 		}
-		d = d.do(guidedStep, d.guided)
+		d = d.do(cmp.Or(d.guidedStep, repairStep), d.guided)
 	}
 
 	// Fill the message with causes and then notes. What does not fit becomes a warning.

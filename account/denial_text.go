@@ -14,25 +14,25 @@ func Denied(d lockout.Decision) string {
 	case lockout.DenyInFlight:
 		return fmt.Sprintf("another login of this user may be running until %s, and only one may run at a time", clock.Stamp(d.Until))
 	case lockout.DenyHeld:
-		return fmt.Sprintf("Oracle refused the last login, so the engine does not log in again until %s, "+
+		return fmt.Sprintf("Oracle rejected the last login, so the engine does not log in again until %s, "+
 			"or until another password is written",
 			clock.Stamp(d.Until))
 	case lockout.DenyWaits:
-		return "Oracle refused the last logins, so the engine waits for another password, or for a release"
+		return "Oracle rejected the last logins, so the engine waits for another password, or for a release"
 	case lockout.DenyUnanswered:
-		return "the last logins got no answer and may count as failed, so the engine waits for a release"
+		return "the last logins got no response and may count as failed, so the engine waits for a release"
 	case lockout.DenyRejected:
-		return fmt.Sprintf("Oracle refused this password before, and the engine does not try it again until %s: write the right one", clock.Stamp(d.Until))
+		return fmt.Sprintf("Oracle rejected this password before, so it is held until %s: write the right one", clock.Stamp(d.Until))
 	case lockout.DenyLocked:
-		return "the directory shows that the account is locked: stop all programs that use it, and unlock it in Fusion or in the identity " +
-			"domain, after which Oracle can refuse the right password for about an hour"
+		return "the directory shows that the account is locked: stop all applications that use it, and unlock it in Fusion or in the identity " +
+			"domain, after which Oracle can reject the right password for about an hour"
 	case lockout.DenyLastAttempt:
 		return "the directory shows that one more failed login locks the account: " +
-			"stop all programs that use it, then " + resetCount
+			"stop all applications that use it, then " + resetCount
 	case lockout.DenyUnable:
 		return "the directory shows a reason why the login would fail"
 	case lockout.DenyUnlocked:
-		return fmt.Sprintf("the account may have been unlocked or activated recently and Oracle's API may still refuse it, "+
+		return fmt.Sprintf("the account may have been unlocked or activated recently and Oracle's API may still reject it, "+
 			"so the engine waits until %s (unlock_delay)",
 			clock.Stamp(d.Until))
 	case lockout.DenyRotating:
@@ -41,8 +41,8 @@ func Denied(d lockout.Decision) string {
 		}
 		return fmt.Sprintf("a rotation is running, and the engine finds out which password is valid after %s", clock.Stamp(d.Until))
 	case lockout.DenyInARow:
-		return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; "+
-			"stop all programs that use it, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, resetCount)
+		return fmt.Sprintf("the last %d logins failed or got no response, and about five lock an account; "+
+			"stop all applications that use it, then %s, so that Oracle counts from 0 again", lockout.MaxInARow, resetCount)
 	case lockout.DenyReplaced:
 		return fmt.Sprintf("a rotation replaced this password on %s, and another one has worked since", clock.Stamp(d.Since))
 	case lockout.DenyPeopleBudget:
@@ -68,7 +68,7 @@ func (o Owner) Denied(d lockout.Decision, side Side) string {
 			return Denied(d) + "; if the directory is wrong, remove it with `" + t.mount.Patch(t.entry, "directory=null") + "`"
 		}
 		remedy = o.statusAdvice()
-	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected:
+	case lockout.DenyLocked, lockout.DenyUnable, lockout.DenyRotating, lockout.DenyRejected, lockout.DenyHeld:
 		remedy = o.statusAdvice()
 	}
 
@@ -96,10 +96,10 @@ func (o Owner) deniedPassword(d lockout.Decision, side Side, writeWith func(fiel
 	case lockout.DenyRotating, lockout.DenyReplaced:
 		return o.Denied(d, side)
 	case lockout.DenyRejected:
-		store += ", then run `" + t.release() + "`"
 		if o.Kind == OwnerIntegration {
-			store = "; if Oracle should accept it by now, " + writeWith("retry_refused=true") + store
+			return Denied(d) + "; if Oracle should accept this one by now, " + writeWith("retry_refused=true")
 		}
+		store += ", then run `" + t.release() + "`"
 	case lockout.DenyInARow:
 		store += ", then run `" + t.releaseFromZero() + "`"
 	}

@@ -116,7 +116,7 @@ func TestHealthAfter(t *testing.T) {
 			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
 			true,
 		},
-		"no such user is an answer": {
+		"no such user is a response": {
 			account.Health{},
 			noUser, later,
 			account.Health{LoginRevision: 1, State: account.DirectoryOK, Since: later, LastSuccess: later},
@@ -171,7 +171,7 @@ func TestHealthAfter(t *testing.T) {
 			},
 			true,
 		},
-		"not answered": {
+		"not responded": {
 			ok, accounttest.LookUpUnanswered, later,
 			account.Health{LoginRevision: 1, State: account.DirectoryUnreachable, Since: later, LastSuccess: accounttest.Start},
 			true,
@@ -254,7 +254,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 			fusion, of(account.DirectoryRejected),
 			lockout.Ledger{},
 			byDefault, account.DirectoryRejected,
-			"Oracle refused the login of ADMIN (HTTP 401)",
+			"Oracle rejected the login of ADMIN (HTTP 401)",
 		},
 		"forbidden by Fusion": {
 			fusion, of(account.DirectoryForbidden),

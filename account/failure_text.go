@@ -28,7 +28,7 @@ func (o Owner) FailureAdvice(why Failure, directory string) string {
 	switch why { //nolint:exhaustive // the text of the others names the repair
 	case NoWay:
 		if o.Kind == OwnerIntegration {
-			return "; to add a directory, run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
+			return ": when you have created one, run `" + shell.AnyMount.Patch("integrations/"+o.Name, "directory=DIRECTORY") + "`"
 		}
 	case NeverLoggedIn:
 		if o.Kind == OwnerIntegration {
@@ -53,30 +53,30 @@ func errorText(why Failure, i Integration) string {
 	directory := i.Directory
 	switch why {
 	case NoWay:
-		return "nothing can set this password: add a directory to the integration, or let the user set its own with self_managed"
+		return "nothing can set this password, because the integration has no directory"
 	case NeverLoggedIn:
 		return "no stored password of this user has worked on this server yet: " +
 			"check it first, because a rotation could otherwise take over somebody else's account"
 	case LoginsCharged:
-		return "a login of this account failed or got no answer: solve that first (with a directory, a rotation by a person solves it too)"
+		return "a login of this account failed or got no response: solve that first (with a directory, a rotation by a person solves it too)"
 	case LoginHeldBack:
 		return "the lockout guard allows no login now"
 	case TooManyCandidates:
-		return fmt.Sprintf("%d requests to set a password got no answer within a day, and Oracle may still carry them out: "+
+		return fmt.Sprintf("%d requests to set a password got no response within a day, and Oracle may still carry them out: "+
 			"wait until the oldest is a day old",
 			maxCandidates)
 	case GeneratorFailed:
 		return "no password could be generated: check password_policy and password_length in the policy"
 	case DirectorySilent:
 		if directory == "" {
-			return "the pod did not answer the query about the user: check the network and whether the pod is up"
+			return "the pod did not respond to the query about the user: check the network and whether the pod is up"
 		}
-		return fmt.Sprintf("the directory %s did not answer", directory)
+		return fmt.Sprintf("the directory %s did not respond", directory)
 	case NotOwnPassword:
-		return "Oracle refuses the stored password, so another Vault or a person may have set a newer one: " +
+		return "Oracle rejects the stored password, so another Vault or a person may have set a newer one: " +
 			"unless this Vault is a copy, store that one, or request a rotation if nobody knows it"
 	case PodSilent:
-		return "the pod did not answer, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
+		return "the pod did not respond, so no login could verify a new password: check whether it is up, and whether Vault can reach it"
 	case DirectoryRefused:
 		return directoryRefusedText(i)
 	case DirectoryForbids:
@@ -85,22 +85,22 @@ func errorText(why Failure, i Integration) string {
 		}
 		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
 	case NoSuchUser:
-		return "the directory does not know the user: " + usernameAdvice
+		return "the directory does not know the user: if it was deleted, create it again with its roles; otherwise " + usernameAdvice
 	case PolicyRefused:
 		if minimumAge.MatchString(i.Rotation.Detail) {
 			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"
 		}
-		return "Oracle's password rules refused the generated password: adjust password_policy or password_length in the policy"
+		return "Oracle's password rules rejected the generated password: adjust password_policy or password_length in the policy"
 	case NotDone:
 		return "Oracle reported that it changed nothing, or the request could not be sent"
 	case AnswerLost:
-		return "the request that sets the password got no answer, and the engine finds out soon which one is valid"
+		return "the request that sets the password got no response, and the engine finds out soon which one is valid"
 	case NotApplied:
-		return "the request got no answer, and the password before is still valid"
+		return "the request got no response, and the password before is still valid"
 	case NotProved:
 		return "Oracle reported that it set the new password, but that password does not work"
 	case CurrentRefused:
-		return "Oracle refused the stored password, which the user needs to set the new one"
+		return "Oracle rejected the stored password, which the user needs to set the new one"
 	case OutcomeUnknown:
 		return "it is unclear which password is valid"
 	case StoppedByPerson:
@@ -119,9 +119,9 @@ func errorText(why Failure, i Integration) string {
 func directoryRefusedText(i Integration) string {
 	switch {
 	case i.DirectoryState == DirectoryRejected:
-		return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair the directory %s first", i.Directory)
+		return fmt.Sprintf("Oracle rejects the directory's own password or secret: repair the directory %s first", i.Directory)
 	case i.DirectoryKind == oracle.IdentityDomain:
-		return fmt.Sprintf("the identity domain refused the client of the directory %s: "+
+		return fmt.Sprintf("the identity domain rejected the client of the directory %s: "+
 			"check that it exists, is active and has the app role User Administrator", i.Directory)
 	}
 	return "the login that sets the password is not allowed to: " +

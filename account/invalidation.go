@@ -198,7 +198,7 @@ func (t ResetTarget) Proved(v Verification) Reset {
 	case v.Accepted():
 		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
 	case v.Refused():
-		return t.Unverified("the pod refused the new password; the user may be locked, the pod may check logins in another directory, " +
+		return t.Unverified("the pod rejected the new password; the user may be locked, the pod may check logins in another directory, " +
 			"or it may have ended password logins (then run `vault write MOUNT/config password_end_date=YYYY-MM-DD`)")
 	case v.Decision.Denial != lockout.Allowed:
 		return t.Unverified("no login was sent: " + Denied(v.Decision))
@@ -240,4 +240,4 @@ func WatchedBriefly(since, now time.Time) bool { return since.IsZero() || now.Su
 
 // WatchedBrieflyWarning is the warning for retiring a password whose reads were recorded only briefly.
 const WatchedBrieflyWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
-	"and a program with its own copy never shows up: wait, unless you know that all programs use tokens"
+	"and an application with its own copy never shows up: wait, unless you know that all applications use tokens"

@@ -69,7 +69,7 @@ func (t messageInput) withDoubts(d diagnosis) diagnosis {
 // The causes and steps for an account whose failed logins have used up all attempts but one.
 const (
 	lastAttemptCause = "One more failed login locks the account."
-	inARowCause      = "Four logins have failed or got no answer, and a fifth may lock the account."
+	inARowCause      = "Four logins have failed or got no response, and a fifth may lock the account."
 	inARowStep       = "Unlock the account or sign in once with the right password, then confirm that to the engine."
 )
 
@@ -197,14 +197,16 @@ func (t messageInput) refused() diagnosis {
 	}
 
 	d := because(t.rejects() + ".")
-	if t.quote() == "" {
-		d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
+	if t.quote() != "" { // Oracle's words take the place of the guesses
+		return t.unexplained(d).note(t.otherPasswordsNote(false))
 	}
+
+	d.causes = append(d.causes, "The account may be locked or disabled, or its password changed or expired.")
 	return t.unexplained(d).note(t.otherPasswordsNote(false), lookAlikeNote)
 }
 
 // lookAlikeNote names the causes of a 401 that have nothing to do with the password or the account.
-const lookAlikeNote = "A sign-on policy that asks for a second factor (MFA), or a pod that refuses all logins for a while, looks the same."
+const lookAlikeNote = "A sign-on policy that asks for a second factor (MFA), or a pod that rejects all logins for a while, looks the same."
 
 // refusedPastAge returns the diagnosis for a 401 to a password that is older than its maximum age.
 func (t messageInput) refusedPastAge() diagnosis {

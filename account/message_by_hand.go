@@ -31,14 +31,14 @@ func (t messageInput) byHand(d diagnosis, steps, action string) diagnosis {
 		return d.do(sentence(steps), action)
 	}
 
-	restart := "Update programs that keep a copy, and start none before the engine has logged in"
+	restart := "Update applications that keep a copy, and start none before the engine has logged in"
 	switch {
 	case strings.Contains(action, withoutLogin):
 		restart += t.unlockLag()
 	case t.domainShowsNoCause():
 		restart = "Start them when the engine has logged in"
-	case t.Policy.UnlockDelay > 0:
-		restart = "After an unlock, first wait " + formatDuration(t.Policy.UnlockDelay) + ". " + restart
+	default:
+		restart = Paragraph(t.unlockWait(), restart)
 	}
 	return t.orGuided(d.do(sentence(t.stopPrograms()+", "+steps)+" "+restart+".", action))
 }
@@ -48,7 +48,7 @@ func (t messageInput) withChangeByHandInTime(d diagnosis) diagnosis {
 	if t.Integration.Rotation.Standby {
 		return d.do(sentence(setAndStore), t.target().store())
 	}
-	steps := t.stopPrograms() + ", set a new password in Fusion, store it, also in programs that keep a copy, and start them again"
+	steps := t.stopPrograms() + ", set a new password in Fusion, store it, also in applications that keep a copy, and start them again"
 	return t.orGuided(d.do(sentence(steps), t.target().store()))
 }
 
@@ -73,7 +73,15 @@ func (t messageInput) unlockLag() string {
 	if t.Policy.UnlockDelay == 0 {
 		return ""
 	}
-	return ": Oracle can refuse logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
+	return ": Oracle can reject logins for " + formatDuration(t.Policy.UnlockDelay) + " after an unlock"
+}
+
+// unlockWait is like unlockLag, but returns a sentence that has a person wait.
+func (s Snapshot) unlockWait() string {
+	if s.Policy.UnlockDelay == 0 {
+		return ""
+	}
+	return "After an unlock, first wait " + formatDuration(s.Policy.UnlockDelay) + "."
 }
 
 // refusalUnexplained reports whether Oracle refuses the password for no known cause. It may then be refusing only Vault.
@@ -90,9 +98,9 @@ func (t messageInput) domainShowsNoCause() bool {
 // stopPrograms returns the clause with which a repair begins.
 func (t messageInput) stopPrograms() string {
 	if t.refusalUnexplained() {
-		return "stop all programs whose logins fail"
+		return "stop all applications whose logins fail"
 	}
-	return "stop all programs that use " + t.Integration.Username
+	return "stop all applications that use " + t.Integration.Username
 }
 
 // unlockStep returns the step for an account that programs may have locked with a password that has ended.

@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account/lockout"
@@ -58,8 +59,8 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 	if h.Firewall {
 		return because("A firewall blocks the directory"+detail+".").do(sentence(firewallAdvice), "")
 	}
-	return because("The directory did not answer"+detail+".").
-		do(fmt.Sprintf("Check url, ca_cert and the network between Vault and %s.", oracle.Host(d.URL)), "")
+	return because("The directory did not respond"+detail+".").
+		do(fmt.Sprintf("Check whether %s is in maintenance, and then url, ca_cert and the network.", oracle.Host(d.URL)), "")
 }
 
 // directoryEffect returns the sentence with which the message of a directory begins, or "" if the directory has no problem.
@@ -109,18 +110,20 @@ func directoryRefused(d Directory, h Health, hold lockout.Hold, detail string) d
 	// The first repair is a new secret only if Oracle has refused the stored one.
 	var failed diagnosis
 	if h.StateOf(d) == DirectoryRejected {
-		failed = because(fmt.Sprintf("Oracle refused the login of %s%s%s.", d.User, detail, consequence)).
+		failed = because(fmt.Sprintf("Oracle rejected the login of %s%s%s.", d.User, detail, consequence)).
 			do("Store the right secret.", d.target().store()).
 			note(orRun("If the stored one is right", d.target().release()))
 	} else {
-		failed = because(fmt.Sprintf("Logins of %s failed or got no answer%s.", d.User, consequence)).
+		failed = because(fmt.Sprintf("Logins of %s failed or got no response%s.", d.User, consequence)).
 			do("If the stored secret is right, release the hold.", d.target().release()).
 			note(orRun("To store another one", d.target().storeFile()))
 	}
 
+	// This is part of the first cause, so that the message has it whatever the step is.
 	if d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded {
-		return failed.note("If Oracle has ended password logins, no password helps: " +
-			"remove this directory from its integrations, or replace it by one of type identity_domain.")
+		failed.causes[0] += " If Oracle has ended password logins, no password helps: " +
+			"remove this directory from its integrations, or replace it by one of type identity_domain."
+		failed.step = "Otherwise, " + strings.ToLower(failed.step)
 	}
 	return failed
 }

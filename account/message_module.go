@@ -66,7 +66,7 @@ func LackText(findings []oracle.Finding) string {
 	add("has no privilege for ", ForbiddenModules(findings))
 	add("gets no rows from ", modulesIn(findings, oracle.Empty))
 	add("finds no resource for ", modulesIn(findings, oracle.Missing))
-	add("gets no usable answer from ", modulesIn(findings, oracle.ModuleInError))
+	add("gets no usable response from ", modulesIn(findings, oracle.ModuleInError))
 	return strings.Join(parts, ", and ")
 }
 
@@ -77,9 +77,9 @@ func (t messageInput) moduleForbidden() diagnosis {
 }
 
 func (t messageInput) allModulesForbidden() diagnosis {
-	answers := "Every selected module answers 403"
+	answers := "Every selected module returns 403"
 	if missing := modulesIn(t.record.Modules, oracle.Missing); missing != "" {
-		answers = "This pod has no REST resource for " + missing + ", and every other selected module answers 403"
+		answers = "This pod has no REST resource for " + missing + ", and every other selected module returns 403"
 	}
 	return because(fmt.Sprintf("%s: %s has no privilege for %s.",
 		answers, t.Integration.Username, ForbiddenModules(t.record.Modules))).
@@ -116,7 +116,7 @@ func failedModules(findings []oracle.Finding) string {
 	for _, f := range findings {
 		if f.Result == oracle.ModuleInError {
 			cause := oracle.Findings{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
-			failed = append(failed, fmt.Sprintf("%s gave no usable answer (%s)", moduleName(f.Module), CauseText(cause)))
+			failed = append(failed, fmt.Sprintf("%s gave no usable response (%s)", moduleName(f.Module), CauseText(cause)))
 		}
 	}
 	return strings.Join(failed, ", and ")
@@ -130,11 +130,10 @@ func ModuleErrors(findings []oracle.Finding) string {
 	return ""
 }
 
-// CauseText ends with one of these if the probe is public, or the response is no collection. The record has only that text, and
-// unexpectedText needs the difference to word the next step.
+// The record keeps only the text of a cause, and unreachableText words the next step by these parts of it.
 const (
-	provesNoLogin = " may be public, so it proves no login"
-	lacksItems    = ", instead of JSON with the array items"
+	publicProbe = "the probe "                             // begins the text about a probe that proves no login
+	lacksItems  = ", instead of JSON with the array items" // ends the text about a 200 without a collection
 )
 
 // CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
@@ -145,7 +144,7 @@ func CauseText(f oracle.Findings) string {
 	case f.Probe == "" || answer.Delivery == oracle.NotSent:
 		return text
 	case answer.HTTPStatus == statusOK && oracle.MayBePublic(f.Probe), answer.Outcome == oracle.NotFound && described:
-		return "unlike " + collection + ", the probe " + f.Probe + provesNoLogin
+		return publicProbe + f.Probe + " may be public and proves no login, unlike the collection " + collection
 	case answer.HTTPStatus == statusOK && answer.Outcome != oracle.Timeout:
 		return text + ", for " + oracle.ProbePath(f.Probe) + lacksItems
 	case answer.Outcome == oracle.NotFound:

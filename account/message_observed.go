@@ -28,9 +28,9 @@ func (t messageInput) locked() diagnosis {
 	case t.now.Before(end):
 		ending = "By the domain's rules, the lock ends on " + clock.Stamp(end) + "."
 	case !t.verdict.byToken:
-		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle refused a later login."
+		ending = "By the domain's rules, the lock ended on " + clock.Stamp(end) + ", but Oracle rejected a later login."
 	}
-	return t.reopened(lock, "correct the program with a wrong password, unlock the user").note(ending)
+	return t.reopened(lock, "correct the application with a wrong password, unlock the user").note(ending)
 }
 
 func (t messageInput) inactive() diagnosis {
@@ -77,7 +77,15 @@ func (t messageInput) reportedExpired() diagnosis {
 // usernameAdvice is the repair for a user that the directory does not know. A write of another user name needs the password.
 const usernameAdvice = "write username as Fusion spells it, with replace_user=true and the password; if nobody knows that, set one in Fusion first"
 
+// noSuchUser returns the diagnosis for a user that the directory does not know. A name that has logged in before is not misspelt.
 func (t messageInput) noSuchUser() diagnosis {
+	if i := t.Integration; i.Rotation.KnownUser && t.record.Login == LoginRefused {
+		d := because(fmt.Sprintf("The directory %s does not know the user %s, which was probably deleted, or else renamed.", i.Directory, i.Username))
+		return t.byHand(d, "create the user again in Fusion with its roles, and store its password", t.target().adopt()).
+			guidedBy(repairStep + " When it says to set the password, create the user again, with its roles.").
+			note("If the user was renamed, " + usernameAdvice + ".")
+	}
+
 	return because(fmt.Sprintf("The directory %s does not know the user %s.", t.Integration.Directory, t.Integration.Username)).
 		do(sentence(usernameAdvice), "")
 }
@@ -97,9 +105,9 @@ func (t messageInput) foreignLogins() diagnosis {
 	if t.Ledger.AtLastAttempt(t.now) {
 		return because("The engine sends no login.") // unblocked adds the repair
 	}
-	return because(fmt.Sprintf("Oracle refused %s of %s that the engine did not send.",
+	return because(fmt.Sprintf("Oracle rejected %s of %s that the engine did not send.",
 		refusedLogins(foreignFailures(t.record)), t.Integration.Username)).
-		do("Find the program that sends an old or wrong password before it locks the account.", "")
+		do("Find the application that sends an old or wrong password before it locks the account.", "")
 }
 
 // setBy returns the subject of a sentence that says who may have changed the password in Oracle.
@@ -126,11 +134,11 @@ func (t messageInput) withDirectory(d diagnosis) diagnosis {
 	case t.Integration.NotServed != nil:
 		return d.note(fmt.Sprintf("The engine does not query the directory %s: %v.", directory, t.Integration.NotServed))
 	case t.Integration.DirectoryState == DirectoryRejected:
-		d = d.note(fmt.Sprintf("Oracle refuses the login of the directory %s.", directory))
+		d = d.note(fmt.Sprintf("Oracle rejects the login of the directory %s.", directory))
 	case t.record.DirectorySilent && t.Integration.DirectoryState == DirectoryForbidden:
 		d = d.note(fmt.Sprintf("The directory %s lacks the rights to look users up.", directory))
 	case t.record.DirectorySilent:
-		d = d.note(fmt.Sprintf("The directory %s did not answer at the last check.", directory))
+		d = d.note(fmt.Sprintf("The directory %s did not respond at the last check.", directory))
 	case fresh && status.Found == oracle.No && t.record.Login == LoginAccepted:
 		return d.note(fmt.Sprintf("The directory %s does not know this user, so it does not help here: name the directory that does.", directory))
 	default:

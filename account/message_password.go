@@ -56,7 +56,7 @@ func (s Snapshot) rotated(d diagnosis, step string) diagnosis {
 	case len(lacking) > 0:
 		return s.standbyLacking(d, lacking)
 	case record.Login == LoginAccepted && record.Failures > 0:
-		return d.do("Check it again when the pod answers, because no login could verify a rotation now.", s.checkCommand())
+		return d.do("Check it again when the pod responds, because no login could verify a rotation now.", s.checkCommand())
 	}
 
 	return s.standbyRepaired(d.do(step, s.rotateCommand()))
@@ -77,7 +77,7 @@ func (s Snapshot) orRotatedIf(d diagnosis, condition string) diagnosis {
 	if s.Integration.Rotation.Pair {
 		ended = "the standby's password"
 	}
-	return d.note(orRun(condition+", after which programs with a copy of "+ended+" fail", s.rotateCommand()))
+	return d.note(orRun(condition+", after which applications with a copy of "+ended+" fail", s.rotateCommand()))
 }
 
 // ifUnknown is the condition for rotating a password that somebody else may have set.
@@ -98,7 +98,7 @@ func (t messageInput) renewed(d diagnosis, step string) diagnosis {
 	case r.Pair && t.canRotate() && r.Error != PolicyRefused:
 		return t.rotated(d, copiesStep(t.pairUsers())).note(t.byHandNote())
 	case t.record.Login == LoginAccepted && !t.Ledger.ShowsProblem():
-		return t.orRotated(t.withChangeByHandInTime(d))
+		return t.orRotated(t.withChangeByHandInTime(d).guidedBy(expiryStep))
 	}
 	return t.orRotated(t.byHand(d, t.unlockStep()+setAndStore, t.storeCommand()))
 }
@@ -113,7 +113,7 @@ func (t messageInput) pairUsers() (current, standby string) {
 
 // copiesStep returns the step for the rotation of a pair whose login programs may have copied.
 func copiesStep(current, standby string) string {
-	return "A rotation ends the password of " + standby + ", so first make sure that programs with a copy use " + current +
+	return "A rotation ends the password of " + standby + ", so first make sure that applications with a copy use " + current +
 		". Then rotate, and update their copies."
 }
 
@@ -136,6 +136,8 @@ func (t messageInput) unexplained(d diagnosis) diagnosis {
 	first := "unlock or activate the user if necessary, and "
 	if t.domainShowsNoCause() {
 		first = "and "
+	} else if t.Integration.Rotation.Standby && t.Policy.UnlockDelay > 0 { // the steps for a standby do not end in unlockLag
+		first = "unlock or activate the user if necessary, wait " + formatDuration(t.Policy.UnlockDelay) + " after an unlock, and "
 	}
 
 	release := t.target().release()
@@ -197,14 +199,15 @@ func (s Snapshot) standbyRepaired(d diagnosis) diagnosis {
 	l := s.Standby.Ledger
 	status, _ := l.Evidence()
 	must := "A rotation must log in as the standby account " + s.Standby.Integration.Username + ", but "
-	const signIn = "unlock it or sign in once with its password first."
+	wait := s.unlockWait()
+	signIn := Paragraph("unlock it or sign in once with its password first.", wait)
 	switch denial := l.ObservedDenial(); {
 	case denial == lockout.DenyLocked:
-		d.step = must + "it is locked: unlock the user first."
+		d.step = Paragraph(must+"it is locked: unlock the user first.", wait)
 	case denial != lockout.Allowed:
 		d.step = must + "one more failed login locks it: " + signIn
 	case status.Active == oracle.No:
-		d.step = must + "it is not active: activate or unlock the user first."
+		d.step = Paragraph(must+"it is not active: activate or unlock the user first.", wait)
 	case l.InARowSpent():
 		return d.do(must+"its last four logins failed: "+signIn, s.Standby.target().releaseFromZero())
 	}
@@ -248,7 +251,7 @@ func expiryCause(user string, expiry time.Time, onlyMaxAge bool) string {
 }
 
 func (t messageInput) pastExpiry() diagnosis {
-	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may refuse it any day.",
+	d := because(fmt.Sprintf("By its age, the password of %s expired on %s, and Oracle may reject it any day.",
 		t.Integration.Username, clock.Stamp(t.Expiry())))
 	return t.renewedNow(d).note(wrongDateNote)
 }

@@ -64,7 +64,7 @@ func (t messageInput) ofReason() diagnosis { return t.ofAccountReason().quoting(
 func (t messageInput) ofAccountReason() diagnosis {
 	switch t.verdict.Reason {
 	case ReasonLoggedIn:
-		return because("The login works, and every selected module answers.")
+		return because("The login works, and every selected module responds.")
 	case ReasonNoRows:
 		return because("The login works, but no selected module returns a row.").
 			do("If applications miss data, give the user data access (data security) in Fusion.", "")
@@ -144,7 +144,7 @@ func (t messageInput) ofEngineReason() diagnosis {
 	case ReasonConfiguration:
 		return t.configurationTrouble(t.now)
 	case ReasonLoginsHeld:
-		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no answer after the stored "+
+		return because(fmt.Sprintf("The engine neither checks nor rotates, because %d logins failed or got no response after the stored "+
 			"password had worked.", len(t.Ledger.Charges))).
 			do("Release the hold, which logs in with the stored password.", t.target().release())
 	default:

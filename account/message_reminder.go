@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
@@ -14,6 +15,7 @@ type Renewal struct {
 	StandbyUsername string // empty unless the integration is a pair
 
 	Expiry     time.Time // zero if the password is replaced for another reason
+	OKUntil    time.Time // when the status begins to warn; zero if it has a problem already
 	OnlyMaxAge bool      // Oracle does not expire the password
 	LoginWorks bool
 
@@ -44,6 +46,9 @@ func (r Renewal) Advice() Advice {
 	}
 
 	d := because(r.Cause())
+	if !r.OKUntil.IsZero() {
+		d = because("The status stays ok until " + r.OKUntil.UTC().Format(clock.DateLayout) + ". " + r.Cause())
+	}
 	if r.LoginWorks {
 		d = d.affecting(stillWork)
 	}
@@ -55,6 +60,10 @@ func (r Renewal) Advice() Advice {
 		d = d.do(copiesStep(r.Username, r.StandbyUsername), t.rotateCommand())
 	default:
 		d = t.withChangeByHandInTime(d)
+	}
+
+	if !r.Expiry.IsZero() {
+		d = d.guidedBy(reminderStep)
 	}
 
 	// Leave out the agent's command change-password where it cannot help.

@@ -44,7 +44,7 @@ func (t messageInput) unverifiedEffect() string {
 	case r.Pair:
 		return stillWork
 	}
-	return "Applications still read the previous password, which Oracle may refuse by now."
+	return "Applications still read the previous password, which Oracle may reject by now."
 }
 
 func (t messageInput) unverified() diagnosis {
@@ -53,7 +53,7 @@ func (t messageInput) unverified() diagnosis {
 
 	step := tryText(t.Snapshot, t.now)
 	if r := t.Integration.Rotation; !r.Served && !r.propagating() && !r.Pair {
-		step = "Stop all programs whose logins fail until the engine has logged in. " + step
+		step = "Stop all applications whose logins fail until the engine has logged in. " + step
 		d = d.note(orRun("If applications still get in after some minutes, which shows that Oracle changed nothing",
 			t.target().reconcile("action=use_current")))
 	}
@@ -61,7 +61,7 @@ func (t messageInput) unverified() diagnosis {
 }
 
 func (t messageInput) unsettled() diagnosis {
-	return because(fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid.",
+	return because(fmt.Sprintf("The request to set a new password for %s got no response, and no login could tell yet which one is valid.",
 		t.Integration.Username)).
 		do("Check whether the pod is up and the account is unlocked.", t.target().release()).
 		note(tryText(t.Snapshot, t.now))

@@ -88,7 +88,7 @@ func (s signerInput) untrusted() diagnosis {
 		return because("The identity domain has not been queried yet.").do("Check the signer.", s.checkCommand())
 	}
 
-	return s.refusal("The identity domain refused it on " + clock.Stamp(next.Tried))
+	return s.refusal("The identity domain rejected it on " + clock.Stamp(next.Tried))
 }
 
 // ofState returns the diagnosis for the state of a signer that has a trusted key.
@@ -113,7 +113,7 @@ func (s signerInput) untestable() diagnosis {
 }
 
 func (s signerInput) unreachable() diagnosis {
-	cause := "does not answer"
+	cause := "does not respond"
 	step := "Check url, ca_cert and the network between Vault and it."
 	if s.Health.Throttled {
 		cause = "throttles all token requests"
@@ -145,11 +145,11 @@ func DirectoryFailure(directory string, answer oracle.Answer) string {
 	case answer.Outcome.MayLackPrivilege():
 		advice = "allow its client to manage certificates, with the app role Security Administrator"
 	case answer.Outcome == oracle.Refused:
-		advice = "the domain refuses its client's login, so store the current client_secret in the directory " + directory
+		advice = "the domain rejects its client's login, so store the current client_secret in the directory " + directory
 	case answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Timeout:
 		advice = "wait for the next hourly attempt"
 	case answer.Delivery == oracle.Answered:
-		advice = "correct what the domain's answer names"
+		advice = "correct what the domain's response names"
 	}
 
 	return fmt.Sprintf("(%s): %s", AnswerText(answer), advice)
@@ -167,7 +167,7 @@ func (s signerInput) refusal(opening string) diagnosis {
 	step := ""
 	switch s.Health.Refusal {
 	case oracle.ClientRefused:
-		cause = "it refuses the application"
+		cause = "it rejects the application"
 		step = "Check that client_id is right, that the application is active, and that the certificate " + key.Alias +
 			" is imported under its alias both in the application and in the trusted partner certificates."
 	case oracle.AssertionRefused:

@@ -66,7 +66,7 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"locked, none of ours": {[]accounttest.Change{lockedBy(oracle.LockedByPassword)}, []string{"after failed logins. Stop"}, "by the engine)"},
 		"locked by an administrator": {
 			[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)},
-			[]string{"by an administrator. Stop all programs", "find out why"},
+			[]string{"by an administrator. Stop all applications", "find out why"},
 			"wrong password",
 		},
 		"locked, and paused": {
@@ -136,22 +136,22 @@ func TestMessagesNameNextStep(t *testing.T) {
 		"somebody else's failures": {
 			[]accounttest.Change{accounttest.WithForeign(1), accounttest.WithView(accounttest.Counted(1))},
 			[]string{
-				"refused 1 login of API_GL that the engine did not send",
-				"Find the program",
+				"rejected 1 login of API_GL that the engine did not send",
+				"Find the application",
 			},
 			"left before",
 		},
 		"one more would lock": {
 			[]accounttest.Change{accounttest.WithForeign(4), accounttest.WithView(accounttest.Counted(4))},
 			[]string{"The engine sends no login", "remove it from the integration"},
-			"Oracle refused",
+			"Oracle rejected",
 		},
 		"one more, by a lost login": {
 			[]accounttest.Change{accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Minute)},
 			[]string{"The engine sends no login", "sign in once with the right password"},
-			"Oracle refused",
+			"Oracle rejected",
 		},
-		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"refused 3 logins"}, "before the account locks"},
+		"many of somebody else's": {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"rejected 3 logins"}, "before the account locks"},
 		"active again, budget spent": {
 			[]accounttest.Change{
 				withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)),
@@ -175,21 +175,21 @@ func TestMessagesNameNextStep(t *testing.T) {
 			[]accounttest.Change{
 				withRefusals(2), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout),
 			},
-			[]string{"did not answer in time", "<vault write erp/reconcile/gl action=release>"},
+			[]string{"did not respond in time", "<vault write erp/reconcile/gl action=release>"},
 			"",
 		},
 		"not reached, and held": {
 			[]accounttest.Change{
 				withRefusals(1), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout),
 			},
-			[]string{"did not answer in time"},
+			[]string{"did not respond in time"},
 			"action=release",
 		},
 		"not reached, last attempt": {
 			[]accounttest.Change{
 				accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.Counted(4)),
 			},
-			[]string{"did not answer in time", "One more failed login locks the account", "sign in once with the right password"},
+			[]string{"did not respond in time", "One more failed login locks the account", "sign in once with the right password"},
 			"",
 		},
 		"limited, last attempt": {
@@ -369,7 +369,7 @@ func TestRotationMessages(t *testing.T) {
 			stoppedBy(account.DirectorySilent, ""),
 			[]string{
 				"The engine stopped rotating after 10 failures in a row",
-				"the directory idm did not answer. Solve that", "<vault write -f erp/rotate/gl>",
+				"the directory idm did not respond. Solve that", "<vault write -f erp/rotate/gl>",
 			},
 			"",
 		},
@@ -382,7 +382,7 @@ func TestRotationMessages(t *testing.T) {
 		},
 		"stopped, without a directory": {
 			[]accounttest.Change{rotatesMonthly, afterTenFailures},
-			[]string{"the pod did not answer the query about the user"},
+			[]string{"the pod did not respond to the query about the user"},
 			"directories/",
 		},
 		"refused, and being replaced": {
@@ -409,7 +409,7 @@ func TestRotationMessages(t *testing.T) {
 			[]string{"action=use_pending", "action=use_previous"},
 			"",
 		},
-		"it logs in, and one is kept": {[]accounttest.Change{kept, previous}, []string{"The login works, and every selected module answers."}, "use_"},
+		"it logs in, and one is kept": {[]accounttest.Change{kept, previous}, []string{"The login works, and every selected module responds."}, "use_"},
 	})
 }
 
@@ -457,7 +457,7 @@ func TestExpiringPasswordMessages(t *testing.T) {
 
 // expectedAdvice holds the next step that each failure's message must name. Other failures only state the cause.
 var expectedAdvice = map[account.Failure]string{
-	account.NoWay: "self_managed", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
+	account.NoWay: "directory=DIRECTORY", account.NeverLoggedIn: "MOUNT/check/gl", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "MOUNT/status/gl", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
 	account.DirectorySilent: "the directory idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
 	account.DirectoryForbids: "allowed_usernames", account.NoSuchUser: "replace_user=true", account.PolicyRefused: "password_length",

@@ -23,7 +23,7 @@ func (t messageInput) ofTokenReason() diagnosis {
 		return because(fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users.",
 			t.Integration.Username, t.record.CauseDetail)).
 			do("Check that the user is in that domain with the same spelling, active and not locked.", t.checkCommand()).
-			note("The engine tries again an hour after each refusal.")
+			note("The engine tries again an hour after each rejection.")
 	case ReasonNotSigned:
 		return because(fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed))
 	case ReasonSignerDisabled:
@@ -109,10 +109,10 @@ func removalCommand(s Snapshot) string {
 
 // tokenRefused returns the diagnosis for a token that the pod refused, with the way to resume token checks.
 func (t messageInput) tokenRefused() diagnosis {
-	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod refuses them.")
+	d := because("The identity domain issues tokens for " + t.Integration.Username + ", but the pod rejects them.")
 	step := fmt.Sprintf("Check that the signer %s has the domain and the scope of this pod, "+
 		"and that the user is active in Fusion with the same spelling.", t.Token.Name)
-	const held = "The engine stopped testing tokens, because refused ones may count towards a lock"
+	const held = "The engine stopped testing tokens, because rejected ones may count towards a lock"
 	switch denial := lockout.AllowToken(t.Ledger, t.now).Denial; {
 	case denial == lockout.DenyInARow:
 		return d.do(step, t.target().releaseFromZero()).note(held + ", so release the hold only when the cause is fixed.")

@@ -16,12 +16,12 @@ func (t messageInput) noAnswer() diagnosis {
 	d := because(cause+".").do(sentence(next), t.checkCommand())
 	if name := t.Integration.Name; t.verdict.Reason == ReasonTLSFailure && !t.Integration.NoPassword { // a write of ca_cert needs the password
 		permit := t.Mount.Write("moves/"+name, "server_url="+shell.Quote(t.Integration.ServerURL), "new_ca_cert=@FILE")
-		d = d.do("Check server_url; if the pod has a new certificate authority, make a move with new_ca_cert.", d.action).
+		d = d.do("Check server_url; if the pod has a new CA, make a move with new_ca_cert.", d.action).
 			note(orRun("To permit that move as an administrator", permit), orRun("To carry it out", t.Mount.Write("move/"+name)))
 	}
 
 	if denial := lockout.Allow(t.Ledger, t.Policy.Limits, lockout.ByEngine, t.now).Denial; denial == lockout.DenyWaits || denial == lockout.DenyUnanswered {
-		return d.do(d.step+" When it answers, release the hold, because the engine does not log in by itself.", t.target().release())
+		return d.do(d.step+" When it responds, release the hold, because the engine does not log in by itself.", t.target().release())
 	}
 	return d
 }
@@ -32,7 +32,7 @@ func (t messageInput) loginUnanswered() diagnosis {
 		d := because("An application reported failed logins, so the password may be wrong, which can be tested only when the pod is up.")
 		return t.askForPassword(d, "wait until the pod is up, and ")
 	}
-	return because("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person.").
+	return because("Oracle did not respond to the last logins and may have counted them as failed, so the engine waits for a person.").
 		do("When the pod is up, release the hold, which logs in once.", t.target().release())
 }
 
@@ -122,8 +122,8 @@ const firewallAdvice = "have Vault's outgoing address allowed in the access cont
 // unreachableText returns a clause that says what is wrong with a pod that gave no usable answer, and a clause with the next step.
 // Both are empty for any other reason.
 func unreachableText(reason Reason, detail string) (cause, next string) {
-	if strings.HasSuffix(detail, provesNoLogin) {
-		return "was not asked for a collection", "set probes to that collection"
+	if strings.HasPrefix(detail, publicProbe) {
+		return "could not verify the login", "set probes to that collection"
 	}
 
 	switch reason {
@@ -135,13 +135,13 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		next = "check whether the pod is down, and then server_url, the network and the egress proxy"
 	case ReasonTLSFailure:
 		cause = "has a TLS error"
-		next = "check server_url, or add the pod's certificate authority to ca_cert"
+		next = "if the pod has a private CA, add ca_cert=@FILE; otherwise check server_url"
 	case ReasonTimeout:
-		cause = "did not answer in time"
+		cause = "did not respond in time"
 		next = "check whether the pod is in maintenance; if only this resource is slow, " +
 			"set probes to a cheaper one, or raise timeout (a whole check ends after 36 seconds)"
 	case ReasonThrottled:
-		cause = "answers 429 (too many requests)"
+		cause = "returns 429 (too many requests)"
 		next = "lengthen check_period, or lower max_concurrent_checks_per_host"
 	case ReasonUnavailable:
 		cause = "is unavailable"
@@ -153,7 +153,7 @@ func unreachableText(reason Reason, detail string) (cause, next string) {
 		cause = "is behind a firewall that blocks Vault"
 		next = firewallAdvice
 	case ReasonBlocked:
-		cause = "answers 403 without Fusion's own error"
+		cause = "returns 403 without Fusion's own error"
 		next = "grant the user the privilege, or set probes to a resource that it may read; " +
 			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 	case ReasonUnexpected:
@@ -173,7 +173,7 @@ func unexpectedText(detail string) (cause, next string) {
 	case strings.HasSuffix(detail, lacksItems) && !strings.HasPrefix(detail, "HTTP 200: "): // the body is neither a page nor a message
 		return unexpected, "check that server_url is the pod's URL, or set probes to a collection"
 	}
-	return unexpected, "check whether the pod is in maintenance, and then whether server_url leads to a sign-on page"
+	return unexpected, "check whether the pod is in maintenance, and then server_url"
 }
 
 // CouldNotAsk returns the message for a check that could not verify the login.

@@ -48,9 +48,13 @@ func TestDeniedPasswordCanBeStoredAsTheAnswerSays(t *testing.T) {
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 			prepare(m)
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, passwordByHand))
-			m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": passwordByHand}, "verify_connection=false")
+			way := "verify_connection=false"
+			if name == "entered before Fusion" {
+				way = "retry_refused=true"
+			}
+			m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": passwordByHand}, way)
 			answer := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl",
-				map[string]any{"action": "adopt", "password": passwordByHand}, "verify_connection=false")
+				map[string]any{"action": "adopt", "password": passwordByHand}, way)
 			paste(m, mounttest.CommandsIn(answer)[0].Line)
 			if m.Read("creds/gl")["password"] != passwordByHand {
 				t.Errorf("applications get the old password after: %s", answer)

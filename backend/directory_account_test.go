@@ -134,3 +134,20 @@ func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 		})
 	}
 }
+
+func TestRejectedDirectoryNamesTheEndOfPasswordLogins(t *testing.T) {
+	t.Parallel()
+	for endDate, want := range map[string]bool{"2020-03-31": true, "2099-03-31": false} {
+		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+		m.Ok(logical.UpdateOperation, "config", map[string]any{"password_end_date": endDate})
+		m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(map[string]any{"password": "Wrong-Horse-1", "verify_connection": false}))
+		m.Write(map[string]any{"directory": "d", "password": "Wrong-Horse-2", "verify_connection": false})
+		m.Check()
+
+		message, _ := m.Read("directories/d")["message"].(string)
+
+		if got := strings.Contains(message, "identity_domain"); got != want {
+			t.Errorf("with the end on %s, naming the other type is %t, want %t, in: %s", endDate, got, want, message)
+		}
+	}
+}

@@ -143,13 +143,13 @@ func (w writtenIntegration) refusedWarnings() (warnings []string) {
 	s := w.snapshot
 	plan := w.result.Plan
 	if w.patch.Password.Sent && !plan.Current.NeedsVerification() && s.Refusal().Refused {
-		warnings = append(warnings, "Oracle refused this password before, so no login was sent: "+
+		warnings = append(warnings, "Oracle rejected this password before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" action=release`")
 	}
 
 	standbyRefused := s.Standby != nil && s.Standby.Refusal().Refused
 	if w.patch.StandbyPassword.Sent && !plan.Standby.NeedsVerification() && standbyRefused {
-		warnings = append(warnings, "Oracle refused this password of the standby account before, so no login was sent: "+
+		warnings = append(warnings, "Oracle rejected this password of the standby account before, so no login was sent: "+
 			"if the account was unlocked since, run `vault write MOUNT/reconcile/"+w.patch.Name+" account=standby action=release`")
 	}
 	return warnings

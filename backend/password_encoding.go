@@ -26,7 +26,7 @@ func encodingWarning(f fields) string {
 		return ""
 	}
 	return fmt.Sprintf("%s: the engine sends characters such as umlauts as UTF-8, but Basic authentication does not specify an encoding: "+
-		"a server that expects another one refuses the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
+		"a server that expects another one rejects the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
 }
 
 func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {

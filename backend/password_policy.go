@@ -44,6 +44,6 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		return nil, usererror.New(usererror.BadPasswordPolicy,
 			"password_policy: rotations cannot use the passwords of this Vault password policy: %v", lastFault)
 	}
-	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion refuses unless its complexity is custom: " +
+	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion rejects unless its complexity is custom: " +
 		`add rule "charset" { charset = "0123456789" min-chars = 1 } to it`}, nil
 }

@@ -91,7 +91,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
 		markNoResult(answer, why)
 	} else if options.By == lockout.ByPerson && snapshot.LastLoginRefused(options.Side) {
-		answer.AddWarning("Oracle refused the login (HTTP 401), and about five failed logins lock the account: " +
+		answer.AddWarning("Oracle rejected the login (HTTP 401), and about five failed logins lock the account: " +
 			"do not repeat this command, but follow the status's message")
 	}
 

@@ -38,7 +38,7 @@ func TestWriteVerifiesThenStores(t *testing.T) {
 func TestWrongPasswordIsRefusedAndNothingStored(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}), "login 1,")
+	text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}), "(1 ")
 	if strings.Contains(text, "Wrong-Horse-9") {
 		t.Errorf("the refusal says %q", text)
 	}

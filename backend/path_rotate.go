@@ -134,7 +134,7 @@ func harmWarnings(s account.Snapshot) (warnings []string) {
 		warnings = append(warnings, "the last check of the account that becomes current showed that it "+account.LackText(lacking))
 	}
 	if s.Integration.NoAutoRotate {
-		warnings = append(warnings, "auto_rotate is false, so programs may keep a copy of the password, and lock the account with it "+
+		warnings = append(warnings, "auto_rotate is false, so applications may keep a copy of the password, and lock the account with it "+
 			"after a rotation: give them the new one from `vault read MOUNT/creds/"+s.Integration.Name+"`")
 	}
 	return warnings

@@ -82,3 +82,23 @@ func TestErrorsNameTheMistake(t *testing.T) {
 		t.Errorf("after a 400: %s", text)
 	}
 }
+
+func TestFileHintNeedsAFileName(t *testing.T) {
+	t.Parallel()
+	for password, want := range map[string]bool{
+		"password.txt":        true,
+		"./pw":                true,
+		"/run/secrets/oracle": true,
+		`C:\Temp\pw`:          true,
+		"wrong":               false,
+		"SecurePassword123!":  false,
+		"Spring.2027":         false,
+		"Ab3/x9Qk+z":          false,
+	} {
+		text := writing("password", password)(mounttest.NewMount(t))
+
+		if got := strings.Contains(text, "@"); got != want {
+			t.Errorf("the hint for %q is %t, want %t, in: %s", password, got, want, text)
+		}
+	}
+}

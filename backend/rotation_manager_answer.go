@@ -53,10 +53,10 @@ func (a managerAnswer) warning(registers bool, err error) string {
 	case a == managerAbsent:
 		return "" // without a rotation manager, there is no job to deregister
 	case a == managerSilent && registers:
-		return fmt.Sprintf("Vault's rotation manager did not answer within %d seconds, so the schedule may not be registered there: %s; "+
+		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so the schedule may not be registered there: %s; "+
 			"to try again, write the schedule again", seconds(managerLimit), ownSchedule)
 	case a == managerSilent:
-		return fmt.Sprintf("Vault's rotation manager did not answer within %d seconds, so it may still have a job for this policy: %s",
+		return fmt.Sprintf("Vault's rotation manager did not respond within %d seconds, so it may still have a job for this policy: %s",
 			seconds(managerLimit), harmless)
 	case registers:
 		return fmt.Sprintf("Vault's rotation manager refused the schedule (%s): %s; to try again, write the schedule again",

@@ -45,15 +45,15 @@ func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 			status.Error(codes.Unavailable, "transport is closing"), managerRefused,
 			"(transport is closing)", "(transport is closing)",
 		},
-		"no answer in time": {
+		"no response in time": {
 			status.Error(codes.DeadlineExceeded, "stream ended"), managerSilent,
-			"did not answer within 3 seconds", "may still have a job",
+			"did not respond within 3 seconds", "may still have a job",
 		},
-		"no answer in time in one process": {
-			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerSilent, "did not answer within 3 seconds", "may still have a job",
+		"no response in time in one process": {
+			fmt.Errorf("wait for its turn: %w", context.DeadlineExceeded), managerSilent, "did not respond within 3 seconds", "may still have a job",
 		},
 		"a manager that waited too long itself": {
-			status.Error(codes.Internal, context.DeadlineExceeded.Error()), managerSilent, "did not answer within 3 seconds", "may still have a job",
+			status.Error(codes.Internal, context.DeadlineExceeded.Error()), managerSilent, "did not respond within 3 seconds", "may still have a job",
 		},
 	} {
 		got := managerAnswerTo(tt.err)

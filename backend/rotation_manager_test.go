@@ -172,7 +172,7 @@ func TestManagerRefusalIsWarning(t *testing.T) {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
 			answer = m.Write(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)})
-			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "self_managed") || len(v.takeCalls()) != 0 {
+			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "no directory") || len(v.takeCalls()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
@@ -214,7 +214,7 @@ func TestManagerIsNotCalledOutsideEnterprise(t *testing.T) {
 		for _, period := range []any{"30d", "60d", 0} {
 			answer, err := m.Do(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": period})
 			if answer != nil || err != nil {
-				t.Errorf("%s: a period of %v was answered with %v, %v", name, period, answer, err)
+				t.Errorf("%s: a period of %v was responded with %v, %v", name, period, answer, err)
 			}
 		}
 		m.Ok(logical.DeleteOperation, "policies/p", nil)

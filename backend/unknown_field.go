@@ -43,7 +43,7 @@ var noSuchField = map[string]string{
 
 const (
 	noAPIToken     = "omit it, because Fusion's REST API takes a user name and password, and a signer gets tokens from the identity domain"
-	alwaysVerified = "the engine always verifies certificates, and takes a private authority as ca_cert"
+	alwaysVerified = "the engine always verifies certificates, and takes a private CA as ca_cert"
 )
 
 // fieldShape matches a name without digits and punctuation. A password such as Password1 is one letter away from a field, but does not match.
@@ -85,7 +85,7 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		explanations = append(explanations, text)
 	}
 
-	text := "unknown field; " + strings.Join(explanations, " Also, ")
+	text := "unknown field; " + strings.Join(withoutRepeatedAdvice(explanations), " Also, ")
 
 	// If the error left out an accepted dry_run or retry_refused, the agent would conclude that the engine lacks it. The list names it.
 	agentNeedsList := slices.Contains(accepted, "dry_run") || slices.Contains(accepted, "retry_refused")
@@ -93,6 +93,17 @@ func (b *backend) checkFieldNames(path *framework.Path, sent map[string]any) err
 		text += " This path accepts " + cmp.Or(strings.Join(fieldNames(path), ", "), "no fields")
 	}
 	return usererror.New(usererror.UnknownField, "%s", text)
+}
+
+// withoutRepeatedAdvice returns the explanations, and cuts off the advice of each that the next one repeats.
+func withoutRepeatedAdvice(explanations []string) []string {
+	short := slices.Clone(explanations)
+	for i := range len(short) - 1 {
+		if fact, advice, found := strings.Cut(short[i], ": see "); found && strings.HasSuffix(short[i+1], advice) {
+			short[i] = fact + "."
+		}
+	}
+	return short
 }
 
 // checkNames returns an error if a write or a deletion has a field that it would ignore.

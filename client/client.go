@@ -44,7 +44,7 @@ const (
 // ErrRefused means that a request was not sent, because Oracle has refused the credential that Vault still returns. Requests resume
 // when Vault returns another credential or verifies the refused credential, or after a call to Forgive. If Oracle refused both a
 // token and its replacement, the Client also tries a new token after an hour.
-var ErrRefused = errors.New("oracle has refused the credential that Vault serves, and it is not sent again because refused logins " +
+var ErrRefused = errors.New("oracle has rejected the credential that Vault serves, and it is not sent again because rejected logins " +
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
 
 // ErrClosed means that a request was not sent, because Close was called.

@@ -23,7 +23,7 @@ import (
 const lateAnswerWait = time.Minute
 
 // errGaveUp is the outcome of a login for whose answer only the Client still waits.
-var errGaveUp = errors.New("no answer in time")
+var errGaveUp = errors.New("no response in time")
 
 // errPanicked is the outcome of a login during which a function of the application panicked.
 var errPanicked = errors.New("the client's Base or LoginMayHaveFailed panicked")
@@ -56,7 +56,7 @@ func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (contex
 	if c.options.NoTimeout {
 		return ctx, func() {}
 	}
-	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no answer within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
+	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no response within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
 }
 
 // untilDone runs exchange in another goroutine, and returns its result or the reason why ctx ended first.

@@ -25,7 +25,7 @@ type PathHeldError struct {
 
 // Error implements error.
 func (e *PathHeldError) Error() string {
-	return fmt.Sprintf("oracle answers 401 on %q, so this path is held until %s: check that the user has the privilege for this service, "+
+	return fmt.Sprintf("oracle returns 401 on %q, so this path is held until %s: check that the user has the privilege for this service, "+
 		"and that the service accepts this kind of login", e.Path, e.Until.UTC().Format(time.RFC3339))
 }
 

@@ -54,7 +54,7 @@ func (p testPause) after(o outcome, began, now time.Time) testPause {
 }
 
 func errSilent(cause error) error {
-	return fmt.Errorf("it has not answered since an earlier request was lost (%w): check the firewall, and check whether Oracle is in maintenance", cause)
+	return fmt.Errorf("it has not responded since an earlier request was lost (%w): check the firewall, and check whether Oracle is in maintenance", cause)
 }
 
 func (cc *cachedCredential) testing() bool { return !cc.testBegan.IsZero() }

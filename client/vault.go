@@ -20,7 +20,7 @@ var ErrNoPlugin = errors.New("the plugin of this mount is not running: check on 
 	"vault operator step-down or restart the active node")
 
 // ErrNotVault means that the response came from another server, such as a load balancer in front of Vault.
-var ErrNotVault = errors.New("the server that answered is not Vault: check Vault's address, and any proxy in front of Vault")
+var ErrNotVault = errors.New("the server that responded is not Vault: check Vault's address, and any proxy in front of Vault")
 
 // pluginFailure matches Vault's messages about a plugin that does not run. They have no code, and their status is misleading. After a
 // restart Vault answers 404, as for a mount that is gone. After the plugin has ended it answers 500, or 403 if the operating system's

@@ -146,7 +146,7 @@ func TestAnswers(t *testing.T) {
 			pod: status(oraclesim.Fault{Status: 503, RetryAfter: "9223372036"}), want: answer(oracle.Unavailable, 503, ""), logins: 1,
 		},
 
-		"a body cut short": {pod: fault(oraclesim.FaultTruncated), want: answer(oracle.UnexpectedContent, 200, "broke during the answer"), logins: 1},
+		"a body cut short": {pod: fault(oraclesim.FaultTruncated), want: answer(oracle.UnexpectedContent, 200, "broke during the response"), logins: 1},
 		"a JSON text cut short": {
 			pod: serving(body(200, "application/json", envelope[:40])), want: answer(oracle.UnexpectedContent, 200, ""), logins: 1,
 		},

@@ -147,7 +147,7 @@ func TestStalledHandshakeClosesConnection(t *testing.T) {
 		var connected atomic.Bool
 		ctx := httptrace.WithClientTrace(within(t, patience), beforeTLS(func() { connected.Store(true) }))
 		endpoint.Timeout = timeout
-		wantAnswer(t, ask(ctx, newClient(t), endpoint, login()), notSent(oracle.Timeout, "no answer in time"))
+		wantAnswer(t, ask(ctx, newClient(t), endpoint, login()), notSent(oracle.Timeout, "no response in time"))
 		return connected.Load()
 	})
 	select {
@@ -279,7 +279,7 @@ func TestTLSSessionsAreResumed(t *testing.T) {
 	client := newClient(t)
 	for range 3 {
 		if answer := ask(t.Context(), client, p.endpoint, login()); answer.Outcome != oracle.OK {
-			t.Fatalf("the answer is %+v", answer)
+			t.Fatalf("the response is %+v", answer)
 		}
 	}
 	var resumed []bool
@@ -298,6 +298,6 @@ func TestTLSSessionsAreResumed(t *testing.T) {
 	stranger := p.endpoint
 	stranger.CACert = string(startSim(t).sim.CACertPEM())
 	if answer := ask(t.Context(), client, stranger, login()); answer.Outcome != oracle.TLSFailure {
-		t.Errorf("under another authority the answer is %+v", answer)
+		t.Errorf("under another authority the response is %+v", answer)
 	}
 }

@@ -116,10 +116,10 @@ func TestFusionAnswers(t *testing.T) {
 		"429":             {retryAfter("0", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 2},
 		"429, much later": {retryAfter("300", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 1},
 		"503":             {retryAfter("0", 503), as(unproved, answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}), 2},
-		"no answer": {hijacked(""), as(oracle.LoginUnanswered, oracle.Answer{
+		"no response": {hijacked(""), as(oracle.LoginUnanswered, oracle.Answer{
 			Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF",
 		}, oracle.UserStatus{}), 1},
-		"a body that breaks off": {breakInBody(200), as(unproved, odd("broke during the answer"), oracle.UserStatus{}), 1},
+		"a body that breaks off": {breakInBody(200), as(unproved, odd("broke during the response"), oracle.UserStatus{}), 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -207,7 +207,7 @@ func TestFusionLookUpIsNotSentAfterDeadline(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", list()))
 	look := newClient(t).LookUp(within(t, -time.Second), fusionAt(p), someone)
-	wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "no answer in time")})
+	wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginUnproved, Answer: notSent(oracle.Timeout, "no response in time")})
 	if len(p.requests()) != 0 {
 		t.Errorf("asked %s", asked(p))
 	}

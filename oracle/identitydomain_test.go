@@ -261,14 +261,14 @@ func TestDomainAnswers(t *testing.T) {
 			oracle.UserStatus{},
 			1,
 		},
-		"401":       {body(401, "text/html", "<p>"), answered(oracle.Forbidden, 401, ""), oracle.UserStatus{}, 1},
-		"403":       {json(403, `{"detail":"Not authorized.","status":403}`), answered(oracle.Blocked, 403, "Not authorized."), oracle.UserStatus{}, 1},
-		"403 SCIM":  {json(403, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"]}`), answered(oracle.Forbidden, 403, ""), oracle.UserStatus{}, 1},
-		"404":       {nil, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}, 1},
-		"429":       {retryAfter("0", 429), answered(oracle.Throttled, 429, ""), oracle.UserStatus{}, 2},
-		"503":       {retryAfter("0", 503), answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}, 2},
-		"no answer": {hijacked(""), oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, oracle.UserStatus{}, 2},
-		"broken":    {breakInBody(200), odd("broke during the answer"), oracle.UserStatus{}, 1},
+		"401":         {body(401, "text/html", "<p>"), answered(oracle.Forbidden, 401, ""), oracle.UserStatus{}, 1},
+		"403":         {json(403, `{"detail":"Not authorized.","status":403}`), answered(oracle.Blocked, 403, "Not authorized."), oracle.UserStatus{}, 1},
+		"403 SCIM":    {json(403, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"]}`), answered(oracle.Forbidden, 403, ""), oracle.UserStatus{}, 1},
+		"404":         {nil, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}, 1},
+		"429":         {retryAfter("0", 429), answered(oracle.Throttled, 429, ""), oracle.UserStatus{}, 2},
+		"503":         {retryAfter("0", 503), answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}, 2},
+		"no response": {hijacked(""), oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, oracle.UserStatus{}, 2},
+		"broken":      {breakInBody(200), odd("broke during the response"), oracle.UserStatus{}, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

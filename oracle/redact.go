@@ -27,7 +27,7 @@ const (
 
 // Redacted replaces a whole message that contains a credential. If only the credential were masked, a reader could guess it
 // from the surrounding words.
-const Redacted = "(not shown, because the answer repeats a credential)"
+const Redacted = "(not shown, because the response repeats a credential)"
 
 // sanitize returns a server's message as one printable line, truncated to maxDetail characters. It returns Redacted if the
 // message contains a credential.

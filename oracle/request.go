@@ -192,18 +192,18 @@ func (r request) read(response *http.Response) Answer {
 	case status >= 300 && status < 400:
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):
-		answer.Detail = "the answer was not complete in time"
+		answer.Detail = "the response was not complete in time"
 		if outcome == UnexpectedContent { // keep an outcome such as Refused, which does not depend on the unread body
 			answer.Outcome = Timeout
 		}
 	case err != nil:
-		answer.Detail = "the connection broke during the answer"
+		answer.Detail = "the connection broke during the response"
 	case !complete:
-		answer.Detail = "the answer was larger than 1 MiB"
+		answer.Detail = "the response was larger than 1 MiB"
 	case message != "":
 		answer.Detail = message
 	case r.yieldsSecret && status < 300 && !looksLikeHTML(header, body):
-		answer.Detail = "an answer of another form (not shown, because it may contain a secret)"
+		answer.Detail = "a response of another form (not shown, because it may contain a secret)"
 	default:
 		answer.Detail = quotable(detail(header, body), r.auth)
 	}

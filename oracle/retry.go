@@ -90,7 +90,7 @@ func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 		return answer
 	case isTimeout(err):
 		answer.Outcome = Timeout
-		answer.Detail = "no answer in time"
+		answer.Detail = "no response in time"
 		return answer
 	case answer.Delivery == NotSent && isTLSFailure(err):
 		answer.Outcome = TLSFailure

@@ -100,7 +100,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"200 with a page called JSON": {json(200, page), unsure, unproved, answered(odd, 200, "Blocked")},
 		"200 with the user as a page": {body(200, "text/html", whole), unsure, unproved, answered(odd, 200, "HTML")},
 		"200 with the user as a text": {body(200, "text/plain", whole), unsure, unproved, answered(odd, 200, "Clerk")},
-		"200 with a body that breaks": {breakInBody(200), unsure, unproved, answered(odd, 200, "broke during the answer")},
+		"200 with a body that breaks": {breakInBody(200), unsure, unproved, answered(odd, 200, "broke during the response")},
 		"202 with the user":           {json(202, whole), unsure, unproved, answered(odd, 202, "Clerk")}, // 202 means that it is not done yet
 		"205":                         {body(205, "", ""), unsure, unproved, answered(odd, 205, "")},
 		"206 with the user":           {json(206, whole), unsure, unproved, answered(odd, 206, "Clerk")},
@@ -139,7 +139,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"400 with the user":       {json(400, whole), policy, unproved, answered(odd, 400, "Clerk")},
 		"400 with a page":         {body(400, "text/html", page), unsure, unproved, answered(odd, 400, "Blocked")},
 		"400 with a page as text": {body(400, "text/plain", "\ufeff "+page), unsure, unproved, answered(odd, 400, "Blocked")},
-		"400 that breaks":         {breakInBody(400), unsure, unproved, answered(odd, 400, "broke during the answer")},
+		"400 that breaks":         {breakInBody(400), unsure, unproved, answered(odd, 400, "broke during the response")},
 		"401 with a page":         {body(401, "text/html", page), denied, refused, answered(oracle.Refused, 401, "")},
 		"401 with the user":       {json(401, whole), denied, refused, answered(oracle.Refused, 401, "Clerk")},
 		"401 that breaks":         {breakInBody(401), denied, refused, answered(oracle.Refused, 401, "")},
@@ -174,7 +174,7 @@ func TestSetPasswordAnswers(t *testing.T) {
 		"502 with the user":    {json(502, whole), unsure, unproved, answered(oracle.Unavailable, 502, "Clerk")},
 		"503 with Retry-After": {retryAfter("0", 503), unsure, unproved, answered(oracle.Unavailable, 503, "")},
 		"504 with a page":      {body(504, "text/html", page), unsure, unproved, answered(oracle.Unavailable, 504, "Blocked")},
-		"no answer": {
+		"no response": {
 			hijacked(""), unsure, oracle.LoginUnanswered,
 			oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"},
 		},

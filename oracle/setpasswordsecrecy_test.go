@@ -48,7 +48,7 @@ func TestSetPasswordReportsOraclesReason(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"must hold 2 digits":        "must hold 2 digits",
-		"must not be like " + fresh: "(not shown, because the answer repeats a credential)",
+		"must not be like " + fresh: "(not shown, because the response repeats a credential)",
 		"must not begin with Can":   "must not begin with Can",
 		"must not be of " + user:    "must not be of " + user,
 	} {

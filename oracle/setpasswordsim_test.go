@@ -178,7 +178,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		},
 		"503 once, with Retry-After": {want: broken, faults: at(oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
 		"a sign-in page":             {want: page, words: "Sign In", faults: at(oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short":           {want: page, words: "broke during the answer", faults: at(oraclesim.Fault{Kind: "truncated"})},
+		"a body cut short":           {want: page, words: "broke during the response", faults: at(oraclesim.Fault{Kind: "truncated"})},
 		"a body of two MiB":          {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
 		"a lost reply":               {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
 		"a reset":                    {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
@@ -290,7 +290,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"a lost reply":     {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
 		"a reset":          {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
 		"a sign-in page":   {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short": {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
+		"a body cut short": {want: page, words: "broke during the response", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
 
 		"a wrong secret": {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }},
 		"no such client": {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) }},

@@ -178,7 +178,7 @@ func (s *survey) skip(plans []Plan) {
 		s.findings.Modules = append(s.findings.Modules, Finding{
 			Module: plan.Module,
 			Result: ModuleInError,
-			Detail: "not queried, because an earlier request got no answer",
+			Detail: "not queried, because an earlier request got no response",
 		})
 	}
 }

@@ -56,7 +56,7 @@ func hangInBody(status int) http.HandlerFunc {
 const incomplete = "was not complete in time"
 
 func timedOut() oracle.Answer {
-	return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "no answer in time"}
+	return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "no response in time"}
 }
 
 // A login without a response is not retried. A status that arrives before the timeout keeps its meaning.
@@ -95,7 +95,7 @@ func TestStalledHandshakeIsRetried(t *testing.T) {
 		defer client.Close()
 		endpoint := endpointAt("https://localhost", "")
 		endpoint.Timeout = attemptTimeout
-		wantAnswer(t, ask(within(t, patience), client, endpoint, login()), notSent(oracle.Timeout, "no answer in time"))
+		wantAnswer(t, ask(within(t, patience), client, endpoint, login()), notSent(oracle.Timeout, "no response in time"))
 		if dials.Load() != 2 {
 			t.Errorf("%d connections, want 2", dials.Load())
 		}

@@ -49,7 +49,7 @@ func TestTokenAnswers(t *testing.T) {
 		"a token called HTML":  {body(200, "text/html", tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "HTML"), 1},
 		"a token with 201":     {json(201, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 201, hidden), 1},
 		"a token cut short":    {json(200, tokenAnswer[:60]), oracle.LoginUnproved, odd, 1},
-		"a token that breaks":  {breakInBody(200), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "broke during the answer"), 1},
+		"a token that breaks":  {breakInBody(200), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "broke during the response"), 1},
 		"a sign-in page":       {body(200, "text/html", "<title>Sign In</title>"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 200, "Sign In"), 1},
 		"a token with 400":     {json(400, tokenAnswer), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, ""), 1},
 		"401": {
@@ -77,9 +77,9 @@ func TestTokenAnswers(t *testing.T) {
 			func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/x", http.StatusTemporaryRedirect) },
 			oracle.LoginUnproved, answered(oracle.UnexpectedContent, 307, "redirect"), 1,
 		},
-		"429":       {retryAfter("0", 429), oracle.LoginUnproved, answered(oracle.Throttled, 429, ""), 2},
-		"503":       {retryAfter("0", 503), oracle.LoginUnproved, answered(oracle.Unavailable, 503, ""), 2},
-		"no answer": {hijacked(""), oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, 1},
+		"429":         {retryAfter("0", 429), oracle.LoginUnproved, answered(oracle.Throttled, 429, ""), 2},
+		"503":         {retryAfter("0", 503), oracle.LoginUnproved, answered(oracle.Unavailable, 503, ""), 2},
+		"no response": {hijacked(""), oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -112,7 +112,7 @@ func TestLastAnswerOfUnreachableDirectoryBlocksNoLogin(t *testing.T) {
 				f.Advance(wait)
 				wantStatus(f.Mount, fmt.Sprint("after ", wait), fields{"state": "ok", "held": false, "directory_view": view})
 			}
-			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not answer") {
+			if message := fmt.Sprint(f.Read("status/gl")["message"]); !strings.Contains(message, "did not respond") {
 				t.Errorf("the message does not mention the directory: %s", message)
 			}
 		})

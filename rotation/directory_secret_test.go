@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-const secretRefused = "Oracle refused this secret before"
+const secretRefused = "Oracle rejected this secret before"
 
 func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 	t.Parallel()
@@ -55,7 +55,7 @@ func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 				mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Wrong-Horse-9"))
 			}
 			if answer := m.Ok(logical.PatchOperation, path, wrong); answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
-				t.Errorf("sent once more it answered %v %v", answer.Data, answer.Warnings)
+				t.Errorf("sent once more it responded %v %v", answer.Data, answer.Warnings)
 			}
 		})
 	}
@@ -72,7 +72,7 @@ func TestDirectoryRecoversAfterItsUserIsUnlocked(t *testing.T) {
 	pod.AdvanceClock(2 * time.Hour)
 	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": mounttest.AdminSecret})
 	if answer.Data["state"] != "ok" {
-		t.Errorf("with the same secret again it answered %v %v", answer.Data, answer.Warnings)
+		t.Errorf("with the same secret again it responded %v %v", answer.Data, answer.Warnings)
 	}
 }
 
@@ -85,7 +85,7 @@ func TestUnverifiedSecretIsTriedByNextCheck(t *testing.T) {
 	mounttest.AssertFields(t, "refused", m.Read("directories/fusion"), map[string]any{"state": "held"})
 	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, secretRefused) || answer.Data["state"] != "unchecked" {
-		t.Errorf("it answered %v %q", answer.Data, text)
+		t.Errorf("it responded %v %q", answer.Data, text)
 	}
 	m.Check()
 	mounttest.AssertFields(t, "tried", m.Read("directories/fusion"), map[string]any{"state": "ok"})

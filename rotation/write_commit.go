@@ -214,7 +214,7 @@ func (w *Writer) permitTry(ctx context.Context, entry store.IntegrationEntry, us
 		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
 		return []string{"the lockout guard could not store the new password: if the status shows a hold, run " + release}
 	case !permitted:
-		return []string{"Oracle refused this password before, so the engine does not try it by itself: " +
+		return []string{"Oracle rejected this password before, so the engine does not try it by itself: " +
 			"if it is right and the account was unlocked since, run " + release}
 	}
 

@@ -133,7 +133,7 @@ func (w *Writer) verifyDirectory(
 // errDirectoryDenied returns the error for a write whose login the lockout guard has denied.
 func (w *Writer) errDirectoryDenied(name string, next store.DirectoryEntry, decision lockout.Decision) error {
 	if decision.Denial == lockout.DenyRejected {
-		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, "+
+		return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle rejected this secret before, "+
 			"and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, "+
 			"store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	}
@@ -249,7 +249,7 @@ func (w *Writer) permitDirectory(ctx context.Context, name string, entry store.D
 		w.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
 		return []string{"the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more"}
 	case !permitted:
-		return []string{"Oracle refused this secret before, so the engine does not try it by itself: " +
+		return []string{"Oracle rejected this secret before, so the engine does not try it by itself: " +
 			"if it is right and the user was unlocked since, send it once more"}
 	}
 	return nil

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-const knownRefused = "Oracle refused this password before"
+const knownRefused = "Oracle rejected this password before"
 
 func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 	t.Parallel()

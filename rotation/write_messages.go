@@ -1,7 +1,6 @@
 package rotation
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -73,16 +72,21 @@ func errRejected(verification account.Verification, policy account.Policy) error
 	now := time.Now()
 	ledger := verification.Ledger
 	failures := lockout.HoldOf(ledger, policy.Limits, now).Refused + ledger.ReaderFailures // Oracle counts those of applications too
-	count := fmt.Sprintf("That was failed login %d, and about five lock the account", failures)
+	risk := fmt.Sprintf("about five failed logins lock it (%d so far)", failures)
 	quote := account.Quote(verification.Findings.Cause.Detail)
 
-	cause := cmp.Or(account.Paragraph(quote, account.DirectoryText(ledger)), "The user name or password is probably wrong.")
-	step := ", so look at it in Fusion before you try again. After an unlock, wait an hour"
-	if until, lags := ledger.LagsUntil(policy.Limits, now); lags {
+	cause := account.Paragraph(quote, account.DirectoryText(ledger))
+	step := "Check the account in Fusion before you try again, because " + risk
+	switch until, lags := ledger.LagsUntil(policy.Limits, now); {
+	case lags:
 		cause = account.Paragraph(quote, "After a recent unlock, it may reject the right password until "+clock.Stamp(until)+".")
-		step = ". If the password is right, store it with verify_connection=false, and the engine verifies it later"
+		step = "If the password is right, store it with verify_connection=false, which spares the account: " + risk
+	case quote != "" || ledger.ShowsLockedOrInactive():
+		step += ". After an unlock, wait an hour"
+	case cause == "":
+		cause = "The user name or password is probably wrong."
 	}
-	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s%s", cause, count, step)
+	return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle rejected the login (HTTP 401). %s %s", cause, step)
 }
 
 // errNoPrivilege returns the error for modules that answered 403 to a valid login or token, which proof names.

@@ -194,9 +194,9 @@ func replacedText(options patch.Options, d lockout.Decision, pair bool) string {
 	case !d.Since.IsZero():
 		return account.Denied(d)
 	case options.Verify:
-		return earlier + ", and Oracle refused it when it was written again"
+		return earlier + ", and Oracle rejected it when it was written again"
 	}
-	return earlier + ", and Oracle has not refused the stored one"
+	return earlier + ", and Oracle has not rejected the stored one"
 }
 
 // errReplaced returns the error for writing a replaced password of an integration. The message says how to store the password anyway.

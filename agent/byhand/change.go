@@ -78,7 +78,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 	c.sayf("Recent readers in Vault: %s.", readerNames(s.Usage.RecentReaders(c.now())))
 
 	if s.PasswordRefused {
-		c.sayf("Stop every application now, unless it uses the proxy: each login with the refused password brings a lock closer.")
+		c.sayf("Stop every application now, unless it uses the proxy: each login with the rejected password brings a lock closer.")
 	} else {
 		c.sayf("Stop every application, unless it uses the proxy, or reads Vault each minute and stops when that fails.")
 	}
@@ -92,7 +92,7 @@ func (c *change) introduce(ctx context.Context) (step, error) {
 
 	// In two cases, the change may not be needed at all.
 	if s.PasswordRefused && s.State == account.StateRejected && !s.PasswordEnded(c.now()) {
-		c.sayf("If applications still work, answer no and change nothing: Oracle may be refusing only Vault.")
+		c.sayf("If applications still work, answer no and change nothing: Oracle may be rejecting only Vault.")
 	}
 	if s.RotatesInTime(c.now()) && !s.Critical() {
 		c.sayf("The engine rotates this password on %s, so it needs no change by hand. To rotate it now, run `%s` instead.",
@@ -223,7 +223,7 @@ func (c *change) setInFusion(ctx context.Context) (step, error) {
 func (c *change) serve(ctx context.Context) (step, error) {
 	c.person.Step("5. Serve the password")
 	if !c.verified {
-		c.sayf("No login has verified the password in Vault. If Oracle refuses it, applications will lock the account.")
+		c.sayf("No login has verified the password in Vault. If Oracle rejects it, applications will lock the account.")
 	}
 	if c.resumed || !c.verified {
 		if yes, err := c.confirm(ctx, "Enable "+c.name+"?"); !yes {

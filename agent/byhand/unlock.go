@@ -42,7 +42,7 @@ func (c *change) askUnlock(ctx context.Context) error {
 	if c.unlockDelay > time.Minute {
 		period = fmt.Sprintf("%.0f minutes", math.Ceil(c.unlockDelay.Minutes()))
 	}
-	c.sayf("Oracle can refuse the right password of a user who was just unlocked.")
+	c.sayf("Oracle can reject the right password of a user who was just unlocked.")
 	unlocked, err := c.confirm(ctx, "Did somebody unlock the user in the last "+period+"?")
 	if err != nil {
 		return err

@@ -22,13 +22,13 @@ func (c *change) decide(ctx context.Context) (step, error) {
 	}
 	logins := []option{{"test", "log in with the password in Vault, if Fusion has the same one", c.askAndTest}}
 	if c.mustWait() {
-		c.sayf("Until %s, Oracle may refuse the right password, and failed logins can lock the user again.", clock.Readable(c.waitEnds))
+		c.sayf("Until %s, Oracle may reject the right password, and failed logins can lock the user again.", clock.Readable(c.waitEnds))
 		logins = []option{
 			{"wait", "log in then with the password in Vault", c.beginWait},
 			{"test", "log in now, although that may fail", c.testStored},
 		}
 	} else if c.status.PasswordRefused {
-		c.sayf("Oracle refused it at the last login.")
+		c.sayf("Oracle rejected it at the last login.")
 	}
 
 	return c.menu(ctx, append(logins,

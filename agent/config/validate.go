@@ -80,11 +80,11 @@ func (c Config) fileProblem(key, path string) string {
 	switch key {
 	case "vault.ca_cert":
 		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
-			return "has no PEM certificate: name the file with the authority of Vault's certificate"
+			return "has no PEM certificate: name the file with the CA of Vault's certificate"
 		}
 	case "server_ca_cert":
 		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
-			return "has no PEM certificate: name the file with the authority of the server's certificate"
+			return "has no PEM certificate: name the file with the CA of the server's certificate"
 		}
 	case "vault.auth.client_key":
 		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // an unreadable certificate is reported when client_cert is checked

@@ -101,12 +101,12 @@ func TestValidateChecksEveryFile(t *testing.T) {
 		"a CA file":                    {"vault:\n  ca_cert: DIR/pair.pem", ""},
 		"a CA file without a certificate": {
 			"vault:\n  ca_cert: DIR/token",
-			"agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the authority of Vault's certificate",
+			"agent.yaml:2: vault.ca_cert: has no PEM certificate: name the file with the CA of Vault's certificate",
 		},
 		"a proxy's CA file": {"proxies: [{name: a, server_ca_cert: DIR/pair.pem, web_config_file: DIR/web.yaml}]", ""},
 		"a proxy's CA file without certificate": {
 			"proxies: [{name: a, server_ca_cert: DIR/token}]",
-			"agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the authority of the server's certificate",
+			"agent.yaml:1: proxies[0].server_ca_cert: has no PEM certificate: name the file with the CA of the server's certificate",
 		},
 		"a proxy's web configuration":     {"proxies: [{name: a, web_config_file: DIR/none}]", "agent.yaml:1: proxies[0].web_config_file: " + noFile},
 		"a certificate and its key":       {cert + "DIR/pair-key.pem", ""},

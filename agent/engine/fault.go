@@ -123,7 +123,7 @@ func (c call) fault(err error) *Fault {
 	if errors.As(err, &syntax) {
 		return &Fault{Kind: Broken, Text: login.NotVault, cause: err}
 	}
-	return &Fault{Kind: Broken, Text: fmt.Sprintf("the answer of %s cannot be used: %v", c.fullPath(), err), cause: err}
+	return &Fault{Kind: Broken, Text: fmt.Sprintf("the response of %s cannot be used: %v", c.fullPath(), err), cause: err}
 }
 
 // refusal converts a response with an error status to a Fault.
@@ -146,19 +146,19 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	case response.StatusCode == http.StatusNotFound && pathNamesEntry && message != "":
 		return fail(NotFound, "%s (mount %s)", message, c.mount)
 	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
-		return fail(NotFound, "%s answered, but not like this engine: "+
+		return fail(NotFound, "%s responded, but not like this engine: "+
 			"check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
 		return fail(Refused, "%s", strings.TrimSuffix(login.RefusalText(response), usererror.FileHint)) // the hint is for the vault command
 	case login.MayBeUnaudited(response) && (c.capability == "update" || c.capability == "patch"):
 		// Before a write, Vault asks the plugin whether the entry exists. It hides why that failed, but tells it to a read.
 		const pluginAdvice = "if the log names the plugin instead, check the plugin's file and its checksum"
-		return fail(Broken, "Vault answered 500 for %s (%s): %s; %s", c.fullPath(), message, login.AuditAdvice, pluginAdvice)
+		return fail(Broken, "Vault returned 500 for %s (%s): %s; %s", c.fullPath(), message, login.AuditAdvice, pluginAdvice)
 	case login.MayBeUnaudited(response):
-		return fail(Broken, "Vault answered 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
+		return fail(Broken, "Vault returned 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
 	}
 
-	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
+	return fail(Broken, "Vault returned %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }
 
 // policy returns the name of the Vault policy file that allows the request, for use in an error message.

@@ -82,7 +82,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		"a gateway's 404 for a list":  {respond(404, `{"message":"canary"}`), list, engine.Unreachable, "is not Vault"},
 		"another engine's mount": {
 			respond(404, `{"errors":[]}`), report, engine.NotFound,
-			"oracle-financials answered, but not like this engine: " +
+			"oracle-financials responded, but not like this engine: " +
 				"check the mount, and check that the engine's version supports report",
 		},
 		"another engine's warning": {
@@ -104,7 +104,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		},
 		"400 without a message": {
 			respond(400, `{"errors":[]}`), rotate, engine.Broken,
-			"answered 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log",
+			"returned 400 for oracle-financials/rotate/gl-prod (without a message): check Vault's log",
 		},
 		"audit failure": {
 			respond(500, `{"errors":["internal error"]}`), sweep, engine.Broken,
@@ -112,7 +112,7 @@ func TestFaultKindAndAdvice(t *testing.T) {
 		},
 		"storage error": {
 			respond(500, `{"errors":["1 error occurred:\n\t* storage is gone\n\n"]}`), report, engine.Broken,
-			"answered 500 for oracle-financials/report (storage is gone): check Vault's log",
+			"returned 500 for oracle-financials/report (storage is gone): check Vault's log",
 		},
 		"the engine ran out of time": {
 			respond(503, `{"errors":["the engine could not finish in time: read it"]}`), check, engine.Unreachable,
@@ -122,16 +122,16 @@ func TestFaultKindAndAdvice(t *testing.T) {
 			respond(429, `{"errors":["request path \"x\": rate limit quota exceeded"]}`), report, engine.Unreachable,
 			"increase the quota, or the agent's interval",
 		},
-		"proxy's error page": {respond(502, "<html>canary</html>"), report, engine.Unreachable, "answered 502: check that Vault is running"},
+		"proxy's error page": {respond(502, "<html>canary</html>"), report, engine.Unreachable, "returned 502: check that Vault is running"},
 		"proxy's login page": {
 			respond(200, "<html>canary</html>"), report, engine.Broken,
-			"the server that answered is not Vault: check vault.address (or VAULT_ADDR)",
+			"the server that responded is not Vault: check vault.address (or VAULT_ADDR)",
 		},
-		"proxy's login page for a write": {respond(200, "<html>canary</html>"), sweep, engine.Broken, "the server that answered is not Vault"},
-		"empty body":                     {respond(200, ""), report, engine.Broken, "the server that answered is not Vault"},
+		"proxy's login page for a write": {respond(200, "<html>canary</html>"), sweep, engine.Broken, "the server that responded is not Vault"},
+		"empty body":                     {respond(200, ""), report, engine.Broken, "the server that responded is not Vault"},
 		"empty body for a write": {
 			respond(204, ""), check, engine.Broken,
-			"read what oracle-financials/check/gl-prod answered: it has no data; check the mount",
+			"read what oracle-financials/check/gl-prod returned: it has no data; check the mount",
 		},
 		"report with other fields": {
 			respond(200, `{"data":{"keys":["a"]}}`), report, engine.Broken, "the report of oracle-financials: it has no revision",
@@ -148,8 +148,8 @@ func TestFaultKindAndAdvice(t *testing.T) {
 			respond(200, `{"data":{"due":"many"}}`), sweep, engine.Broken,
 			"check that the agent and the engine have the same version",
 		},
-		"no data":                          {respond(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
-		"an answer that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
+		"no data":                           {respond(200, `{"data":null}`), report, engine.Broken, "it has no revision"},
+		"a response that repeats the token": {respond(400, `{"errors":["who sent `+token+`?"]}`), check, engine.Refused, "who sent [redacted]?"},
 	}
 	reached := map[engine.Kind]bool{}
 	for name, c := range cases {

@@ -104,10 +104,10 @@ func newRequest(mount, path, capability string) (call, error) {
 
 func (c call) decode(data []byte, out any) error {
 	if data == nil {
-		return unreadable(fmt.Errorf("read what %s answered: it has no data", c.fullPath()))
+		return unreadable(fmt.Errorf("read what %s returned: it has no data", c.fullPath()))
 	}
 	if err := json.Unmarshal(data, out); err != nil {
-		return unreadable(fmt.Errorf("read what %s answered: %w", c.fullPath(), err))
+		return unreadable(fmt.Errorf("read what %s returned: %w", c.fullPath(), err))
 	}
 	return nil
 }

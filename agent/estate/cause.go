@@ -91,8 +91,8 @@ func PodAdvice(mount, serverURL, first string, reason account.Reason) (account.A
 		}, true
 	case account.ReasonUnlockedWaiting:
 		return account.Advice{
-			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can refuse " +
-				"them for a while longer. Stop all programs whose logins fail." + shown,
+			Message: "Applications may be unable to log in. Several users of this pod were unlocked or released, and Oracle can reject " +
+				"them for a while longer. Stop all applications whose logins fail." + shown,
 			Action: show,
 		}, true
 	case account.ReasonPasswordsEnded:

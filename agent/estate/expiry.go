@@ -79,6 +79,11 @@ func (s Status) Renewal(now time.Time) account.Renewal {
 	if s.Expiry != nil {
 		r.Expiry = *s.Expiry
 	}
+	if s.State == account.StateOK && s.OK() && s.Rules.Warning != nil {
+		if warns := r.Expiry.Add(-time.Duration(*s.Rules.Warning) * time.Second); now.Before(warns) {
+			r.OKUntil = warns
+		}
+	}
 	if s.Standby != nil {
 		r.StandbyUsername = s.Standby.Username
 	}

@@ -33,7 +33,7 @@ type SweepResult struct {
 func ReadProgress(mount string, data []byte) (Progress, error) {
 	progress := Progress{Mount: mount}
 	if err := json.Unmarshal(data, &progress); err != nil {
-		return Progress{}, fmt.Errorf("read what the sweep of %s answered: %w", mount, err)
+		return Progress{}, fmt.Errorf("read what the sweep of %s returned: %w", mount, err)
 	}
 	return progress, nil
 }

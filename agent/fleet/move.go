@@ -144,7 +144,7 @@ func (e movedEntry) result(address string) Result {
 	var warnings []string
 	if len(e.Untested) > 0 {
 		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.Untested, " and ") +
-			": a password that is refused, past its expiry or being rotated moves without a login, so read the status afterwards"}
+			": a password that is rejected, past its expiry or being rotated moves without a login, so read the status afterwards"}
 	}
 
 	switch e.Result {

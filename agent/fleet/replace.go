@@ -55,7 +55,7 @@ func leakWarning(s estate.Status, usernames []string) string {
 	if s.Standby != nil || s.Reason == account.ReasonDisabled {
 		return warning
 	}
-	return warning + "; if only the pod does not answer, you can instead disable the integration with `" +
+	return warning + "; if only the pod does not respond, you can instead disable the integration with `" +
 		shell.Mount(s.Mount).Patch("integrations/"+s.Name, "disabled=true") + "`, and run this command again"
 }
 
@@ -72,7 +72,7 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 		return Resultf(Planned, "would replace the proxy's password")
 	}
 	return Resultf(Done, "replaced the proxy's password").
-		withWarnings("programs that log in to the proxy need its new password, which `" + shell.Mount(s.Mount).Read("connector/"+s.Name) + "` shows")
+		withWarnings("applications that log in to the proxy need its new password, which `" + shell.Mount(s.Mount).Read("connector/"+s.Name) + "` shows")
 }
 
 // findReplacedProxyPasswords returns the names of the integrations for which the audit record shows a new proxy password after the

@@ -108,7 +108,7 @@ func TestFailureIsLoggedOnceWithoutAddress(t *testing.T) {
 		"a redirect":       {status(http.StatusFound), "does not follow redirects"},
 		"a bad redirect":   {raw("HTTP/1.1 302 Found\r\nLocation: https://canary%zz/\r\n\r\n"), "the connection ended"},
 		"an echo":          {raw(address + "\r\n\r\n"), `tries again by itself"`},
-		"a stalled server": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, "did not answer in time"},
+		"a stalled server": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, "did not respond in time"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -184,15 +184,15 @@ func kvError(action string, err error) error {
 	var response *api.ResponseError
 	switch {
 	case !errors.As(err, &response):
-		return fmt.Errorf("%s: the request ended without a usable answer: run the command again", action)
+		return fmt.Errorf("%s: the request ended without a usable response: run the command again", action)
 	case login.MayBeUnaudited(err):
-		return fmt.Errorf("%s: Vault answered 500: %s", action, login.AuditAdvice)
+		return fmt.Errorf("%s: Vault returned 500: %s", action, login.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
 		return fmt.Errorf("%s: Vault denied it: check the path, "+
 			"and give your login the policy deploy/policies/import.hcl with that path", action)
 	}
 
-	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
+	return fmt.Errorf("%s: Vault returned %d: check Vault's log", action, response.StatusCode)
 }
 
 // add adds the user in a secret to r.source, or a note on why the secret has none. The data of a deleted secret is nil.

@@ -97,11 +97,11 @@ func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a
 	result := t.send(ctx, t.engine.Patch, u, s.Name, body, dryRun)
 	switch result.Outcome {
 	case fleet.Planned:
-		result.Message = fmt.Sprintf("Oracle refuses the stored password of %s, so this one %s", a.Username, result.Message)
+		result.Message = fmt.Sprintf("Oracle rejects the stored password of %s, so this one %s", a.Username, result.Message)
 	case fleet.Done:
-		result.Message = fmt.Sprintf("Oracle refused the stored password of %s, so this one was %s", a.Username, result.Message)
+		result.Message = fmt.Sprintf("Oracle rejected the stored password of %s, so this one was %s", a.Username, result.Message)
 	default:
-		result.Message = fmt.Sprintf("Oracle refuses the stored password of %s: %s", a.Username, result.Message)
+		result.Message = fmt.Sprintf("Oracle rejects the stored password of %s: %s", a.Username, result.Message)
 	}
 
 	return result

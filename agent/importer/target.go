@@ -160,7 +160,7 @@ func (t *target) send(ctx context.Context, write fleet.Send, u User, name string
 	warnings, err := write(ctx, t.mount, "integrations/"+name, body, &written)
 	switch {
 	case engine.LacksField(err, "retry_refused"):
-		return fleet.Resultf(fleet.Failed, "this version of the engine cannot retry a refused password: upgrade it, or omit --retry-refused")
+		return fleet.Resultf(fleet.Failed, "this version of the engine cannot retry a rejected password: upgrade it, or omit --retry-refused")
 	case err != nil:
 		result := fleet.Failure(err)
 		result.Message = u.redact(strings.Replace(result.Message, usererror.SkipLoginHint, "Then run the import again.", 1))

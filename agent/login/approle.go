@@ -92,7 +92,7 @@ func (a *approleLogin) unwrapFailure(err error) error {
 	}
 	text := "the wrapped secret ID in " + a.auth.SecretIDFile + " could not be unwrapped, because it has expired or was already unwrapped: put a new one there"
 	if err != nil {
-		text += "; if none of your programs unwrapped it, treat the secret ID as stolen"
+		text += "; if none of your applications unwrapped it, treat the secret ID as stolen"
 	} else {
 		text = "the wrapped value in " + a.auth.SecretIDFile + " is not an AppRole secret ID: wrap the response of auth/" + a.mount + "/role/<name>/secret-id"
 	}

@@ -108,7 +108,7 @@ func serverFailure(err error) *Failure {
 
 	return &Failure{
 		Reason: Unreachable,
-		Text:   "Vault answered 500" + quoted(ResponseText(response)) + ": " + advice,
+		Text:   "Vault returned 500" + quoted(ResponseText(response)) + ": " + advice,
 		cause:  err,
 	}
 }
@@ -136,7 +136,7 @@ func isTransport(err error) bool {
 }
 
 // NotVault is the error text for a response that evidently came from a server other than Vault.
-const NotVault = "the server that answered is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
+const NotVault = "the server that responded is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
 
 // responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
 func responseFailure(response *api.ResponseError) *Failure {
@@ -154,15 +154,15 @@ func responseFailure(response *api.ResponseError) *Failure {
 	case errors.Is(cause, client.ErrNoPlugin):
 		return fail(Unreachable, "%v", cause)
 	case response.StatusCode == http.StatusTooManyRequests:
-		return fail(Unreachable, "Vault, or a proxy in front of it, answered 429%s: check its limits, and that the address leads to the active node",
+		return fail(Unreachable, "Vault, or a proxy in front of it, returned 429%s: check its limits, and that the address leads to the active node",
 			quoted(message))
 	case response.StatusCode == http.StatusPreconditionFailed:
 		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: wait a moment, and run the command again if it has ended")
 	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):
-		return fail(Unreachable, "Vault, or a proxy in front of it, answered %d: check that Vault is running and has an active node (vault status)%s",
+		return fail(Unreachable, "Vault, or a proxy in front of it, returned %d: check that Vault is running and has an active node (vault status)%s",
 			response.StatusCode, quoted(message))
 	case errors.Is(cause, client.ErrNotVault):
-		return fail(Unreachable, "%s (it answered %d)", NotVault, response.StatusCode)
+		return fail(Unreachable, "%s (it returned %d)", NotVault, response.StatusCode)
 	}
 
 	return nil
@@ -185,11 +185,11 @@ func transportFailure(err error) *Failure {
 	case proxy != nil:
 		text = "cannot connect to Vault, because " + proxy.Error()
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
-		text = "Vault did not answer in time: check whether it is overloaded, and whether this machine can reach it"
+		text = "Vault did not respond in time: check whether it is overloaded, and whether this machine can reach it"
 	case strings.Contains(cause.Error(), "server gave HTTP response to HTTPS client"):
 		text = "Vault uses http at this address, but vault.address (or VAULT_ADDR) begins with https: correct the address"
 	case strings.Contains(cause.Error(), "x509:"):
-		text = "Vault's certificate is not trusted (" + oneLine(cause.Error()) + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its authority"
+		text = "Vault's certificate is not trusted (" + oneLine(cause.Error()) + "): set vault.ca_cert (or VAULT_CACERT) to the certificate of its CA"
 	}
 
 	return &Failure{Reason: Unreachable, Text: text, cause: err}

@@ -45,17 +45,17 @@ func TestFailedLoginIsExplained(t *testing.T) {
 		"a secondary":           {vaultError(472), nil, login.Standby, "is a standby"},
 		"a quota":               {vaultError(429, "request path: rate limit quota exceeded"), nil, login.Unreachable, "increase the quota"},
 		"a node that lags":      {vaultError(412, "required index state not present"), nil, login.Unreachable, "has not replicated the latest changes"},
-		"a proxy without Vault": {htmlPage(502), nil, login.Unreachable, "answered 502: check that Vault is running"},
+		"a proxy without Vault": {htmlPage(502), nil, login.Unreachable, "returned 502: check that Vault is running"},
 		"an overloaded Vault":   {vaultError(503, "overloaded, try again later"), nil, login.Unreachable, "(message: overloaded, try again later)"},
-		"a page":                {htmlPage(200), nil, login.Unreachable, "the server that answered is not Vault"},
-		"a page with an error":  {htmlPage(404), nil, login.Unreachable, "the server that answered is not Vault"},
+		"a page":                {htmlPage(200), nil, login.Unreachable, "the server that responded is not Vault"},
+		"a page with an error":  {htmlPage(404), nil, login.Unreachable, "the server that responded is not Vault"},
 		"an empty answer":       {func(http.ResponseWriter, *http.Request) {}, nil, login.Unreachable, "is not Vault"},
 		"a plain 404":           {http.NotFound, nil, login.Unreachable, "is not Vault"},
 		"a gateway's JSON": {func(w http.ResponseWriter, _ *http.Request) {
 			http.Error(w, `{"message":"Forbidden"}`, http.StatusForbidden)
 		}, nil, login.Unreachable, "is not Vault"},
 		"an auth plugin that is down": {vaultError(404, "route entry found, but backend is nil."), nil, login.Unreachable, "checksum"},
-		"an answer that asks for MFA": {
+		"a response that asks for MFA": {
 			func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"auth":{"mfa_requirement":{}}}`) }, nil, login.Refused,
 			"does not require MFA",
 		},
@@ -78,7 +78,7 @@ func TestFailedLoginIsExplained(t *testing.T) {
 			login.Unreachable, "including http or https",
 		},
 		"no secret id": {vaultError(200), func(c *config.Vault) { c.Auth.SecretIDFile += "-not" }, login.Unready, "create the file"},
-		"an answer that breaks off": {func(w http.ResponseWriter, _ *http.Request) {
+		"a response that breaks off": {func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Length", "1000")
 			fmt.Fprint(w, `{"auth":`)
 		}, nil, login.Unreachable, "unexpected EOF"},

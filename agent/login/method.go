@@ -69,7 +69,7 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 		return method{
 			AuthMethod: &certLogin{mount: mount, auth: auth},
 			files:      nonEmpty(auth.ClientCert, auth.ClientKey),
-			hint:       "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its authority",
+			hint:       "check that " + auth.ClientCert + " is still valid, and that auth/" + mount + " trusts its CA",
 		}, nil
 	}
 

@@ -152,7 +152,7 @@ func (s *Session) Login(ctx context.Context) error {
 	case response.Auth == nil || (response.Auth.ClientToken == "" && !s.method.external):
 		return s.fail(&Failure{
 			Reason: Refused,
-			Text: "Vault answered the login without a token: check that the mount has the auth method " +
+			Text: "Vault responded to the login without a token: check that the mount has the auth method " +
 				string(s.method.name) + ", and that it does not require MFA, which the agent does not support",
 		})
 	}

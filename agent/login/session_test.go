@@ -106,7 +106,7 @@ func TestSessionRecoversFromLongOutage(t *testing.T) {
 		says string
 	}{
 		"gone":     {func(v *fakeVault, on bool) { v.down = on }, "connection refused"},
-		"silent":   {func(v *fakeVault, on bool) { v.hangs = on }, "did not answer in time"},
+		"silent":   {func(v *fakeVault, on bool) { v.hangs = on }, "did not respond in time"},
 		"sealed":   {func(v *fakeVault, on bool) { v.sealed = on }, "unseal it"},
 		"refusing": {func(v *fakeVault, on bool) { v.loginError = map[bool]string{true: "invalid role"}[on] }, "invalid role"},
 	}
@@ -310,7 +310,7 @@ func TestUnansweredLoginTimesOut(t *testing.T) {
 		v.hangs = true
 		session, _ := newSession(t, v, approle(t, "secret-id-1"))
 		began := time.Now()
-		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "did not answer in time") {
+		if err := session.Login(t.Context()); err == nil || !strings.Contains(err.Error(), "did not respond in time") {
 			t.Errorf("it says %v", err)
 		}
 		if took := time.Since(began); took > 45*time.Second {

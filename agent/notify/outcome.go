@@ -105,7 +105,7 @@ func (p *planner) recoveryText(subjects []string, e Entry) string {
 	case aboutExpiry:
 		over = "The expiry date has changed"
 	case e.Reason == string(account.ReasonForeignFailures):
-		over = "No other program's login has failed for a day"
+		over = "No other application's login has failed for a day"
 	}
 	switch state := p.findings.States[subjects[0]]; {
 	case len(subjects) > 1:

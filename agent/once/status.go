@@ -71,7 +71,7 @@ func answer(ctx context.Context, name Name, status estate.Status, warnings []str
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		a.Fault = "did not answer before " + WhyEnded(ctx)
+		a.Fault = "did not respond before " + WhyEnded(ctx)
 	default:
 		a.Fault = err.Error()
 	}

@@ -101,7 +101,7 @@ func TestCheckReportsTimeout(t *testing.T) {
 			faults = append(faults, a.Fault)
 		}
 		const over = "the time limit of the command ended, which --timeout sets"
-		late, never := "did not answer before "+over, "was not checked, because "+over
+		late, never := "did not respond before "+over, "was not checked, because "+over
 		want := slices.Concat(slices.Repeat([]string{""}, 8), slices.Repeat([]string{late}, 8), slices.Repeat([]string{never}, 4))
 		if diff := cmp.Diff(want, faults); diff != "" {
 			t.Error(diff)
@@ -121,7 +121,7 @@ func TestCheckReportsInterruption(t *testing.T) {
 		ctx, interrupt := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, interrupt)
 		answers := checkAll(ctx, e, names(9), func(string) {})
-		if answers[0].Fault != "did not answer before the command was interrupted" ||
+		if answers[0].Fault != "did not respond before the command was interrupted" ||
 			answers[8].Fault != "was not checked, because the command was interrupted" {
 			t.Errorf("%+v", answers)
 		}

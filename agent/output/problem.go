@@ -101,7 +101,7 @@ func (e Estate) notes() []line {
 
 	var notes []line
 	if e.Namespace != "" && slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Action != "" }) {
-		notes = append(notes, line{text: "The commands need VAULT_NAMESPACE=" + e.Namespace + "."})
+		notes = append(notes, line{text: "The commands need the namespace " + e.Namespace + "."})
 	}
 	if len(noResult) > 0 {
 		notes = append(notes, line{text: fmt.Sprintf("The last check had no result for %s, so the state is from before (status NAME shows why): %s.",

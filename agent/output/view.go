@@ -73,7 +73,7 @@ func (e Estate) fields(s estate.Status) []field {
 	fields = append(fields, standbyFields(s)...)
 	fields = append(fields, tokenFields(s)...)
 	fields = append(fields, field{label: "Owner", text: s.Owner}, field{label: "Description", text: s.Description})
-	for _, warning := range s.Warnings {
+	for _, warning := range account.WarningsForAgent(s.Warnings) {
 		fields = append(fields, field{label: "Warning", text: warning})
 	}
 
@@ -230,7 +230,7 @@ func furtherAdvice(s estate.Status, message, action string, warnings []string) [
 		fields = append(fields, field{text: action, command: true})
 	}
 
-	for _, warning := range warnings {
+	for _, warning := range account.WarningsForAgent(warnings) {
 		if !slices.Contains(s.Warnings, warning) {
 			fields = append(fields, field{text: warning})
 		}

@@ -21,7 +21,8 @@ func TestViewOfLockedUser(t *testing.T) {
 	t.Parallel()
 	got := view(t, account.SeverityCritical, account.StateLocked, `"username":"INT_GL","server_url":"https://pod.example",
 		"action":"vault write -f m/check/gl","state_since":"2026-11-23T11:55:00Z","password_expiry_time":"2026-12-16T12:00:00Z",
-		"last_check_time":"2026-11-23T11:55:00Z","next_check_time":"2026-11-23T12:10:00Z","held":true,"owner":"Treasury","warnings":["a","b"]`)
+		"last_check_time":"2026-11-23T11:55:00Z","next_check_time":"2026-11-23T12:10:00Z","held":true,"owner":"Treasury",
+		"warnings":["Without the agent: x","a","b"]`)
 	want := `Name        gl
 User        INT_GL
 Pod         pod.example

@@ -139,3 +139,15 @@ func TestInvalidationIsAdvisedUntilDone(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceForAPodQuotesOracle(t *testing.T) {
+	var all []fields
+	for i := range estate.GatherFrom {
+		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Because(account.ReasonRefused)))
+	}
+	all[1]["oracle_message"] = "<b>Suspended</b>"
+
+	problem := byClass(fixtureOf(pagetest.Mount(t, "m", nil, all...)).page(t, "/"), "trouble")[0]
+
+	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>")
+}

@@ -3,6 +3,7 @@ package page
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
@@ -14,7 +15,7 @@ type diagnosis struct {
 }
 
 func diagnosisOf(message, action string, warnings []string) diagnosis {
-	return diagnosis{Message: message, Action: command{Line: action}, Warnings: warnings}
+	return diagnosis{Message: message, Action: command{Line: action}, Warnings: account.WarningsForAgent(warnings)}
 }
 
 // command is a shell line that the reader can copy.

@@ -44,7 +44,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 
 	n.Message, n.Action = stepAdvice(r, n.Step)
 	if n.aboutToken() {
-		n.Warnings = r.Token.Warnings
+		n.Warnings = account.WarningsForAgent(r.Token.Warnings)
 	}
 	return n
 }

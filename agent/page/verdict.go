@@ -60,7 +60,7 @@ func reasonWords(reason account.Reason) string {
 	case account.ReasonSignerDisabled:
 		return "Its signer is disabled in Vault."
 	case account.ReasonUnsettled:
-		return "A password change got no answer, and it is not known yet which password is current."
+		return "A password change got no response, and it is not known yet which password is current."
 	case account.ReasonUnconfirmed:
 		return "Oracle has not confirmed a password change yet."
 	case account.ReasonFirewall:
@@ -72,7 +72,7 @@ func reasonWords(reason account.Reason) string {
 	case account.ReasonHostNotAllowed:
 		return "The mount's settings do not allow the host of this pod."
 	case account.ReasonUnlockedWaiting:
-		return "Oracle may refuse this account for a while longer."
+		return "Oracle may reject this account for a while longer."
 	case account.ReasonForeignFailures:
 		return "Another client fails to log in as this user."
 	case account.ReasonLoginsHeld:

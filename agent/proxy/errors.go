@@ -79,7 +79,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	r := x.request
 	if errors.Is(err, context.Canceled) {
 		// Abort, because a plain return would send a 200. A program that only half-closed its connection would read the 200 as success.
-		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
+		p.log.Info("an application closed its connection before the response", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}
 

@@ -166,9 +166,9 @@ func (x *exchange) checkTarget() error {
 	case r.Method == http.MethodConnect, r.URL.IsAbs() && !x.proxy.isOwnURL(r):
 		return invalid(http.StatusBadRequest, "this is not a proxy for HTTP_PROXY or curl -x: replace the server's address by the address of this proxy")
 	case strings.EqualFold(r.Method, http.MethodTrace), strings.EqualFold(r.Method, "TRACK"):
-		return invalid(http.StatusMethodNotAllowed, "a server may return the credential in its answer to TRACE: use another method")
+		return invalid(http.StatusMethodNotAllowed, "a server may return the credential in its response to TRACE: use another method")
 	case new(http.CrossOriginProtection).Check(&unsafe) != nil:
-		return invalid(http.StatusForbidden, "it comes from a web page of another site: use a program instead of a browser")
+		return invalid(http.StatusForbidden, "it comes from a web page of another site: use an application instead of a browser")
 	case x.proxy.options.Local && !x.proxy.isOwnHost(r.Host):
 		return invalid(http.StatusForbidden,
 			"the host name %q is not allowed: use localhost, or start the proxy with --public-url or --login connector", r.Host)

@@ -70,7 +70,7 @@ func (x *exchange) replaceJSONLinks(response *http.Response, links message.Links
 
 	decoded, err := coding.Decode(response.Body)
 	if err != nil {
-		return fmt.Errorf("the answer cannot be decompressed (%w): "+
+		return fmt.Errorf("the response cannot be decompressed (%w): "+
 			"check whether Oracle processed the request, and send it without Accept-Encoding", err)
 	}
 

@@ -113,7 +113,7 @@ func readRoots(file string) (*x509.CertPool, error) {
 
 	text, err := config.ReadPEM(file)
 	if err != nil {
-		return nil, fmt.Errorf("read the certificate authorities of the server: %w", err)
+		return nil, fmt.Errorf("read the CA certificates of the server: %w", err)
 	}
 
 	roots, err := x509.SystemCertPool()
@@ -122,7 +122,7 @@ func readRoots(file string) (*x509.CertPool, error) {
 	}
 
 	if !roots.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the authority of the server's certificate", file)
+		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the CA of the server's certificate", file)
 	}
 	return roots, nil
 }

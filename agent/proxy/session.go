@@ -140,8 +140,8 @@ func (x *exchange) warnOfSecureCookie(response *http.Response) {
 	}
 	for _, cookie := range response.Cookies() {
 		if cookie.Secure && p.warnedOfCookie.CompareAndSwap(false, true) {
-			p.log.Warn("oracle set a Secure cookie, which programs do not send back over plain HTTP: "+
-				"if a program loses its session, serve HTTPS as docs/proxy.md#https shows", "cookie", cookie.Name)
+			p.log.Warn("oracle set a Secure cookie, which applications do not send back over plain HTTP: "+
+				"if an application loses its session, serve HTTPS as docs/proxy.md#https shows", "cookie", cookie.Name)
 		}
 	}
 }

@@ -116,14 +116,14 @@ func describe(server string, err error) error {
 	case errors.Is(err, context.Canceled):
 		return err // the program closed its connection
 	case errors.As(err, &certificate):
-		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its authority in server_ca_cert, or with --server-ca-cert",
+		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its CA in server_ca_cert, or with --server-ca-cert",
 			server, certificate.Err)
 	case networkProxyErr != nil:
 		return fmt.Errorf("%s cannot be reached, because %w", server, networkProxyErr)
 	case errors.As(err, &lookup):
 		return fmt.Errorf("the name of %s cannot be resolved (%w): check the integration's server_url, and check the name server of this machine", server, err)
 	case errors.As(err, &network) && network.Timeout():
-		return fmt.Errorf("%s did not answer in time (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
+		return fmt.Errorf("%s did not respond in time (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return fmt.Errorf("%s cannot be reached (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
 	}

@@ -88,6 +88,26 @@ func TestNoFieldOfAboutArrivesAsMarkup(t *testing.T) {
 	}
 }
 
+func TestOraclesWordsAreNoMarkupInSlack(t *testing.T) {
+	t.Parallel()
+	m := markedWith("")
+	m.Text = `Oracle says: "*locked*".`
+	var document struct{ Blocks []any }
+	if err := json.Unmarshal([]byte(deliveredBodies(t, m)[config.ReceiverSlack]), &document); err != nil {
+		t.Fatal(err)
+	}
+
+	got := ""
+	eachText(document.Blocks, func(elementType, text string) {
+		if text == m.Text {
+			got += elementType
+		}
+	})
+	if got != "plain_text" {
+		t.Errorf("the text is in an element of the type %q, want plain_text", got)
+	}
+}
+
 // eachText calls visit for each string in a JSON document, with the field "type" of the object that holds it.
 func eachText(document any, visit func(elementType, text string)) {
 	switch node := document.(type) {

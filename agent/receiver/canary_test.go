@@ -139,7 +139,7 @@ func TestTimeoutAndCancellationAreReported(t *testing.T) {
 	t.Cleanup(func() { close(release) })
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if err := to.Send(ctx, locked()); err == nil || !strings.Contains(err.Error(), "did not answer in time") {
+	if err := to.Send(ctx, locked()); err == nil || !strings.Contains(err.Error(), "did not respond in time") {
 		t.Errorf("%v", err)
 	}
 	ctx, cancel = context.WithCancel(t.Context())

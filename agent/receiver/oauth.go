@@ -50,7 +50,7 @@ func fetchToken(ctx context.Context, client *http.Client, cfg config.Receiver) (
 			err = errEnded // without the warning of a second notification
 		}
 	default:
-		err = errors.New("its answer has no token, and the agent tries again by itself: " +
+		err = errors.New("its response has no token, and the agent tries again by itself: " +
 			"check token_url, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass")
 	}
 	return secret.Value{}, fmt.Errorf("get a token from token_url: %w", err)
@@ -69,9 +69,9 @@ func tokenResponseError(answer *oauth2.RetrieveError) error {
 	case isWebPage(answer.Body):
 		return webPageError(status, header, time.Now())
 	case answer.ErrorCode == "temporarily_unavailable", answer.ErrorCode == "server_error":
-		return &Refused{text: fmt.Sprintf("it answered %s: the agent tries again by itself", answer.ErrorCode)}
+		return &Refused{text: fmt.Sprintf("it returned %s: the agent tries again by itself", answer.ErrorCode)}
 	case answer.ErrorCode == "":
-		return &Refused{Permanent: true, text: fmt.Sprintf("it answered %d, but not as a token endpoint does: correct token_url", status)}
+		return &Refused{Permanent: true, text: fmt.Sprintf("it returned %d, but not as a token endpoint does: correct token_url", status)}
 	}
 
 	quote := fmt.Sprint(status)

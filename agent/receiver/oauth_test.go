@@ -157,7 +157,7 @@ func TestTokenEndpointThatCannotBeAsked(t *testing.T) {
 		"ended before a response arrived": func(m *tenant) {
 			m.answer = func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
 		},
-		"did not answer in time": func(m *tenant) {
+		"did not respond in time": func(m *tenant) {
 			m.answer = func(_ http.ResponseWriter, r *http.Request) {
 				_, _ = io.ReadAll(r.Body) // the server notices a closed connection only after the body
 				<-r.Context().Done()

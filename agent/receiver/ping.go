@@ -13,7 +13,7 @@ import (
 )
 
 // ErrWebPage means that a page has answered the heartbeat. The monitor may have got it, but its dashboard or a web filter answers so too.
-var ErrWebPage = errors.New("a web page answered, which may be the monitor's dashboard or a web filter: " +
+var ErrWebPage = errors.New("a web page responded, which may be the monitor's dashboard or a web filter: " +
 	"check that the monitor shows the calls, and that the file has its push address")
 
 // Ping sends a GET to the secret address in urlFile, under the rules for receivers, and returns nil if the monitor has accepted it. Its

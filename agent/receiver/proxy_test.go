@@ -21,7 +21,7 @@ func TestProxyRefusalIsExplained(t *testing.T) {
 	}{
 		{"https", http.StatusForbidden, "allow it to connect to this host"},
 		{"https", http.StatusProxyAuthRequired, "user and password"},
-		{"https", http.StatusBadGateway, "answered 502"},
+		{"https", http.StatusBadGateway, "returned 502"},
 		{"http", http.StatusProxyAuthRequired, "user and password"},
 	} {
 		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(row.status) }))

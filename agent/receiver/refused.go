@@ -50,12 +50,12 @@ func responseError(status int, header http.Header, message, advice string, now t
 	case status >= 300 && status < 400:
 		return &Refused{
 			Permanent: true,
-			text:      fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects", text),
+			text:      fmt.Sprintf("it returned %s, but the agent does not follow redirects: configure the address to which it redirects", text),
 		}
 	case status == http.StatusProxyAuthRequired: // only proxies send this status
 		return &Refused{Permanent: true, text: (&netproxy.RefusedError{Status: status}).Error()}
 	case isTransient(status):
-		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", text)}
+		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it returned %s: the agent tries again by itself", text)}
 	}
 
 	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
@@ -77,7 +77,7 @@ func webPageError(status int, header http.Header, now time.Time) error {
 	}
 	return &Refused{
 		RetryAfter: retryAfter(header, now),
-		text: fmt.Sprintf("a web page answered in its place (%d), and the agent tries again by itself: "+
+		text: fmt.Sprintf("a web page responded in its place (%d), and the agent tries again by itself: "+
 			"check its address, and that the network proxy in HTTPS_PROXY or a web filter lets the request pass", status),
 	}
 }

@@ -2,7 +2,7 @@ package receiver
 
 // Parts of advice that several errors share.
 const (
-	askAdministrator = "show this answer to the administrator of the mail server"
+	askAdministrator = "show this response to the administrator of the mail server"
 	oauthKeys        = "token_url, client_id, client_secret_file and scope"
 	useOAuth         = "replace password_file with " + oauthKeys + " (see docs/mail.md)"
 )

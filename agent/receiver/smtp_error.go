@@ -92,7 +92,7 @@ func (d *dialogue) explain(ctx context.Context, err error) error {
 	case errors.As(err, &invalid):
 		return certificateError(invalid, "smtp_server")
 	case errors.As(err, &garbled):
-		return errors.New("the answer is not SMTP: check the host and port in smtp_server")
+		return errors.New("the response is not SMTP: check the host and port in smtp_server")
 	case d.step == stepTLS, d.step == stepGreeting && isAlert(err):
 		return errHandshake
 	case d.step != stepMessage:

@@ -61,7 +61,7 @@ func transportError(err error) error {
 	case networkProxyErr != nil:
 		return networkProxyErr
 	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &network) && network.Timeout():
-		return fmt.Errorf("it did not answer in time; the agent tries again by itself: %w", context.DeadlineExceeded)
+		return fmt.Errorf("it did not respond in time; the agent tries again by itself: %w", context.DeadlineExceeded)
 	case errors.As(err, &certificate):
 		return certificateError(certificate, "its address")
 	case errors.As(err, &lookup):
@@ -88,11 +88,11 @@ func certificateError(err *tls.CertificateVerificationError, setting string) err
 	case isInvalid && invalid.Reason == x509.Expired:
 		return errors.New("its certificate has expired or is not valid yet: have it renewed, or correct the clock of this machine")
 	case isInvalid:
-		return errors.New("its certificate or that of its authority is not valid for this use: ask the server's administrator for a new one")
+		return errors.New("its certificate or that of its CA is not valid for this use: ask the server's administrator for a new one")
 	}
 
 	return errors.New("its certificate is not trusted: " +
-		"add its authority to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
+		"add its CA to the trusted certificates of this machine, or to a file that SSL_CERT_FILE names")
 }
 
 // needsAlternativeName reports whether the certificate has to change: it has no usable name, or has the host only as its common name.

@@ -55,7 +55,7 @@ settings. Flags override them.`,
 	flags := cmd.Flags()
 	flags.StringVar(&p.Listen, "listen", config.DefaultProxyListen, "`ADDRESS` to listen on, or unix:/path of a socket")
 	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that clients must send; the only value is connector (default: no login)")
-	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional certificate authorities for the Oracle server, as PEM")
+	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional CA certificates for the Oracle server, as PEM")
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
 	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
@@ -180,7 +180,7 @@ func openProxies(
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {
 				if err := untilReady(ctx, server); err != nil && ctx.Err() == nil {
-					log.Warn("a proxy has no credential yet, and answers its clients with the reason", "error", err)
+					log.Warn("a proxy has no credential yet, and responds to its clients with the reason", "error", err)
 				}
 			}()
 			return server.Run(ctx)

@@ -74,10 +74,10 @@ func describeVaultError(err error) string {
 	case !errors.As(err, &answer):
 		return output.Line(err.Error())
 	case login.MayBeUnaudited(err):
-		return "Vault answered 500: " + login.AuditAdvice
+		return "Vault returned 500: " + login.AuditAdvice
 	case isDenial(answer):
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
 
-	return "Vault answered " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.ResponseText(answer))
+	return "Vault returned " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.ResponseText(answer))
 }

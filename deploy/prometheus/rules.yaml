@@ -54,7 +54,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is locked"
           description: >-
             The directory reports that the account of {{ $labels.name }} is locked, so its applications cannot log in. Stop them
-            before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that.
+            before you unlock it in Fusion, because Oracle can reject the right password for an hour after that.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
@@ -155,7 +155,7 @@ groups:
           description: >-
             Applications of {{ $labels.name }} fail, or soon will, because its password has expired{{ if gt $value 0.0 }}, according
             to its age {{ $value | humanizeDuration }} ago{{ end }}. Change nothing in Fusion before you have read the status, because
-            programs with the old password can lock the account.
+            applications with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
 
@@ -191,7 +191,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the password expires in {{ $value | humanizeDuration }}"
           description: >-
             Applications of {{ $labels.name }} lose access in {{ $value | humanizeDuration }}, when its password expires. Change
-            nothing in Fusion before you have read the status, because programs with the old password can lock the account.
+            nothing in Fusion before you have read the status, because applications with the old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
 
@@ -244,7 +244,7 @@ groups:
           description: >-
             Applications can still use the password of {{ $labels.name }}, but it
             {{ if printf "oracle_financials_credential_max_age_unenforced{mount=%q,name=%q}" $labels.mount $labels.name | query }}reaches its maximum age{{ else }}expires{{ end }}
-            in {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because programs with the
+            in {{ $value | humanizeDuration }}. Change nothing in Fusion before you have read the status, because applications with the
             old password can lock the account.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
@@ -273,7 +273,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the results of checks cannot be stored"
           description: >-
-            Vault's storage refuses the writes of {{ $labels.mount }}, so a lock or a refused password may go unnoticed.
+            Vault's storage refuses the writes of {{ $labels.mount }}, so a lock or a rejected password may go unnoticed.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#vault-cannot-store-the-results-of-checks
 
@@ -535,7 +535,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: logins of other clients with this user fail"
           description: >-
-            Applications of {{ $labels.name }} risk a lock, because Oracle has rejected another program's logins with its user. About
+            Applications of {{ $labels.name }} risk a lock, because Oracle has rejected another application's logins with its user. About
             five failed logins in a row lock the account. This alert ends after a day without one.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
@@ -570,7 +570,7 @@ groups:
           summary: "{{ $labels.mount }}: the directory {{ $labels.directory }} does not work"
           description: >-
             Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The
-            directory {{ $labels.directory }} rejects the engine, does not answer, or has an unfinished rotation of its own password.
+            directory {{ $labels.directory }} rejects the engine, does not respond, or has an unfinished rotation of its own password.
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
@@ -695,7 +695,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: the signer {{ $labels.signer }} gets no tokens, because the identity domain is unreachable"
           description: >-
-            The identity domain of the signer {{ $labels.signer }} does not answer. Existing tokens stay valid for an hour at
+            The identity domain of the signer {{ $labels.signer }} does not respond. Existing tokens stay valid for an hour at
             most. After that, applications that need new tokens lose access.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-identity-domain-does-not-answer
@@ -798,7 +798,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: requests through the proxy fail"
           description: >-
             {{ $value | humanizePercentage }} of the requests to the proxy of {{ $labels.name }} fail, because Oracle rejects the
-            credential or is unreachable. The programs that use the proxy have no access. The agent's log shows the reason for each request.
+            credential or is unreachable. The applications that use the proxy have no access. The agent's log shows the reason for each request.
             Start with: journalctl -u oracle-financials-agent | grep "not forwarded"
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-proxy-answers-programs-with-errors
 
@@ -819,7 +819,7 @@ groups:
           summary: "{{ $labels.mount }}: {{ $value }} password(s) are still read, but the deadline for tokens is near"
           description: >-
             The reported deadline for tokens is less than 60 days away, or has passed, but applications still read {{ $value }}
-            password(s) of {{ $labels.mount }}. Oracle may refuse them after that day. The agent's status page lists the
+            password(s) of {{ $labels.mount }}. Oracle may reject them after that day. The agent's status page lists the
             integrations and the clients that read their passwords.
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline

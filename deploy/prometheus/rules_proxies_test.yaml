@@ -50,7 +50,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: requests through the proxy fail"
-              description: "100% of the requests to the proxy of gl-prod fail, because Oracle rejects the credential or is unreachable. The programs that use the proxy have no access. The agent's log shows the reason for each request. Start with: journalctl -u oracle-financials-agent | grep \"not forwarded\""
+              description: "100% of the requests to the proxy of gl-prod fail, because Oracle rejects the credential or is unreachable. The applications that use the proxy have no access. The agent's log shows the reason for each request. Start with: journalctl -u oracle-financials-agent | grep \"not forwarded\""
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-proxy-answers-programs-with-errors
       - eval_time: 75m
         alertname: OracleFinancialsProxyFailing
@@ -110,5 +110,5 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/untold: requests through the proxy fail"
-              description: "100% of the requests to the proxy of untold fail, because Oracle rejects the credential or is unreachable. The programs that use the proxy have no access. The agent's log shows the reason for each request. Start with: journalctl -u oracle-financials-agent | grep \"not forwarded\""
+              description: "100% of the requests to the proxy of untold fail, because Oracle rejects the credential or is unreachable. The applications that use the proxy have no access. The agent's log shows the reason for each request. Start with: journalctl -u oracle-financials-agent | grep \"not forwarded\""
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#a-proxy-answers-programs-with-errors

@@ -48,7 +48,7 @@ tests:
             exp_annotations:
               summary: "fin: the results of checks cannot be stored"
               description: >-
-                Vault's storage refuses the writes of fin, so a lock or a refused password may go unnoticed.
+                Vault's storage refuses the writes of fin, so a lock or a rejected password may go unnoticed.
                 Start with: vault list -detailed fin/status
               runbook_url: https://example.com/oracle-financials/runbook/monitoring.md#vault-cannot-store-the-results-of-checks
       - {eval_time: 7h, alertname: OracleFinancialsPasswordUnchecked}

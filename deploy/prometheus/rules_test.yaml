@@ -101,7 +101,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -113,7 +113,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 16m
         alertname: OracleFinancialsAccountLocked
@@ -322,7 +322,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
       - eval_time: 15m
         alertname: OracleFinancialsAccountLocked
@@ -334,7 +334,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -364,7 +364,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
           - exp_labels:
               cluster: b
@@ -374,7 +374,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is locked"
-              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can refuse the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Stop them before you unlock it in Fusion, because Oracle can reject the right password for an hour after that. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
   - name: "an expiring password is a warning, and critical in its last three days, without a gap or an overlap"
@@ -400,7 +400,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 1h 45m 0s"
-              description: "Applications can still use the password of gl-prod, but it expires in 3d 1h 45m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications can still use the password of gl-prod, but it expires in 3d 1h 45m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 120m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -412,7 +412,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 3d 0h 0m 0s"
-              description: "Applications can still use the password of gl-prod, but it expires in 3d 0h 0m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications can still use the password of gl-prod, but it expires in 3d 0h 0m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 121m
         alertname: OracleFinancialsPasswordExpiresSoon
@@ -430,7 +430,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 2d 23h 59m 0s"
-              description: "Applications of gl-prod lose access in 2d 23h 59m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 2d 23h 59m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[4h30m:1m])'
@@ -468,7 +468,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 0s"
-              description: "Applications of gl-prod lose access in 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 60m
         alertname: OracleFinancialsPasswordExpired
@@ -486,7 +486,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 1m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 1m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 91m
         alertname: OracleFinancialsPasswordExpired
@@ -498,7 +498,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 31m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired, according to its age 31m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'min_over_time(count(ALERTS{alertstate="firing",name="gl-prod"})[110m:1m])'
@@ -539,7 +539,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password has expired"
-              description: "Applications of gl-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -548,7 +548,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: the password has expired"
-              description: "Applications of ap-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/ap-prod"
+              description: "Applications of ap-prod fail, or soon will, because its password has expired. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
       - eval_time: 5m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -633,7 +633,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/limited-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of limited-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-10d"
+              description: "Applications can still use the password of limited-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -642,7 +642,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unreachable-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of unreachable-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-10d"
+              description: "Applications can still use the password of unreachable-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
           - exp_labels:
               job: agent
@@ -651,7 +651,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/unverified-10d: the password expires in 9d 23h 40m 0s"
-              description: "Applications can still use the password of unverified-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-10d"
+              description: "Applications can still use the password of unverified-10d, but it expires in 9d 23h 40m 0s. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-10d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpiresNow
@@ -663,7 +663,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-1d: the password expires in 23h 40m 0s"
-              description: "Applications of limited-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-1d"
+              description: "Applications of limited-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -672,7 +672,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-1d: the password expires in 23h 40m 0s"
-              description: "Applications of unreachable-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-1d"
+              description: "Applications of unreachable-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
           - exp_labels:
               job: agent
@@ -681,7 +681,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-1d: the password expires in 23h 40m 0s"
-              description: "Applications of unverified-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-1d"
+              description: "Applications of unverified-1d lose access in 23h 40m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-1d"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 20m
         alertname: OracleFinancialsPasswordExpired
@@ -693,7 +693,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/limited-past: the password has expired"
-              description: "Applications of limited-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/limited-past"
+              description: "Applications of limited-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/limited-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -702,7 +702,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unchecked-past: the password has expired"
-              description: "Applications of unchecked-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unchecked-past"
+              description: "Applications of unchecked-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unchecked-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -711,7 +711,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unreachable-past: the password has expired"
-              description: "Applications of unreachable-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-past"
+              description: "Applications of unreachable-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unreachable-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
           - exp_labels:
               job: agent
@@ -720,7 +720,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/unverified-past: the password has expired"
-              description: "Applications of unverified-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-past"
+              description: "Applications of unverified-past fail, or soon will, because its password has expired, according to its age 20m 0s ago. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/unverified-past"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-has-expired
     promql_expr_test:
       - expr: 'count by (alertname, name) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'
@@ -778,7 +778,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the password expires in 30m 0s"
-              description: "Applications of gl-prod lose access in 30m 0s, when its password expires. Change nothing in Fusion before you have read the status, because programs with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
+              description: "Applications of gl-prod lose access in 30m 0s, when its password expires. Change nothing in Fusion before you have read the status, because applications with the old password can lock the account. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-within-three-days
       - eval_time: 7h
         alertname: OracleFinancialsLoginsHeld
@@ -1542,7 +1542,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials/ar-prod: logins of other clients with this user fail"
-              description: "Applications of ar-prod risk a lock, because Oracle has rejected another program's logins with its user. About five failed logins in a row lock the account. This alert ends after a day without one. Start with: vault read oracle-financials/status/ar-prod"
+              description: "Applications of ar-prod risk a lock, because Oracle has rejected another application's logins with its user. About five failed logins in a row lock the account. This alert ends after a day without one. Start with: vault read oracle-financials/status/ar-prod"
               runbook_url: https://example.com/oracle-financials/runbook/logins.md#another-programs-logins-fail
       - eval_time: 24m
         alertname: OracleFinancialsRotationStopped
@@ -1634,7 +1634,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory asleep does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory asleep rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/asleep"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory asleep rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/asleep"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: barred
@@ -1643,7 +1643,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
@@ -1652,7 +1652,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
@@ -1661,7 +1661,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
       - eval_time: 60m
         alertname: OracleFinancialsDirectoryTrouble
@@ -1673,7 +1673,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory barred does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory barred rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/barred"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: held
@@ -1682,7 +1682,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory held does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory held rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/held"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: refused
@@ -1691,7 +1691,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: the directory refused does not work"
-              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not answer, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory refused rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/refused"
               runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
 
   - name: "a failing receiver alerts from the first scrape until it recovers"

@@ -75,7 +75,7 @@ tests:
               signer: fin
             exp_annotations:
               summary: "oracle-financials: the signer fin gets no tokens, because the identity domain is unreachable"
-              description: "The identity domain of the signer fin does not answer. Existing tokens stay valid for an hour at most. After that, applications that need new tokens lose access. Start with: vault read oracle-financials/signers/fin"
+              description: "The identity domain of the signer fin does not respond. Existing tokens stay valid for an hour at most. After that, applications that need new tokens lose access. Start with: vault read oracle-financials/signers/fin"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#a-signers-identity-domain-does-not-answer
       - eval_time: 50m
         alertname: OracleFinancialsSignerUnreachable
@@ -288,7 +288,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: 2 password(s) are still read, but the deadline for tokens is near"
-              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials. Oracle may refuse them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
+              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials. Oracle may reject them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
               runbook_url: https://example.com/oracle-financials/runbook/tokens.md#programs-still-read-passwords-near-the-deadline
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

@@ -83,7 +83,7 @@ func TestRunbookNamesOnlyShippedAlerts(t *testing.T) {
 }
 
 // agentCommands are the agent's commands that the runbook may use.
-var agentCommands = []string{"run", "sweep", "plan", "check", "status", "rotate", "validate", "notify", "policy", "version"}
+var agentCommands = []string{"run", "sweep", "plan", "check", "status", "history", "rotate", "validate", "notify", "policy", "version"}
 
 var (
 	ofVault = regexp.MustCompile(`\bvault (read|write|patch|list|delete)((?: -[\w=]+)*) (\S+)(.*)`)

@@ -63,9 +63,9 @@ func TestRefusedPasswordIsRememberedAfterDelete(t *testing.T) {
 	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"})
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
-	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old)).Want(http.StatusBadRequest).HasMessage("Oracle refused this password before")
+	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old)).Want(http.StatusBadRequest).HasMessage("Oracle rejected this password before")
 	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old).With(e2etest.Fields{"verify_connection": false})).
-		Want(http.StatusOK).HasMessage("Oracle refused this password before")
+		Want(http.StatusOK).HasMessage("Oracle rejected this password before")
 	checkMany(m, "again", 10)
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("%d logins were refused, want the first", n)

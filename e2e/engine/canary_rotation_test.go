@@ -75,7 +75,7 @@ func TestGeneratedPasswordsNeverLeak(t *testing.T) {
 	}
 	for what, contains := range map[string]bool{
 		"answers tell of rotations":     bytes.Contains(where["an answer"], []byte(`"rotation_phase":"sent"`)),
-		"an answer was an echo":         bytes.Contains(where["an answer"], []byte("the answer repeats a credential")),
+		"an answer was an echo":         bytes.Contains(where["an answer"], []byte("repeats a credential")),
 		"the log tells of rotations":    bytes.Contains(where["the log"], []byte("password rotated")),
 		"the audit file has the reads":  bytes.Contains(where["the audit file"], []byte(m.Path+"/creds/pair")),
 		"the log tells of a lost reply": bytes.Contains(where["the log"], []byte("rotation failed")),

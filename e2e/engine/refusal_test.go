@@ -17,7 +17,7 @@ func TestSmokeWrongPasswordIsRefused(t *testing.T) {
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: right})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).
-		Want(http.StatusBadRequest).HasMessage("nothing was stored, because Oracle refused")
+		Want(http.StatusBadRequest).HasMessage("nothing was stored, because Oracle rejected")
 	e2etest.WantNothingStored(t, m)
 	if all, refused := e2etest.Logins(pod, e2etest.User), e2etest.Refusals(pod, e2etest.User); all != 1 || refused != 1 {
 		t.Errorf("the pod saw %d logins, %d of them refused, want exactly one", all, refused)
@@ -42,7 +42,7 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: e2etest.NewPassword()})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for range 2 {
-		m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("Oracle refused")
+		m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("Oracle rejected")
 	}
 	// Neither another integration name nor a deletion resets the account's budget.
 	m.Delete("integrations/gl").Want(http.StatusNoContent)

@@ -233,7 +233,7 @@ func TestDirectoryRotatesItsOwnPassword(t *testing.T) {
 	}
 	adopted := e2etest.ChangeInOracle(t, pod, "ADMIN_GL")
 	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).
-		Want(http.StatusBadRequest).HasMessage("Oracle refused this password")
+		Want(http.StatusBadRequest).HasMessage("Oracle rejected this password")
 	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": adopted}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3})
 	m.Write("directories/other/rotate", nil).Want(http.StatusBadRequest).HasMessage("this directory has no password to rotate")

@@ -135,15 +135,15 @@ func (r *reader) makeMistakes() {
 	}
 
 	must(pod.Domain.UnassignCertificate(application, r.alias()))
-	want("refuses the application", func() {
+	want("rejects the application", func() {
 		must(pod.Domain.AssignCertificate(application, r.alias(), e2etest.ReadAll(r.t, filepath.Join(r.dir, "fin.pem"))))
 	})
 	must(pod.Domain.SetApplicationActive(application, false))
-	want("refuses the application", func() { must(pod.Domain.SetApplicationActive(application, true)) })
+	want("rejects the application", func() { must(pod.Domain.SetApplicationActive(application, true)) })
 	patch("client_id", "another")
-	want("refuses the application", func() { patch("client_id", application) })
+	want("rejects the application", func() { patch("client_id", application) })
 	pod.AdvanceClock(time.Hour)
-	want("refuses the application", func() { pod.AdvanceClock(-time.Hour) })
+	want("rejects the application", func() { pod.AdvanceClock(-time.Hour) })
 	forAllUsers(pod.Disable)
 	patch("client_id", "another") // A change makes the signer unproven, as a new one is.
 	patch("client_id", application)
@@ -155,7 +155,7 @@ func (r *reader) makeMistakes() {
 	want("gives no reason", func() { patch("client_id", application) })
 	must(pod.SetSwitches(oraclesim.Switches{}))
 	patch("ca_cert", "")
-	want("does not answer", func() { patch("ca_cert", string(pod.CACertPEM())) })
+	want("does not respond", func() { patch("ca_cert", string(pod.CACertPEM())) })
 }
 
 func (r *reader) useProxy() {

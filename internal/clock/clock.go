@@ -32,8 +32,11 @@ func Later(a, b time.Time) time.Time {
 // Stamp formats t as RFC 3339 in UTC, for responses and messages.
 func Stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// Layout is the format of a time in UTC for people.
-const Layout = "2 Jan 2006, 15:04"
+// The formats of a day and of a time in UTC for people.
+const (
+	DateLayout = "2 Jan 2006"
+	Layout     = DateLayout + ", 15:04"
+)
 
 // Readable formats t for people.
 func Readable(t time.Time) string { return t.UTC().Format(Layout) + " UTC" }

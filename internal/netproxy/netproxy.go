@@ -21,7 +21,7 @@ func (e *RefusedError) Error() string {
 	if e.Status == http.StatusProxyAuthRequired || e.Status == http.StatusUnauthorized {
 		advice = "add the right user and password of the proxy to its address"
 	}
-	return fmt.Sprintf("the proxy in HTTPS_PROXY answered %d, and the server was not contacted: %s, or add the host to NO_PROXY", e.Status, advice)
+	return fmt.Sprintf("the proxy in HTTPS_PROXY returned %d, and the server was not contacted: %s, or add the host to NO_PROXY", e.Status, advice)
 }
 
 // CheckConnect is for http.Transport.OnProxyConnectResponse. Without it, the error for a refused tunnel is only the text of the status.

@@ -11,7 +11,7 @@ import (
 )
 
 // ErrRefusedBefore is returned for an imported password that Oracle has refused.
-var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
+var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle rejected this password before: "+
 	"correct it, or, if it is right and the cause is repaired, send it once more with retry_refused=true (for the agent's import, add --retry-refused)")
 
 // checkConditions returns an error if the write cannot be applied to old, whatever the values of its other fields.
@@ -47,7 +47,7 @@ func (p Integration) checkRefused(stored account.Snapshot) error {
 	case current == standby, standby && p.StandbyPassword.Value.IsZero():
 		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
 	case current && !stored.Refusal().Refused, standby && !standbyRefused:
-		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: "+
+		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not reject the stored password at its last login: "+
 			"to see the state, run `vault read MOUNT/status/%s`", p.Name)
 	case stored.Integration.Rotation.Phase != account.PhaseIdle:
 		return errRotationOpen(p.Name, stored.Integration.Rotation.Phase)

@@ -20,7 +20,7 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 
 	address, err := url.Parse(text)
 	if cmp.Or(err, syntaxErr) != nil || len(text) > maxLength || (address.Scheme != "http" && address.Scheme != "https") {
-		return nil, usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: " +
+		return nil, usererror.BadRequest("proxy_url must be the address at which applications reach the integration's proxy: " +
 			"scheme, host and port, such as http://127.0.0.1:9721")
 	}
 

@@ -22,7 +22,7 @@ func CheckSecretsSent(old, next Entry, sent map[string]bool) error {
 		if !moved || after.SecretField == "" || sent[after.SecretField] {
 			continue
 		}
-		advice := "set a new one in Oracle, or give a pod its new address or authority by a move (`vault path-help MOUNT/moves/NAME`)"
+		advice := "set a new one in Oracle, or give a pod its new address or CA by a move (`vault path-help MOUNT/moves/NAME`)"
 		if after.SecretField == "client_secret" {
 			advice = "copy it from the application in the identity domain"
 		}

@@ -146,7 +146,7 @@ func (t *userTokens) await(
 	return oracle.UserToken{}, NoTokenError{Answer: oracle.Answer{
 		Outcome:  oracle.Timeout,
 		Delivery: oracle.Unanswered,
-		Detail:   "the identity domain did not answer in time",
+		Detail:   "the identity domain did not respond in time",
 	}}
 }
 

@@ -60,7 +60,7 @@ func allChapters(url string) []chapter {
 			{say: "The agent sends a mail:", mail: "[warning] ap-prod", show: []string{"Subject:"}, want: []string{"password_expiring"}},
 			{run: agent + "status ap-prod", exit: 1, want: []string{rotateCommand}},
 			{
-				say:  "No program keeps a copy of this password, so let the engine set a new one:",
+				say:  "No application keeps a copy of this password, so let the engine set a new one:",
 				run:  rotateCommand,
 				show: []string{"credential_version", "state"},
 				want: []string{"credential_version 2", "state ok"},

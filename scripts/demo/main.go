@@ -22,7 +22,7 @@ func main() {
 func run(ctx context.Context, t *printer, chaptersFor func(url string) []chapter) int {
 	began := time.Now()
 	t.say(opening)
-	t.say("Building the programs and starting the servers ...")
+	t.say("Building the binaries and starting the servers ...")
 
 	s, err := stage.Open(ctx, "demo")
 	if err != nil {

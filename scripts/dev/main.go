@@ -59,7 +59,7 @@ func main() {
 
 // run serves until the context ends, and then returns nil.
 func run(ctx context.Context, out io.Writer, envFile string) error {
-	fmt.Fprintln(out, "Building the programs and starting the servers ...")
+	fmt.Fprintln(out, "Building the binaries and starting the servers ...")
 	if err := serve(ctx, out, envFile); err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}

@@ -25,7 +25,8 @@ import (
 
 var update = flag.Bool("update", false, "write the mails to testdata instead of comparing them")
 
-// maxWords limits the text above a mail's command. It leaves room for a time, which has five words in a mail.
+// maxWords limits the text above a mail's command. It leaves room for a time, which has five words in a mail. Oracle's own words
+// do not count.
 const maxWords = 55
 
 func TestGallery(t *testing.T) {
@@ -125,6 +126,7 @@ func checkEnds(t *testing.T, story story, messages []receiver.Message) {
 var (
 	command     = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
 	commandLine = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
+	quotation   = regexp.MustCompile(`Oracle says: "[^"]*"\.`)
 	machineTime = regexp.MustCompile(`\dT\d\d:\d\d:\d\dZ`)
 )
 
@@ -132,7 +134,7 @@ var (
 func checkMail(t *testing.T, mail mailbox.Message) {
 	subject := mail.Get("Subject")
 	text, _, _ := strings.Cut(mail.Body, "\n\n")
-	if words := len(strings.Fields(text)); words > maxWords {
+	if words := len(strings.Fields(quotation.ReplaceAllString(text, ""))); words > maxWords {
 		t.Errorf("%s has %d words", subject, words)
 	}
 

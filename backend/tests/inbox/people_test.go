@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
@@ -85,7 +86,9 @@ func (o *operator) workInFusion() (string, error) {
 	s.pass(5 * time.Minute)
 
 	state, err := s.pod.State(o.user)
-	s.must(err)
+	if err != nil { // the user was deleted
+		s.must(s.pod.AddUser(oraclesim.User{Name: o.user, Password: newPassword}))
+	}
 	if state.Locked {
 		s.must(s.pod.Unlock(o.user))
 		o.unlocked = true

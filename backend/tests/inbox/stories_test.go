@@ -4,6 +4,7 @@ package inbox_test
 
 import (
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -49,6 +50,12 @@ var stories = []story{
 	{name: "pair-with-copies", mails: 2, play: pairWithCopies},
 	{name: "abandoned-change", mails: 4, critical: 2, play: abandonedChange},
 	{name: "namespace", mails: 4, critical: 2, play: inNamespace},
+	{name: "explained-lock", mails: 2, critical: 1, play: explainedLock},
+	{name: "pod-refuses-with-explanation", mails: 7, critical: 4, play: podRefusesWithExplanation},
+	{name: "maintenance-page", mails: 2, critical: 1, play: maintenancePage},
+	{name: "deleted-user", mails: 2, critical: 1, play: deletedUser},
+	{name: "locked-standby", mails: 2, play: lockedStandby(0)},
+	{name: "locked-standby-for-a-day", mails: 3, play: lockedStandby(26 * time.Hour)},
 }
 
 // installWithOldPassword is like install, but the password of the first integration has the given age.
@@ -170,7 +177,7 @@ func (s *site) lock(n int) { s.FailLogins(userOf(n), oraclesim.DefaultLockThresh
 // keepLocks turns the pod's automatic unlock off.
 func (s *site) keepLocks() {
 	switches := s.pod.Switches()
-	switches.LockDuration = day
+	switches.LockDuration = 7 * day
 	s.must(s.pod.SetSwitches(switches))
 }
 
@@ -282,4 +289,57 @@ func inNamespace(s *site) {
 	s.must(s.pod.SetPrivilege(userOf(2), oraclesim.GeneralLedger, oraclesim.AccessGranted))
 	s.paste(m)
 	s.pass(time.Hour)
+}
+
+// explain lets every 401 to a password have the given text, which the simulator's has not.
+func (s *site) explain(text string) {
+	s.Mount.Client.After(func(call *mounttest.Call) {
+		if call.Findings.Cause.HTTPStatus == http.StatusUnauthorized {
+			call.Findings.Cause.Detail = text
+		}
+	}, mounttest.CallLogin)
+}
+
+func explainedLock(s *site) {
+	s.explain("User account is locked")
+	lockRepaired(s)
+}
+
+func podRefusesWithExplanation(s *site) {
+	s.explain("Sign-in is suspended.")
+	podRefuses(s)
+}
+
+func maintenancePage(s *site) {
+	s.add(1, 1, 17*day, nil)
+	s.failFor(4*time.Hour+20*time.Minute, oraclesim.Fault{Kind: oraclesim.FaultMaintenancePage})
+	s.pass(3 * time.Hour)
+}
+
+func deletedUser(s *site) {
+	s.installWithDomain()
+	s.must(s.pod.RemoveUser(userOf(1)))
+	s.changePassword(s.awaitMail(time.Hour), 1, false)
+	s.pass(3 * time.Hour)
+}
+
+// lockedStandby returns a story in which a fusion directory cannot show the lock, and somebody follows the last mail after the delay.
+func lockedStandby(delay time.Duration) func(*site) {
+	return func(s *site) {
+		s.keepLocks()
+		s.Ok(logical.UpdateOperation, "directories/fusion", s.FusionFields(nil))
+		s.add(1, 1, 9*day, fields{"directory": "fusion", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		s.FailLogins(mounttest.StandbyUser, oraclesim.DefaultLockThreshold)
+		s.awaitMail(2 * time.Hour)
+		s.pass(delay)
+
+		mails := s.received()
+		last := mails[len(mails)-1]
+		s.must(s.pod.Unlock(mounttest.StandbyUser))
+		if strings.Contains(last.Text, "wait 1h") {
+			s.pass(time.Hour)
+		}
+		s.paste(last)
+		s.pass(10 * time.Minute)
+	}
 }

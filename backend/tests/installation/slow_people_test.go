@@ -44,7 +44,7 @@ func (w *world) stopApplications(name, message string) (start func()) {
 		return func() {}
 	}
 	apps := slices.DeleteFunc(slices.Clone(w.apps), func(app *application) bool {
-		return app.name != name || app.path != "creds" || !strings.Contains(strings.ToLower(message), "stop all programs")
+		return app.name != name || app.path != "creds" || !strings.Contains(strings.ToLower(message), "stop all applications")
 	})
 	for _, app := range apps {
 		w.note("the application of %s is stopped", name)
