@@ -31,11 +31,20 @@ func detail(header http.Header, body []byte) string {
 // onlyStatus matches a text that says no more than the status 401 or 403, such as "Error 401--Unauthorized".
 var onlyStatus = regexp.MustCompile(`(?i)^(\PL|https?|error|status|unauthori[sz]ed|forbidden|authori[sz]ation|authentication|required)*$`)
 
-// explanation returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation.
+// markup matches the beginning of a page, or a closing tag.
+var markup = regexp.MustCompile(`^\s*<|</\w+>`)
+
+// explanation returns the message with which the body of a 401 or 403 explains it, or "" if there is none. A page is no explanation, but
+// some servers call any text HTML.
 func explanation(header http.Header, body []byte) string {
 	texts := slices.DeleteFunc(messages(body), onlyStatus.MatchString)
-	if len(texts) == 0 || looksLikeHTML(header, body) {
+	if len(texts) == 0 || (looksLikeHTML(header, body) && markup.MatchString(texts[0])) {
 		return ""
+	}
+
+	// The title may name the cause, and the detail only what to do.
+	if title := objectFrom(body).text("title"); slices.Contains(texts, title) && !strings.Contains(texts[0], title) {
+		return title + ": " + texts[0]
 	}
 	return texts[0]
 }

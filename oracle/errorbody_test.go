@@ -23,6 +23,7 @@ func TestDetailOfDenialIsOnlyItsExplanation(t *testing.T) {
 		`{"errors":["Account locked"]}`:                               locked,
 		`[{"message":"Account locked"}]`:                              locked,
 		"[AUTH-1] 账户已锁定":                                              "[AUTH-1] 账户已锁定",
+		`{"title":"Locked","detail":"Call us"}`:                       "Locked: Call us",
 		"Run `this`":                                                  "Run 'this'",
 
 		"":                                     "",
@@ -32,8 +33,11 @@ func TestDetailOfDenialIsOnlyItsExplanation(t *testing.T) {
 		`{"session":"abc"}`:                    "",
 		`{"session":"ab`:                       "",
 	} {
-		for _, status := range []int{http.StatusUnauthorized, http.StatusForbidden} {
-			for _, media := range []string{"application/json", "text/plain"} {
+		for status, mediaTypes := range map[int][]string{
+			http.StatusUnauthorized: {"application/json", "text/plain", "text/html"},
+			http.StatusForbidden:    {"application/json", "text/plain"},
+		} {
+			for _, media := range mediaTypes {
 				response := &http.Response{StatusCode: status, Header: http.Header{"Content-Type": {media}}, Body: io.NopCloser(strings.NewReader(body))}
 
 				if got := oracle.Read(response, login()).Detail; got != want {

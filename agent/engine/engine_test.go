@@ -220,7 +220,8 @@ func TestUnansweredRequestTimesOut(t *testing.T) {
 		} {
 			began := time.Now()
 			var fault *engine.Fault
-			if err := ask(t.Context()); !errors.As(err, &fault) || fault.Kind != engine.Unreachable || !strings.Contains(fault.Text, "did not respond in time") {
+			err := ask(t.Context())
+			if !errors.As(err, &fault) || fault.Kind != engine.Unreachable || !strings.Contains(fault.Text, "did not respond in time") {
 				t.Errorf("got %v", err)
 			}
 			if took := time.Since(began); took < 50*time.Second || took > time.Minute {

@@ -64,9 +64,21 @@ func Gather[T any](problems []T, began func(T) time.Time) (series [][]T, rest []
 	return series, rest
 }
 
-// WithQuote returns the message of PodAdvice, followed by what Oracle has said about the named integration.
-func WithQuote(message, name, oracleMessage string) string {
-	return message + " For " + name + ", " + account.Quote(oracleMessage)
+// WithQuote returns the message of PodAdvice, followed by what Oracle has said about the first member for which it has said anything.
+// The function said returns a member's name and Oracle's words.
+func WithQuote[T any](message string, members []T, said func(T) (name, words string)) string {
+	quoted := ""
+	for _, member := range members {
+		switch name, words := said(member); {
+		case words == "" || words == quoted:
+		case quoted == "":
+			quoted = words
+			message += " For " + name + ", " + account.Quote(words)
+		default:
+			return message + " Its words differ for others, so read their status first."
+		}
+	}
+	return message
 }
 
 // PodAdvice returns the advice for a pod that refuses the passwords of several users, and reports whether the reason is such a refusal.

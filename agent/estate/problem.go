@@ -89,9 +89,7 @@ func (p Problem) Advice() (advice account.Advice, forAll bool) {
 	first := p[0]
 	podAdvice, isRefusal := PodAdvice(first.Mount, first.ServerURL, first.Name, first.Reason)
 	if isRefusal && len(p) > 1 && p.Shared() {
-		if i := slices.IndexFunc(p, func(s Status) bool { return s.OracleMessage != "" }); i >= 0 {
-			podAdvice.Message = WithQuote(podAdvice.Message, p[i].Name, p[i].OracleMessage)
-		}
+		podAdvice.Message = WithQuote(podAdvice.Message, p, func(s Status) (string, string) { return s.Name, s.OracleMessage })
 		return podAdvice, true
 	}
 

@@ -118,7 +118,8 @@ func reasonToWithhold(s estate.Snapshot, interval time.Duration, now time.Time) 
 		case !mount.Up:
 			return fmt.Sprintf("the mount %s cannot be read: see the error in this log or on the status page", mount.Path)
 		case now.Sub(mount.ReadAt) > staleAfter:
-			return fmt.Sprintf("the mount %s was not read for more than %s: check that Vault responds, and restart the agent if it does", mount.Path, staleAfter)
+			return fmt.Sprintf("the mount %s was not read for more than %s: check that Vault responds, and restart the agent if it does",
+				mount.Path, staleAfter)
 		}
 	}
 

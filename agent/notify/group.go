@@ -235,10 +235,7 @@ func (i Incident) withMembers(members []Incident) Incident {
 	// If the pod refuses several users, their own advice would have people change passwords that may be right.
 	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason))
 	if isRefusal && len(members) > 1 {
-		i.Text = advice.Message
-		if n := slices.IndexFunc(members, func(m Incident) bool { return m.OracleMessage != "" }); n >= 0 {
-			i.Text = estate.WithQuote(i.Text, members[n].Name, members[n].OracleMessage)
-		}
+		i.Text = estate.WithQuote(advice.Message, members, func(m Incident) (string, string) { return m.Name, m.OracleMessage })
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action
 		}

@@ -146,8 +146,9 @@ func TestAdviceForAPodQuotesOracle(t *testing.T) {
 		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Because(account.ReasonRefused)))
 	}
 	all[1]["oracle_message"] = "<b>Suspended</b>"
+	all[2]["oracle_message"] = "Expired"
 
 	problem := byClass(fixtureOf(pagetest.Mount(t, "m", nil, all...)).page(t, "/"), "trouble")[0]
 
-	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>")
+	wantText(t, problem, "m/release", "For u1", "<b>Suspended</b>", "differ")
 }

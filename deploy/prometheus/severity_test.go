@@ -109,7 +109,8 @@ tests:
               summary: "last-day/ap: the password reaches its maximum age in 23h 40m 0s"
               description: >-
                 Applications can still use the password of ap, but it reaches its maximum age in 23h 40m 0s. Change nothing in Fusion
-                before you have read the status, because programs with the old password can lock the account. Start with: vault read last-day/status/ap
+                before you have read the status, because applications with the old password can lock the account.
+                Start with: vault read last-day/status/ap
               runbook_url: https://example.com/oracle-financials/runbook/expiry.md#the-password-expires-soon
 `
 

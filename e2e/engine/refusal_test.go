@@ -69,7 +69,7 @@ func TestRefusedWriteNamesCause(t *testing.T) {
 				return p.SetPrivilege(e2etest.User, oraclesim.Payables, oraclesim.AccessDenied)
 			},
 			e2etest.Fields{"modules": "GL,AP"},
-			"no privilege for AP", 2,
+			"403 for AP", 2,
 		},
 		"every module missing": {
 			func(p *oraclesim.Pod) error { return p.RemoveModule(oraclesim.FixedAssets) },
@@ -78,7 +78,7 @@ func TestRefusedWriteNamesCause(t *testing.T) {
 		},
 		"an HTML page": {
 			func(p *oraclesim.Pod) error { return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultSSOPage}) },
-			nil, "not from Oracle's REST API", 0,
+			nil, "Sign In", 0,
 		},
 		"a pod that is down": {
 			func(p *oraclesim.Pod) error { return p.SetDown(true) }, e2etest.Fields{"retry_attempts": 0}, "cannot be reached", 0,

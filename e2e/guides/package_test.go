@@ -73,7 +73,7 @@ func standardPrograms(t *testing.T) (dir string) {
 	vault, err := vaultdev.Binary(t.Context())
 	e2etest.MustDo(t, err)
 	e2etest.MustDo(t, os.Symlink(vault, filepath.Join(dir, "vault")))
-	for _, name := range []string{"bash", "cat", "cp", "cut", "gzip", "mkdir", "rm", "sha256sum", "sleep", "tar", "tee"} {
+	for _, name := range []string{"bash", "cat", "cp", "install", "cut", "gzip", "mkdir", "rm", "sha256sum", "sleep", "tar", "tee"} {
 		path, err := exec.LookPath(name)
 		e2etest.MustDo(t, err)
 		e2etest.MustDo(t, os.Symlink(path, filepath.Join(dir, name)))

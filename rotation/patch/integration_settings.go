@@ -132,7 +132,7 @@ func (p Probes) parse() (map[oracle.Module]string, error) {
 	for name, f := range p.ByModule {
 		module, err := oracle.ParseModule(name)
 		if err != nil {
-			return nil, usererror.BadRequest("probes: %v", err)
+			return nil, usererror.BadRequest("probes needs a module before each path, as in probes='GL=latest/ledgersLOV?limit=1': %v", err)
 		}
 
 		probe := ""

@@ -23,7 +23,7 @@ import (
 func (w *world) changePassword(name, message string) {
 	w.note("change-password %s", name)
 	if w.application == "copy" {
-		defer w.stopApplications(name, "stop all programs")()
+		defer w.stopApplications(name, "stop all applications")()
 	}
 	client := enginetest.Client(func(operation logical.Operation, path string, data fields) (fields, []string, error) {
 		answer, err := w.asPerson(operation, path, data)

@@ -232,6 +232,9 @@ func (w *world) paste(name, message string, c mounttest.Command) {
 		c.Fields[c.Secret] = w.typed(secret)
 		_, err = w.asPerson(c.Operation, c.Path, c.Fields)
 	}
+	if err != nil && strings.Contains(err.Error(), "repeat the write with retry_refused=true") {
+		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"retry_refused": true}))
+	}
 	if err != nil && strings.Contains(err.Error(), "repeat the write with verify_connection=false") {
 		_, err = w.asPerson(c.Operation, c.Path, mounttest.Merge(c.Fields, fields{"verify_connection": false}))
 	}
