@@ -220,6 +220,7 @@ func FuzzParseServerURL(f *testing.F) {
 	} {
 		f.Add(seed)
 	}
+	f.Add("abcd.oraclecloud.com:8443/")
 	f.Fuzz(func(t *testing.T, text string) {
 		got, err := oracle.ParseServerURL(text)
 		if err != nil {
@@ -243,6 +244,9 @@ func FuzzParseServerURL(f *testing.F) {
 		}
 		if u.Port() == "443" || u.Port() == "0" || strings.HasPrefix(u.Port(), "0") {
 			t.Errorf("%q becomes %q, whose port is not in its one form", text, got)
+		}
+		if !strings.Contains(text, "://") {
+			text = "https://" + strings.TrimSpace(text)
 		}
 		if meant, err := url.Parse(strings.TrimSpace(text)); err != nil || meant.User != nil || !sameHost(meant.Hostname(), u.Hostname()) {
 			t.Errorf("%q becomes %q: another host than %+v", text, got, meant)
