@@ -40,15 +40,14 @@ func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 	}
 	connector := externalProgram{"a connector", []string{"python3", "pages.py"}, needsRequests, "30 items"}
 	b.phases(func(t *testing.T) {
-		before := len(b.pod.Pod().Requests())
+		// The mark tells these requests from those of the engine's sweep, which can arrive at any time.
 		for _, wrong := range []string{"", b.old, password + "x"} {
-			if status := p.ask(t, "/fscmRestApi/resources", username, wrong); status != http.StatusUnauthorized {
+			if status := p.ask(t, "/fscmRestApi/resources?n=wrong", username, wrong); status != http.StatusUnauthorized {
 				t.Errorf("a wrong password is answered with %d", status)
 			}
 		}
-		if reached := len(b.pod.Pod().Requests()) - before; reached != 0 {
-			t.Errorf("%d requests with a wrong password reached Oracle", reached)
-		}
+		b.wantOnce(t, "wrong", 0)
+
 		connector.run(t, server, username, password, "connector")
 		b.wantOnce(t, "connector", 5)
 	})
