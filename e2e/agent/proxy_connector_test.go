@@ -29,6 +29,9 @@ func (p *proxyProcess) ask(t *testing.T, path, username, password string) int {
 func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
+	// The sweep would add its own requests to those that are counted below.
+	b.Write("config", e2etest.Fields{"disable_automated_sweep": true}).Want(http.StatusNoContent)
+
 	p := b.proxy("--login", "connector")
 	b.Patch("integrations/gl", e2etest.Fields{"proxy_url": p.url}).Want(http.StatusOK)
 	shown := b.Read("connector/gl").Want(http.StatusOK)
@@ -40,14 +43,15 @@ func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 	}
 	connector := externalProgram{"a connector", []string{"python3", "pages.py"}, needsRequests, "30 items"}
 	b.phases(func(t *testing.T) {
-		// The mark tells these requests from those of the engine's sweep, which can arrive at any time.
+		before := len(b.pod.Pod().Requests())
 		for _, wrong := range []string{"", b.old, password + "x"} {
-			if status := p.ask(t, "/fscmRestApi/resources?n=wrong", username, wrong); status != http.StatusUnauthorized {
+			if status := p.ask(t, "/fscmRestApi/resources", username, wrong); status != http.StatusUnauthorized {
 				t.Errorf("a wrong password is answered with %d", status)
 			}
 		}
-		b.wantOnce(t, "wrong", 0)
-
+		if reached := len(b.pod.Pod().Requests()) - before; reached != 0 {
+			t.Errorf("%d requests with a wrong password reached Oracle", reached)
+		}
 		connector.run(t, server, username, password, "connector")
 		b.wantOnce(t, "connector", 5)
 	})
