@@ -32,6 +32,9 @@ const (
 	// two seconds before changing it, so a Client that rereads every second can pause in time.
 	watchedPassword = time.Second
 	watchedToken    = 15 * time.Second
+	// pathRetry is how long reads skip Options.Path after it had no credential, because each such read is an error in Vault's audit log.
+	// It stays below the 30 seconds within which the proxy must notice withdrawn access.
+	pathRetry = 25 * time.Second
 	// vaultWait is how long requests wait for a slow Vault before they use the cached credential. After a 403 from Vault, they wait
 	// equally long for the application to log in to Vault again.
 	vaultWait = 2 * time.Second
@@ -67,7 +70,7 @@ type Options struct {
 	Path string
 	// Fallback is an optional path that is read if the integration has no credential at Path. Other errors from Vault do not cause a
 	// fallback. For example, set Path to token/NAME and Fallback to creds/NAME. The Client then uses the password until the integration
-	// gets a signer, and switches to tokens without a restart.
+	// gets a signer, and switches to tokens without a restart. While the password works, it reads Path at most every 25 seconds.
 	Fallback string
 	// Base sends the requests (default: a clone of http.DefaultTransport that speaks only HTTP/1.1). Set it to trust your own certificate
 	// authority or to use a network proxy. If it speaks HTTP/2, set its HTTP2.SendPingTimeout, or a dropped connection stops all requests.
@@ -102,6 +105,8 @@ type Client struct {
 	options Options
 
 	queue chan struct{} // a lock that keeps requests in order while they wait because MaxInFlight is reached
+
+	skipPathUntil time.Time // see pathRetry; only the one running read uses it, so it needs no lock
 
 	mu           sync.Mutex
 	cached       *cachedCredential // nil before the first successful read

@@ -17,7 +17,18 @@ var errNotFound = errors.New("it holds no credential: check the path and the int
 
 // fetch reads Options.Path, or Options.Fallback if the integration has no credential at the first path. The withdrawn result is true if err
 // means that the permission or the credential is gone, and false for an outage.
-func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credential, withdrawn bool, err error) {
+//
+// If the cached credential is usable and the first path recently had none, a good password from Options.Fallback is enough.
+func (c *Client) fetch(ctx context.Context, arguments url.Values, usable bool) (got Credential, withdrawn bool, err error) {
+	began := time.Now()
+	if usable && began.Before(c.skipPathUntil) {
+		got, err = c.fetchPath(ctx, c.options.Fallback, arguments)
+		if err == nil && got.state.sendable() {
+			return got, false, nil
+		}
+	}
+
+	c.skipPathUntil = time.Time{}
 	got, err = c.fetchPath(ctx, c.options.Path, arguments)
 	if c.options.Fallback == "" || !lacksCredential(err) {
 		return got, IsWithdrawn(err), err
@@ -29,6 +40,10 @@ func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credentia
 	}
 	if fallbackErr != nil {
 		return Credential{}, IsWithdrawn(fallbackErr), fmt.Errorf("%w; and at %s: %w", err, c.options.Fallback, fallbackErr)
+	}
+
+	if !got.byToken() && got.state.sendable() {
+		c.skipPathUntil = began.Add(pathRetry)
 	}
 	return got, false, nil
 }

@@ -145,7 +145,7 @@ func lateTest(o outcome) event {
 
 func readVault(c *Client) {
 	arguments := url.Values{}
-	c.read(context.Background(), arguments, c.cached.addReport(arguments, time.Now()))
+	c.read(context.Background(), arguments, c.cached.addReport(arguments, time.Now()), false)
 }
 
 func failPing(c *Client)   { c.endTest(c.cached, outcome{err: io.EOF}, time.Now()) }

@@ -87,7 +87,7 @@ func (c *Client) startRead(ctx context.Context, now time.Time) {
 
 	arguments := c.arguments(now)
 	r := c.cached.addReport(arguments, now)
-	go c.read(context.WithoutCancel(ctx), arguments, r) // other requests need the answer even if this one is canceled
+	go c.read(context.WithoutCancel(ctx), arguments, r, c.usable(now)) // other requests need the answer even if this one is canceled
 }
 
 // awaitsRead reports whether requests must wait for the running Vault read to refresh a stale credential. The caller must hold c.mu.
@@ -192,13 +192,13 @@ func (c *Client) wait(timeout time.Duration) waitFunc {
 }
 
 // read reads the credential from Vault, caches it, and sets the time of the next read. The arguments carry the report r about failed
-// logins. startRead runs it in its own goroutine.
-func (c *Client) read(ctx context.Context, arguments url.Values, r report) {
+// logins, and usable says whether the cached credential may be sent. startRead runs it in its own goroutine.
+func (c *Client) read(ctx context.Context, arguments url.Values, r report, usable bool) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
 	began := time.Now()
-	got, withdrawn, err := c.fetch(ctx, arguments)
+	got, withdrawn, err := c.fetch(ctx, arguments, usable)
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
