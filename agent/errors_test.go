@@ -97,6 +97,7 @@ func TestReportIsReadWhenSweepIsDenied(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount("a")
+		m.backlog.Due = 1
 		m.sweep = &engine.Fault{Kind: engine.Denied, Text: "Vault denies sweep: install the policy."}
 		s := run(t, map[string]*mount{"m": m})
 		if got := s.mount(t, "m"); !got.Up || got.SweepFault != "Vault denies sweep: install the policy." || len(got.Statuses) != 1 {

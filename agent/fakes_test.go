@@ -41,6 +41,9 @@ type mount struct {
 	hangs     bool          // requests block until they are canceled
 	slow      time.Duration // how long an answer takes
 	pagesLeft int           // pages to serve before the connection breaks; negative for no limit
+	backlog   estate.Sweep  // the due work, which a sweep starts
+	stuck     bool          // a sweep leaves the backlog as it is
+	polls     []time.Time   // when the first page of each report was served
 	sweeps    []time.Time
 	requests  []string // the since and after parameters of each request for a page
 }
@@ -92,6 +95,7 @@ func (m *mount) page(since, after string, size int) estate.Report {
 	page := estate.Report{
 		Revision: fmt.Sprintf("%s-%d", m.process, m.count), Full: !partial, Version: m.version, Generated: time.Now(),
 		Counts: map[account.State]int{account.StateOK: len(m.names)},
+		Sweep:  m.backlog,
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.names)) {
 		if name > after && len(page.Statuses) < size && (!partial || m.names[name] > from) {
@@ -181,6 +185,9 @@ func (v *fakeVault) request(ctx context.Context, path string, answer func(*mount
 func (v *fakeVault) Report(ctx context.Context, path, since, after string) (page estate.Report, err error) {
 	err = v.request(ctx, path, func(m *mount) error {
 		m.requests = append(m.requests, since+" "+after)
+		if after == "" {
+			m.polls = append(m.polls, time.Now())
+		}
 		if m.pagesLeft == 0 {
 			return errors.New("the connection was reset")
 		}
@@ -197,6 +204,9 @@ func (v *fakeVault) Sweep(ctx context.Context, path string, request engine.Sweep
 	}
 	return estate.Progress{}, v.request(ctx, path, func(m *mount) error {
 		m.sweeps = append(m.sweeps, time.Now())
+		if m.sweep == nil && !m.stuck {
+			m.backlog = estate.Sweep{}
+		}
 		return m.sweep
 	})
 }

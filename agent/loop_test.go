@@ -29,19 +29,19 @@ func TestFirstTickIsImmediateAndLaterOnesFollowInterval(t *testing.T) {
 		s := run(t, map[string]*mount{"m": m})
 		s.advance(10 * time.Minute)
 		s.stop()
-		if m.sweeps[0] != began {
-			t.Errorf("the first tick came after %s", m.sweeps[0].Sub(began))
+		if m.polls[0] != began {
+			t.Errorf("the first tick came after %s", m.polls[0].Sub(began))
 		}
-		if first := m.sweeps[1].Sub(began); first < time.Minute || first > time.Minute+6*time.Second {
+		if first := m.polls[1].Sub(began); first < time.Minute || first > time.Minute+6*time.Second {
 			t.Errorf("the second tick came after %s, want an interval and up to a tenth", first)
 		}
-		for i, at := range m.sweeps[2:] {
-			if gap := at.Sub(m.sweeps[i+1]); gap != time.Minute {
+		for i, at := range m.polls[2:] {
+			if gap := at.Sub(m.polls[i+1]); gap != time.Minute {
 				t.Errorf("a tick came %s after the one before", gap)
 			}
 		}
-		if len(m.sweeps) != 10 {
-			t.Errorf("got %d ticks in ten minutes, want 10", len(m.sweeps))
+		if len(m.polls) != 10 {
+			t.Errorf("got %d ticks in ten minutes, want 10", len(m.polls))
 		}
 	})
 }
@@ -56,7 +56,7 @@ func TestAgentsStartedTogetherTickAtDifferentTimes(t *testing.T) {
 			s := run(t, map[string]*mount{"m": m})
 			s.advance(minuteAndPhase)
 			s.stop()
-			seconds[m.sweeps[1].Sub(began)] = true
+			seconds[m.polls[1].Sub(began)] = true
 		}
 		if len(seconds) < 2 {
 			t.Errorf("five agents tick at the same moment: %v", seconds)
@@ -116,7 +116,7 @@ func TestSealedVaultIsLoggedOnceAndKeepsLastReport(t *testing.T) {
 			t.Errorf("after an hour: %+v", got)
 		}
 		if requests := len(m.requests); requests != 1 {
-			t.Errorf("%d reports were asked for, although no sweep could be", requests)
+			t.Errorf("got %d reports, want only the one from before the seal", requests)
 		}
 		s.vault.change(func() { m.fault = nil })
 		s.advance(minuteAndPhase)
@@ -137,7 +137,7 @@ func TestHangingMountDoesNotDelayOthers(t *testing.T) {
 		hung, well := newMount("a"), newMount("b")
 		s := run(t, map[string]*mount{"hung": hung, "well": well})
 		s.vault.change(func() { hung.hangs = true })
-		well.sweeps = nil
+		well.polls = nil
 		for range 10 {
 			s.advance(time.Minute)
 			if !s.Healthy() || !s.mount(t, "well").Up {
@@ -150,8 +150,8 @@ func TestHangingMountDoesNotDelayOthers(t *testing.T) {
 		if got := s.mount(t, "hung"); got.Up || len(got.Statuses) != 1 {
 			t.Errorf("the one that hangs: %+v", got)
 		}
-		if len(well.sweeps) < 9 {
-			t.Errorf("the other mount had %d ticks in ten minutes", len(well.sweeps))
+		if len(well.polls) < 9 {
+			t.Errorf("the other mount had %d ticks in ten minutes", len(well.polls))
 		}
 		s.vault.change(func() { hung.hangs = false })
 		s.advance(2 * minuteAndPhase)
@@ -184,6 +184,7 @@ func TestSlowPollDoesNotOverlapNextPoll(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := newMount(numberedNames(1200)...)
+		m.backlog.Due = 1
 		m.slow = 40 * time.Second // four requests
 		s := run(t, map[string]*mount{"m": m})
 		s.advance(159 * time.Second)
@@ -207,7 +208,7 @@ func TestConcurrentPollsAreLimited(t *testing.T) {
 			mounts[name].slow = time.Second
 		}
 		s := run(t, mounts)
-		s.advance(11 * time.Second)
+		s.advance(6 * time.Second)
 		if !s.Ready() || s.vault.maxRunning != agent.MaxConcurrentPolls {
 			t.Errorf("ready %t, and up to %d requests ran at once", s.Ready(), s.vault.maxRunning)
 		}
@@ -335,7 +336,7 @@ func TestTicksLeakNoGoroutinesAndLogNothing(t *testing.T) {
 		if got := countGoroutines(t); got != running {
 			t.Errorf("%d goroutines ran at first, and %d after a thousand ticks", running, got)
 		}
-		if got := len(mounts["i-00001"].sweeps); got < 1000 {
+		if got := len(mounts["i-00001"].polls); got < 1000 {
 			t.Errorf("got %d ticks", got)
 		}
 		if got := len(s.mount(t, "i-00000").Statuses); got != 5 {

@@ -14,7 +14,7 @@ import (
 type mountState struct {
 	mount          estate.Mount
 	faultKind      engine.Kind // why the last poll failed, or empty
-	sweepFaultKind engine.Kind // why the sweep failed to start, or empty; updated only by polls that read a report
+	sweepFaultKind engine.Kind // why the last requested sweep failed to start, or empty
 	busy           bool        // a poll is running
 }
 
@@ -22,6 +22,7 @@ type pollResult struct {
 	pages []estate.Report // the complete report, or nil if fault is set
 	fault error           // the error from reading the report
 	sweep error           // the error from starting the sweep
+	idle  bool            // nothing was due, so no sweep was requested
 	at    time.Time
 }
 
@@ -36,8 +37,12 @@ func (m mountState) after(result pollResult) mountState {
 
 	m.mount = m.mount.With(result.pages...)
 	m.mount.ReadAt = result.at
+
+	// The next sweep may be days away, so its error is shown only while work waits. The log announces a recovery only after a sweep.
 	m.mount.SweepFault = faultText(result.sweep)
-	m.sweepFaultKind = kindOf(result.sweep)
+	if !result.idle {
+		m.sweepFaultKind = kindOf(result.sweep)
+	}
 	return m
 }
 

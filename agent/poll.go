@@ -27,7 +27,7 @@ const (
 	maxRetryDelay = time.Second
 )
 
-// poll starts a sweep of a mount, reads its report and records the result.
+// poll reads a mount's report, starts its due work and records the result.
 func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t target) {
 	select {
 	case slots <- struct{}{}:
@@ -67,22 +67,29 @@ func tooEarly(result pollResult, sessionBegan time.Time) bool {
 	return kindOf(result.fault) == engine.Denied && result.at.Sub(sessionBegan) < loginGrace
 }
 
-// fetch starts a sweep and reads the complete report.
+// fetch reads the complete report, and starts a sweep if the report shows due work. A needless sweep would list every paused or held
+// integration in Vault's audit log.
 func fetch(ctx context.Context, conn Engine, t target) pollResult {
+	pages, err := readReport(ctx, conn, t)
+	if err != nil {
+		return pollResult{fault: err}
+	}
+
+	backlog := pages[len(pages)-1].Sweep
+	if backlog.Due == 0 {
+		return pollResult{pages: pages, idle: true}
+	}
+
 	sweepErr := withTimeout(ctx, func(ctx context.Context) error {
 		_, err := conn.Sweep(ctx, t.mount, engine.SweepRequest{})
 		return err
 	})
-	if !worthReading(kindOf(sweepErr)) {
-		return pollResult{fault: sweepErr}
-	}
-	pages, err := readReport(ctx, conn, t)
-	return pollResult{pages: pages, fault: err, sweep: sweepErr}
-}
 
-// worthReading reports whether to read the report after a sweep error of this kind. Reading is pointless if Vault is unavailable.
-func worthReading(kind engine.Kind) bool {
-	return kind != engine.Unreachable && kind != engine.Sealed && kind != engine.Standby
+	// Work that only waited for this sweep must not be announced as late.
+	if sweepErr == nil && time.Duration(backlog.Lag)*time.Second > estate.LateAfter {
+		pages, err = readReport(ctx, conn, t)
+	}
+	return pollResult{pages: pages, fault: err, sweep: sweepErr}
 }
 
 func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, error) {

@@ -79,8 +79,8 @@ func TestFailedReloadChangesNothing(t *testing.T) {
 					t.Errorf("config %+v, known:\n%s", s.Config(), diff)
 				}
 				s.advance(minuteAndPhase)
-				if len(m.sweeps) != 2 {
-					t.Errorf("got %d ticks, want 2", len(m.sweeps))
+				if len(m.polls) != 2 {
+					t.Errorf("got %d ticks, want 2", len(m.polls))
 				}
 				s.config, s.loadErr, s.connectErr = good, nil, nil
 				if err := s.Reload(); err != nil || !s.ReloadedOK() {
@@ -138,9 +138,9 @@ func TestReloadAppliesAtOnceAndKeepsRemainingMounts(t *testing.T) {
 		}
 		s.vault.change(func() { comes.fault, stays.fault, stays.slow = nil, nil, 0 })
 		s.advance(11 * time.Minute)
-		if len(goes.sweeps) != 1 || len(comes.sweeps) != 1 || stays.requests[1] != "p-2 " {
-			t.Errorf("sweeps of the one that went %d, of the one that came %d, asked of the one that stays %q",
-				len(goes.sweeps), len(comes.sweeps), stays.requests)
+		if len(goes.polls) != 1 || len(comes.polls) != 1 || stays.requests[1] != "p-2 " {
+			t.Errorf("polls of the one that went %d, of the one that came %d, asked of the one that stays %q",
+				len(goes.polls), len(comes.polls), stays.requests)
 		}
 		s.stop()
 		want := []string{

@@ -68,6 +68,21 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	})
 }
 
+func TestDaemonStartsDueCheckWithoutAutomatedSweep(t *testing.T) {
+	t.Parallel()
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	m.Write("config", e2etest.Fields{"disable_automated_sweep": true}).Want(http.StatusNoContent)
+	a := agentFor(m)
+	a.configure(m.Client.Address(), a.appRole(m))
+	a.start()
+	a.awaitState("gl", "ok")
+	before := e2etest.Logins(pod, e2etest.User)
+
+	m.Write("policies/default", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
+
+	e2etest.Await(t, e2etest.DueLimit, "the due check", func() bool { return e2etest.Logins(pod, e2etest.User) > before })
+}
+
 // A timer or a CronJob can run the due checks with the sweep command, without the daemon.
 func TestSweepCommandRunsDueCheck(t *testing.T) {
 	t.Parallel()

@@ -94,6 +94,13 @@ func TestSweepSkipsPausedAndHeldIntegrations(t *testing.T) {
 	e2etest.Await(t, e2etest.DueLimit, "both checks to be passed over", func() bool {
 		return m.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK).Text("skipped") == "2"
 	})
+
+	// The agent requests a sweep whenever the report shows due work.
+	report, _ := m.Read("report").Want(http.StatusOK).Data["sweep"].(map[string]any)
+	if due := fmt.Sprint(report["due"]); due != "0" {
+		t.Errorf("got %s due in the report, want 0", due)
+	}
+
 	swept := m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"checked": 0, "skipped": 2, "due": 0})
 	reasons := map[string]string{}
 	for _, row := range swept.Data["results"].([]any) {
