@@ -29,6 +29,7 @@ func parts() []part {
 		{"proxy", (*bench).measureProxy},
 		{"import", (*bench).measureImport},
 		{"audit", (*bench).measureAudit},
+		{"auditlog", (*bench).measureAuditLog},
 		{"lookups", (*bench).measureLookUps},
 		{"locks", (*bench).measureLocks},
 		{"rounds", (*bench).measureRounds},
@@ -44,29 +45,31 @@ type bench struct {
 	quick                bool
 	dir                  string // temporary directory
 	engine, empty, agent string // paths of the built programs
+	baseline             string // path of an agent to compare with, or empty
 	fleets               []fleet
 }
 
 func main() {
 	only := flag.String("only", "", "measure only these comma-separated `PARTS`, and write no page")
 	quick := flag.Bool("quick", false, "test the benchmark at a small size, and print the results instead of writing them")
+	baseline := flag.String("baseline", "", "in the part auditlog, also print the figures of this other agent `PROGRAM`")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := run(ctx, *only, *quick); err != nil {
+	if err := run(ctx, *only, *baseline, *quick); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
 }
 
-func run(ctx context.Context, only string, quick bool) error {
+func run(ctx context.Context, only, baseline string, quick bool) error {
 	chosen, err := choose(only)
 	if err != nil {
 		return err
 	}
 
 	began := time.Now()
-	b := &bench{page: newPage(os.Stdout), quick: quick}
+	b := &bench{page: newPage(os.Stdout), quick: quick, baseline: baseline}
 	if b.dir, err = os.MkdirTemp("", "bench-"); err != nil {
 		return err
 	}
