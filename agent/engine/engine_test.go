@@ -124,7 +124,7 @@ func TestRequestsAndResponses(t *testing.T) {
 		"later page of changes": {report, func(e *engine.Engine) error {
 			_, err := e.Report(t.Context(), "team-a/oracle-financials", "A-1", "gl-prod")
 			return err
-		}, request{method: "GET", path: "/v1/team-a/oracle-financials/report", query: "after=gl-prod&limit=500&since=A-1"}},
+		}, request{method: "GET", path: "/v1/team-a/oracle-financials/report", query: "after=gl-prod&since=A-1"}},
 		"a sweep": {progress, func(e *engine.Engine) error {
 			got, err := e.Sweep(t.Context(), "oracle-financials", engine.SweepRequest{})
 			if err == nil && (got.Due != 7 || got.Remaining != 2 || got.Mount != "oracle-financials" || got.Results[0].Action != "check") {

@@ -44,7 +44,11 @@ func (e *Engine) pageSize(mount string) int {
 }
 
 func (e *Engine) page(ctx context.Context, mount, since, after string, size int) (estate.Report, error) {
-	query := url.Values{"limit": {strconv.Itoa(size)}}
+	// PageSize is the engine's default. A poll omits it, because Vault's audit log records a hash of each parameter twice.
+	query := url.Values{}
+	if since == "" || size != PageSize {
+		query.Set("limit", strconv.Itoa(size))
+	}
 	if since != "" {
 		query.Set("since", since)
 	}
