@@ -24,7 +24,7 @@ func (w *world) finish(rt *rapid.T) {
 		w.removeObstacles()
 		if _, exists := w.integration(); !exists {
 			w.people = false // so that the write is not verified by a login
-			w.create(rt, "right")
+			w.createDisabled(rt)
 		}
 		w.sleep(w.lag())
 		w.heal(rt)

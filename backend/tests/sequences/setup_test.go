@@ -93,6 +93,18 @@ func (w *world) directoryFields() map[string]any {
 
 // create writes the integration with all its fields. choice selects the password, as for put.
 func (w *world) create(rt *rapid.T, choice string) {
+	w.put(rt, logical.UpdateOperation, w.creationFields(rt), mounttest.User, choice)
+}
+
+// createDisabled creates the integration disabled, and then enables it. Only that stores an earlier password without a login.
+func (w *world) createDisabled(rt *rapid.T) {
+	fields := w.creationFields(rt)
+	fields["disabled"] = true
+	w.put(rt, logical.UpdateOperation, fields, mounttest.User, "right")
+	w.ask(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": false}, nil)
+}
+
+func (w *world) creationFields(rt *rapid.T) map[string]any {
 	fields := map[string]any{
 		"server_url": w.sim.URL(), "username": mounttest.User, "ca_cert": string(w.sim.CACertPEM()),
 		"retry_attempts": rapid.SampledFrom([]int{0, 0, 0, 2}).Draw(rt, "retry attempts"),
@@ -107,7 +119,7 @@ func (w *world) create(rt *rapid.T, choice string) {
 		fields["standby_username"] = mounttest.StandbyUser
 		fields["standby_password"] = orElse(w.knownToOperators(mounttest.StandbyUser), mounttest.StandbyPassword)
 	}
-	w.put(rt, logical.UpdateOperation, fields, mounttest.User, choice)
+	return fields
 }
 
 func orElse(text, other string) string {
