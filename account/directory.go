@@ -115,7 +115,7 @@ const (
 	DirectoryRejected    DirectoryState = "rejected"    // its login failed
 	DirectoryForbidden   DirectoryState = "forbidden"   // it is not allowed to look users up or set their passwords
 	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable response
-	DirectoryUnchecked   DirectoryState = "unchecked"   // it was never verified
+	DirectoryUnchecked   DirectoryState = "unchecked"   // it was not verified since a change, or since it responds again
 )
 
 // Health summarizes a directory's recent responses.
@@ -169,6 +169,8 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 // directoryState returns the state that a lookup shows. Only a user, or the answer that there is none, makes it DirectoryOK.
 func directoryState(l oracle.LookUp) DirectoryState {
 	switch {
+	case l.Answer.Outcome == "": // only a ping was answered
+		return DirectoryUnchecked
 	case l.Answered():
 		return DirectoryOK
 	case l.Login == oracle.LoginRefused:

@@ -62,7 +62,7 @@ func (s Snapshot) DueAt(now time.Time) time.Time {
 }
 
 // NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
-// from a clock that was ahead, the check is due at once.
+// from a clock that was ahead, the check is due at once. A module's first error brings it forward.
 func (s Snapshot) NextSlot(now time.Time) time.Time {
 	r := s.Current()
 	base := r.SlotBase
@@ -73,10 +73,12 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 	if base.After(now.Add(clock.MaxStep)) {
 		return now
 	}
-	if r.SlotKey == s.Policy.ScheduleKey() && !r.Slot.IsZero() {
-		return r.Slot
+
+	slot := r.Slot
+	if r.SlotKey != s.Policy.ScheduleKey() || slot.IsZero() {
+		slot = s.Policy.NextSlot(s.Integration.Name, base)
 	}
-	return s.Policy.NextSlot(s.Integration.Name, base)
+	return firstOf(slot, s.moduleRetryAt(now))
 }
 
 // DirectoryDue returns when rotation of a directory's own password starts or resumes, or zero if none is scheduled.

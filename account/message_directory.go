@@ -44,7 +44,11 @@ func diagnoseDirectory(d Directory, h Health, state DirectoryState, hold lockout
 		}
 		return because("The directory works.")
 	case DirectoryUnchecked:
-		return because("The directory has not been queried yet.").do("The next check of an integration with this directory does it.", "")
+		cause := "The directory has not been queried yet."
+		if h.State == DirectoryUnchecked {
+			cause = "The directory responds again after a fault, but has not been queried since."
+		}
+		return because(cause).do("The next check of an integration with this directory does it.", "")
 	case DirectoryHeld, DirectoryRejected:
 		if d.Rotating {
 			return directoryRotating(d)

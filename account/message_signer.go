@@ -49,10 +49,10 @@ func (s signerInput) diagnose() diagnosis {
 	switch {
 	case s.State() != SignerOK:
 		d = d.affecting(s.effect()).note(next.causes...).note(next.step)
+	case len(next.causes) > 0 && s.now.Before(s.CertificateEnds()):
+		d = next.affecting("Applications get tokens until " + clock.Stamp(s.CertificateEnds()) + ", when the signer's certificate expires.")
 	case len(next.causes) > 0:
-		d = next.affecting("The signer works until " + clock.Stamp(s.CertificateEnds()) + ".")
-	default:
-		d = next.after(d.causes[0])
+		d = next.affecting(tokensEnd)
 	}
 
 	return d.note(s.retiredNotes()...)
@@ -212,9 +212,9 @@ func (s signerInput) renewal() diagnosis {
 		return is("is being imported by the directory " + s.Directory)
 	}
 
-	step := fmt.Sprintf("Read the next certificate, %s, and follow its steps to import it within %d days.",
-		next.Alias, max(0, DaysUntil(s.CertificateEnds(), s.now)))
-	return diagnosis{}.do(step, s.certificateCommand()).note(s.trialNote(next))
+	return because("The identity domain does not trust the new key yet.").
+		do("Read the next certificate, "+next.Alias+", and follow its steps to import it.", s.certificateCommand()).
+		note(s.trialNote(next))
 }
 
 // trialNote returns a sentence that explains why the signer's new key is not in use yet, or "".

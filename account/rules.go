@@ -124,6 +124,12 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	if !found || status.PasswordSet.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.setElsewhere() {
 		return s.Integration.PasswordSet, false
 	}
+
+	// A search may still show the previous password's date after a rotation.
+	if s.Integration.Rotation.Own && s.Integration.PasswordSet.Sub(status.PasswordSet) > clock.MaxStep {
+		return s.Integration.PasswordSet, false
+	}
+
 	_, fresh := s.Ledger.Evidence()
 	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
 	if !current && !s.showsVerifiedDate() {

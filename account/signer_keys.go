@@ -170,6 +170,9 @@ func (s Signer) trialSteps(now time.Time) []plannedStep {
 	if hasCurrent && s.Health.State == "" { // a change of settings has cleared Health, so test the key again
 		steps = append(steps, plannedStep{step: TryKey})
 	}
+	if at := s.Fault().retryAt(); !at.IsZero() {
+		steps = append(steps, plannedStep{TryKey, at})
+	}
 
 	next, hasNext := s.Key(KeyNext)
 	failing := s.Health.State == SignerRefused || s.Health.State == SignerUnreachable

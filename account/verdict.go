@@ -82,7 +82,7 @@ func (a assessment) problem() Verdict {
 		return verdictOf(ReasonStandby, Confirmed)
 	case a.token.warning() && a.tokensUsed() && a.password.Reason != ReasonNeverChecked: // Tokens in use have a warning.
 		return a.token
-	case a.passwordOK && a.token.critical(): // Tokens fail, but no application uses them.
+	case a.passwordOK && a.token.critical() && !a.tokenLeftToOutage(): // Tokens fail, but no application uses them.
 		return verdictOf(ReasonTokenTrouble, Confirmed)
 	case (a.passwordOK || a.primary().Severity == SeverityOK) && a.misconfigured(a.now): // Only the settings have a problem.
 		return verdictOf(ReasonConfiguration, Confirmed)
@@ -227,6 +227,14 @@ func (a assessment) primary() Verdict {
 
 // tokensUsed reports whether tokens are the only credential, or an application has read one in the last 35 days.
 func (a assessment) tokensUsed() bool { return a.Integration.NoPassword || a.TokensInUse(a.now) }
+
+// tokenLeftToOutage reports whether the token's problem is that the pod does not answer, and the password's checks decide whether that is
+// an outage. A check tries the token first, so its first failure waits for the password's result.
+func (a assessment) tokenLeftToOutage() bool {
+	r := a.TokenRecord()
+	awaitsPassword := r.Failures == 1 && !r.AtDomain && a.Current().LastCheck.Before(r.LastCheck)
+	return a.token.Reason == r.Cause && (a.TokenSharesOutage() || awaitsPassword)
+}
 
 // tokensReplacePassword reports whether applications do not notice the password's problem. A locked or inactive account, an unreachable
 // pod and an unfinished rotation are more than a problem of the password.

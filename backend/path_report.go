@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -59,15 +60,16 @@ func pathReport(b *backend) *framework.Path {
 						Description: "Number of integrations by access (password, token or both), for the whole mount.",
 					},
 					"signers": {
-						Type:        framework.TypeSlice,
-						Required:    true,
-						Description: "All signers, each with its name and the fields of signers/:name.",
+						Type:     framework.TypeSlice,
+						Required: true,
+						Description: "All signers, each with its name and the fields of signers/:name. " +
+							"An unreachable one has failures, with first_time and last_time.",
 					},
 					"password_end_time": {Type: framework.TypeTime, Description: "The deadline for the move to tokens, as set in config. Absent if never."},
 					"directories": {
 						Type:        framework.TypeSlice,
 						Required:    true,
-						Description: "All directories, each with its name and the fields of directories/:name.",
+						Description: "All directories, each with its name and the fields of directories/:name, and failures like a signer.",
 					},
 					"deleted": {
 						Type:        framework.TypeStringSlice,
@@ -150,6 +152,7 @@ func reportSigners(mount string, cache *store.Cache, now time.Time) []any {
 		if signer, found := cache.Signer(name); found {
 			row := readableSigner(mount, name, signer, now)
 			row["name"] = name
+			addFailures(row, signer.ToAccount().Fault())
 			rows = append(rows, row)
 		}
 	}
@@ -172,10 +175,18 @@ func (b *backend) reportDirectories(mount string, now time.Time) []any {
 		if directory, found := b.cache.Directory(name); found {
 			row := b.readableDirectory(mount, name, directory, now)
 			row["name"] = name
+			addFailures(row, directory.Health.FaultOf(directory.Entry.ToAccount(name)))
 			rows = append(rows, row)
 		}
 	}
 	return rows
+}
+
+// addFailures adds the times of an unreachable signer's or directory's failures to its row.
+func addFailures(row map[string]any, fault account.Fault) {
+	if !fault.First.IsZero() {
+		row["failures"] = map[string]any{"first_time": clock.Stamp(fault.First), "last_time": clock.Stamp(fault.Last)}
+	}
 }
 
 func (b *backend) sweepHealth(now time.Time) map[string]any {

@@ -196,6 +196,9 @@ func (j judge) see(kind string, with []problem) sight {
 	mounttest.Must(j.t, err)
 	status, err := estate.ReadStatus("m", "gl", data)
 	mounttest.Must(j.t, err)
+	if status.Reason == account.ReasonModuleError { // a sight lasts for half an hour, so the engine's retry has failed too
+		status.LastSuccess = new(status.Since.Add(account.ShortFault))
+	}
 	mount := estate.Mount{Path: "m", Revision: "r", Up: true, Statuses: []estate.Status{status}}
 	if s.Token != nil {
 		signer := s.Token.Signer

@@ -20,6 +20,7 @@ type Endpoint struct {
 	AllowedHosts  []string      // patterns as ParseHostPattern returns them
 	Timeout       time.Duration // limit for one attempt, from the DNS lookup to the last byte
 	RetryAttempts int           // further attempts after a transient failure
+	PingUsers     bool          // a ping asks for the pod's SCIM API, which can fail while its modules work
 }
 
 // Login is a user name and its password, or an OAuth client's id and secret.
@@ -56,7 +57,12 @@ func (c *Client) Close() {
 // Ping asks for a resource of every pod without a credential. Any HTTP response shows that the address is reachable. Oracle's own
 // has the outcome Refused.
 func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
-	return c.do(ctx, endpoint, probe(credential{}, documentedProbes(GeneralLedger)[0]))
+	ping := probe(credential{}, documentedProbes(GeneralLedger)[0])
+	if endpoint.PingUsers {
+		ping.place = fusionUsersPath
+		ping.accept = acceptSCIM
+	}
+	return c.do(ctx, endpoint, ping)
 }
 
 // probe returns a request for resource, a path and query under /fscmRestApi/resources/.

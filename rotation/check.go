@@ -115,18 +115,22 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		}
 	}
 
+	checkPasswords := e.checkOne
 	if pair {
-		return e.checkPair(ctx, name, options)
+		checkPasswords = e.checkPair
 	}
 
-	decision, err := e.checkOne(ctx, name, options)
+	before, _ := e.cache.Snapshot(name)
+	decision, err := checkPasswords(ctx, name, options)
 	if err != nil {
 		return decision, err
 	}
 
-	// options.Side is set when an operator releases a hold. Check a refused token too, because the pod may accept tokens again.
-	s, _ := e.cache.Snapshot(name)
-	if options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
+	// The pod may accept tokens again if its outage has just ended, or if an operator releases a hold, which sets options.Side.
+	after, _ := e.cache.Snapshot(name)
+	outageEnded := before.TokenSharesOutage() && after.Current().LastSuccess.After(before.Current().LastSuccess)
+	released := options.Side == account.SideCurrent && after.TokenRecord().Login == account.LoginRefused
+	if outageEnded || released {
 		err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
@@ -298,6 +302,11 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		kind = holdRelease
 	}
 
+	look := c.directories.Looker(s.Integration)
+	if options.Scheduled {
+		look = c.directories.scheduledLooker(s.Integration)
+	}
+
 	return Attempt{
 		Kind:              kind,
 		Subject:           s.Integration.Subject(),
@@ -311,6 +320,6 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		},
 		Permit:    options.Permit,
 		Directory: s.Integration.DirectoryID,
-		Look:      c.directories.Looker(s.Integration),
+		Look:      look,
 	}
 }

@@ -13,10 +13,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns a directory's next action and when it is due. A directory for an identity domain is checked only after a failed
+// directoryDue returns a directory's next action and when it is due.
+func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
+	action, due := e.directoryRoutine(name, now)
+	if retry, _ := e.directories.nextRetry(name, now); !retry.IsZero() && (due.IsZero() || retry.Before(due)) {
+		return account.ActionCheck, retry
+	}
+	return action, due
+}
+
+// directoryRoutine is like directoryDue, without the retry. A directory for an identity domain is checked only after a failed
 // login, or if a signer uses the directory to renew certificates. Otherwise the checks of its integrations are enough, because they use the
 // directory's login.
-func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
+func (e *Engine) directoryRoutine(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
 		return account.ActionSkip, time.Time{}
@@ -66,9 +75,12 @@ func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.R
 	options := RotateOptions{By: lockout.ByEngine, Actor: account.ActorEngine}
 
 	var err error
+	routine, routineDue := e.directoryRoutine(name, time.Now())
 	switch s := snapshot(); {
-	case action == account.ActionCheck:
+	case routine == account.ActionCheck && isDue(routineDue, time.Now()):
 		err = e.directories.checkClient(ctx, name)
+	case action == account.ActionCheck:
+		err = e.directories.retry(ctx, name)
 	case s.Integration.Rotation.Phase != account.PhaseIdle:
 		_, err = e.rotator.Resume(ctx, owner, options)
 	case s.Refusal().Charged: // Oracle may have applied an earlier rotation late

@@ -87,6 +87,11 @@ func TestDirectoryStates(t *testing.T) {
 				t.Errorf("report shows %v", row)
 			}
 			delete(row, "name")
+
+			if _, shown := row["failures"]; shown != (got["state"] == "unreachable") {
+				t.Errorf("the report has the failures %v in the state %s, want them only while unreachable", row["failures"], got["state"])
+			}
+			delete(row, "failures")
 			if !cmp.Equal(got, row) {
 				t.Errorf("report shows another:\n%s", cmp.Diff(got, row))
 			}

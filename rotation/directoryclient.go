@@ -219,6 +219,11 @@ func (d loadedDirectory) attempt(login func(context.Context) oracle.Findings) At
 // LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers
 // the login by looking up a user.
 func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
+	return c.logInBy(ctx, name, lockout.ByEngine)
+}
+
+// logInBy looks up a directory's probe user if the guard allows the initiator a login, and stores the result as the directory's health.
+func (c *DirectoryClient) logInBy(ctx context.Context, name string, by lockout.Initiator) oracle.Answer {
 	notSent := func(detail string) oracle.Answer {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: detail}
 	}
@@ -228,8 +233,14 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 		return notSent(usererror.Cause(err))
 	}
 
-	reload := func(ctx context.Context) (loadedDirectory, error) { return c.load(ctx, name) }
-	look, decision, err := c.lookUpByLogin(ctx, d.Account(), lockout.ByEngine, d.ProbeUser, reload)
+	reload := func(ctx context.Context) (_ loadedDirectory, err error) {
+		d, err = c.load(ctx, name)
+		if err == nil && d.Rotating {
+			err = errDirectoryRotating
+		}
+		return d, err
+	}
+	look, decision, err := c.lookUpByLogin(ctx, d.Account(), by, d.ProbeUser, reload)
 	switch {
 	case err != nil:
 		return notSent(usererror.Cause(err))
@@ -318,10 +329,15 @@ func isNotPermitted(err error) bool {
 
 // saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
 func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
+	c.saveHealthSince(ctx, d, look, clock.Now())
+}
+
+// saveHealthSince is like saveHealth, for a result that lookups have had since the given time.
+func (c *DirectoryClient) saveHealthSince(ctx context.Context, d account.Directory, look oracle.LookUp, since time.Time) {
 	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()
 
-	if err := c.store.SaveHealth(saveCtx, d, look, clock.Now()); err != nil {
+	if err := c.store.SaveHealthSince(saveCtx, d, look, since, clock.Now()); err != nil {
 		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
 	}
 }

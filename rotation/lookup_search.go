@@ -12,12 +12,8 @@ import (
 
 // This file sends the requests of a round, and stores what their answers show about the directory.
 
-const (
-	// maxThrottled is how often a round sends a search that the domain answers with 429.
-	maxThrottled = 3
-	// maxSilence is how long a directory may answer no round before it is reported, so that a short outage of the domain alerts nobody.
-	maxSilence = 5 * time.Minute
-)
+// maxThrottled is how often a round sends a search that the domain answers with 429.
+const maxThrottled = 3
 
 // A pollResult is the result of a round's request to a directory.
 type pollResult struct {
@@ -92,7 +88,7 @@ func (r *round) noteResult(i account.Integration, sent time.Time, look oracle.Lo
 	}
 }
 
-// saveHealth stores the health of each directory that has been silent for maxSilence, or that answers again. A silence counts from the
+// saveHealth stores the health of each directory whose silence is no short fault, or that answers again. A silence counts from the
 // end of the first round without an answer. The argument has those times for the previous round, and saveHealth returns them for this one.
 func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time) map[string]time.Time {
 	stillSilent := map[string]time.Time{}
@@ -105,10 +101,12 @@ func (r *round) saveHealth(ctx context.Context, silentSince map[string]time.Time
 			stillSilent[name] = since
 		}
 
-		recovered := wasSilent && result.look.Answered()
-		silentTooLong := r.ended.Sub(since) >= maxSilence
-		if (recovered || silentTooLong) && ctx.Err() == nil {
+		switch silence := (account.Fault{First: since, Last: r.ended}); {
+		case ctx.Err() != nil:
+		case wasSilent && result.look.Answered():
 			r.engine.directories.saveHealth(ctx, result.directory, result.look)
+		case silence.Lasts():
+			r.engine.directories.saveHealthSince(ctx, result.directory, result.look, since.UTC())
 		}
 	}
 	return stillSilent

@@ -42,7 +42,7 @@ run_part() {
         ;;
     race-sample)
         # The skipped tests would exceed the budget. Shorter tests of their packages run the same code.
-        local long='^TestInstallation$|NoPasswordIsLostAtAnyCrashPoint|SweepLeavesNothingDue|ResumedProcessLosesNoPassword'
+        local long='^TestInstallation$|HealthyYear|NoPasswordIsLostAtAnyCrashPoint|SweepLeavesNothingDue|ResumedProcessLosesNoPassword'
         # shellcheck disable=SC2046 # each package is an argument
         race_test -short -skip "$long" "$(pick $(tagged_packages))"
         ;;

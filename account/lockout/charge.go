@@ -39,6 +39,8 @@ const (
 	ByPerson Initiator = "person" // an operator
 	// BySettling marks a login to find the valid password after a rotation. It uses the engine's budget but is allowed during a hold.
 	BySettling Initiator = "settling"
+	// ByRetry marks the extra login after a fault that may be short. It uses the engine's budget, but never the last login of it.
+	ByRetry Initiator = "retry"
 )
 
 // ChargeState is the outcome of a login that Oracle may count towards locking the account.

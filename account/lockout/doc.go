@@ -44,6 +44,8 @@
 // There is one exception to cases 6, 7 and 9. After an operator has written a new password that Oracle has not just refused, the
 // engine may try it once on the operators' budget, after any delay of case 8. A rotation that is settling may not.
 //
+// The engine's retry after a fault that may be short is also denied if it could be the last login of the budget (DenyWaits).
+//
 // A hold lasts HoldPeriod (DenyHeld), with two exceptions, of which the first wins:
 //
 //   - It has no end (DenyWaits) if HoldPeriod is zero, or if the sum of case 7 is MaxInARow.

@@ -19,6 +19,9 @@ func Allow(l Ledger, limits Limits, by Initiator, now time.Time) Decision {
 	if by == ByPerson {
 		return l.allowPerson(limits, now)
 	}
+	if by == ByRetry {
+		return l.allowRetry(limits, now)
+	}
 
 	engine := l.allowEngine(limits, by, now)
 	hasNewPassword := l.NewPassword && by != BySettling && !l.PredictsRefusal()
@@ -62,6 +65,14 @@ func (l Ledger) allowEngine(limits Limits, by Initiator, now time.Time) Decision
 	default:
 		return Decision{Denial: DenyHeld, Until: end}
 	}
+}
+
+// allowRetry decides on the extra login after a fault that may be short. That must not hold the account if it gets no answer.
+func (l Ledger) allowRetry(limits Limits, now time.Time) Decision {
+	if len(l.Charges)+l.ReaderFailures+1 >= limits.LoginFailureBudget {
+		return Decision{Denial: DenyWaits}
+	}
+	return l.allowEngine(limits, ByRetry, now)
 }
 
 // allowNewPassword decides whether the engine, which allowEngine has denied, may try a newly written password on the operators'

@@ -21,8 +21,9 @@ type Signer struct {
 	Action       string              `json:"action"` // the repair as a shell command, or ""
 	Warnings     []string            `json:"warnings,omitempty"`
 	LastSuccess  *time.Time          `json:"last_success_time"`
-	RenewBefore  int64               `json:"renew_before"` // in seconds
-	Certificates []Certificate       `json:"certificates"` // the oldest first
+	Failures     *account.Fault      `json:"failures,omitempty"` // set while it is unreachable; nil with older engines
+	RenewBefore  int64               `json:"renew_before"`       // in seconds
+	Certificates []Certificate       `json:"certificates"`       // the oldest first
 
 	AllowedUsernames    []string `json:"allowed_usernames"`
 	AllowedServerHosts  []string `json:"allowed_server_hosts"`

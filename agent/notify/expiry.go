@@ -32,25 +32,43 @@ func (p *planner) remindOfExpiries() {
 	var due []Expiring
 	alerted := p.criticalAlerts()
 	for _, password := range p.findings.Expiries {
-		last := p.ledger.Expiries[password.Key]
-		password.repeated = last.Day == password.day() && last.Threshold <= password.Threshold
+		password.repeated = p.reminded(password, password.Threshold)
 		if !p.needsReminder(password, alerted[password.Key]) {
 			continue
 		}
 
 		// A warning that today's alert makes redundant is recorded too, so that it is skipped and not postponed.
-		p.ledger.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: password.Threshold, Mount: password.Mount}
+		p.recordReminder(password, password.Threshold)
 		if password.Severity == account.SeverityCritical || !p.announcedToday(password.Key) {
 			due = append(due, password)
 		}
 	}
 
+	if p.sharesReminders() {
+		p.remindByDate(due)
+		return
+	}
 	for _, batch := range batches(due, Expiring.groupKey) {
-		if len(batch) > 1 {
-			p.remindOfGroup(batch)
-		} else {
-			p.remindOfPassword(batch[0])
-		}
+		p.remindOfBatch(batch)
+	}
+}
+
+// reminded reports whether the receiver has had the password's reminder for this threshold, or a later one.
+func (p *planner) reminded(password Expiring, threshold int) bool {
+	last := p.ledger.Expiries[password.Key]
+	return last.Day == password.day() && last.Threshold <= threshold
+}
+
+func (p *planner) recordReminder(password Expiring, threshold int) {
+	p.ledger.Expiries[password.Key] = Reminded{Day: password.day(), Threshold: threshold, Mount: password.Mount}
+}
+
+// remindOfBatch adds one reminder for one or more passwords.
+func (p *planner) remindOfBatch(passwords []Expiring) {
+	if len(passwords) > 1 {
+		p.remindOfGroup(passwords)
+	} else {
+		p.remindOfPassword(passwords[0])
 	}
 }
 
@@ -62,7 +80,7 @@ func (e Expiring) groupKey() string {
 // needsReminder reports whether a reminder of the password's expiry is due for this receiver.
 func (p *planner) needsReminder(password Expiring, hasCriticalAlert bool) bool {
 	switch {
-	case password.Silent, !p.wants(password.Severity):
+	case password.Silent, password.Threshold == 0, !p.wants(password.Severity):
 		return false
 	case password.Severity == account.SeverityCritical:
 		// A critical reminder never waits, and is sent again whenever no critical alert is open.
@@ -175,10 +193,7 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 func (p *planner) remindOfGroup(passwords []Expiring) {
 	first := passwords[0]
 	m := p.groupReminderOf(passwords)
-	var keys []string
-	for _, password := range passwords {
-		keys = append(keys, password.Key)
-	}
+	keys := keysOfPasswords(passwords)
 
 	// Other passwords may expire at another hour of that day, and keep their own alert.
 	isOther := func(member string) bool { return !slices.Contains(keys, member) }
@@ -186,6 +201,18 @@ func (p *planner) remindOfGroup(passwords []Expiring) {
 		m.Key += "/" + first.Name
 	}
 
+	p.announceGroupReminder(m, first, keys)
+}
+
+func keysOfPasswords(passwords []Expiring) (keys []string) {
+	for _, password := range passwords {
+		keys = append(keys, password.Key)
+	}
+	return keys
+}
+
+// announceGroupReminder gives m an ID and the thread of its key, and announces it for the passwords with the given keys.
+func (p *planner) announceGroupReminder(m receiver.Message, first Expiring, keys []string) {
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
 	m.Thread = p.ledger.Entries[m.Key].openThread()
 	p.announceReminder(m, first.day(), keys)

@@ -72,6 +72,12 @@ func (h failingByHost) add(i Incident) {
 	h[host] = append(h[host], i)
 }
 
+// mountFaults holds what the whole mount shows about the problems of its integrations.
+type mountFaults struct {
+	signers      map[string]bool // the signers in trouble
+	shortModules map[string]bool // the integrations with a module's error that may be short
+}
+
 // addMount adds the problems of a mount and of all its entries.
 func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	f.Mounts[mount.Path] = true
@@ -92,9 +98,9 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	// The order matters. A failing signer is reported in place of its integrations, and an unreachable directory waits for the checks of
 	// the integrations on its host.
 	failing := failingByHost{}
-	troubledSigners := f.addSigners(mount, failing, now)
+	faults := mountFaults{signers: f.addSigners(mount, failing, now), shortModules: mount.ShortModuleFaults(now)}
 	for _, status := range mount.Statuses {
-		f.addIntegration(mount, status, failing, troubledSigners, now)
+		f.addIntegration(mount, status, failing, faults, now)
 		f.addRoleChange(status, now)
 	}
 	for _, directory := range mount.Directories {

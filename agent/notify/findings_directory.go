@@ -51,8 +51,9 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		return
 	}
 
-	// A directory is unreachable after one lookup. While the checks of its pod fail too, they decide whether the pod has an outage.
-	incident.Suspected = slices.ContainsFunc(failing[hostOf(directory.URL)], isSuspected)
+	// A directory is unreachable after one lookup. Its retry shows whether that lasts. While the checks of its pod fail too, they
+	// decide whether the pod has an outage.
+	incident.Suspected = directory.InShortFault(now) || slices.ContainsFunc(failing[hostOf(directory.URL)], isSuspected)
 	failing.add(incident)
 }
 

@@ -25,16 +25,17 @@ func (f *Findings) addExpiry(key string, s estate.Status, now time.Time) (critic
 	}
 
 	due := Expiring{
-		Key:        key,
-		At:         *s.Expiry,
-		Threshold:  threshold,
-		Severity:   account.SeverityWarning,
-		OnlyMaxAge: s.OutlivesMaxAge(),
-		Silent:     !s.NeedsReminder(now),
-		Mount:      s.Mount,
-		Name:       s.Name,
-		URL:        s.ServerURL,
-		About:      aboutOf(s),
+		Key:         key,
+		At:          *s.Expiry,
+		Threshold:   threshold,
+		Severity:    account.SeverityWarning,
+		OnlyMaxAge:  s.OutlivesMaxAge(),
+		OnlyProblem: s.Reason == account.ReasonExpiring && (s.Token == nil || s.Token.State != account.StateLimited),
+		Silent:      !s.NeedsReminder(now),
+		Mount:       s.Mount,
+		Name:        s.Name,
+		URL:         s.ServerURL,
+		About:       aboutOf(s),
 	}
 	due.Text, due.Action = expiryAdvice(s, now)
 	critical = s.ExpiryUrgent(now)
@@ -59,16 +60,17 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 
 	advice := account.DirectoryExpiryAdvice(shell.Mount(d.Mount), d.Name, *d.Expiry, now)
 	due := Expiring{
-		Key:       key,
-		At:        *d.Expiry,
-		Threshold: threshold,
-		Severity:  account.SeverityWarning,
-		Silent:    !d.NeedsReminder(now),
-		Text:      advice.Message,
-		Action:    advice.Action,
-		Mount:     d.Mount,
-		Name:      name,
-		URL:       d.URL,
+		Key:         key,
+		At:          *d.Expiry,
+		Threshold:   threshold,
+		Severity:    account.SeverityWarning,
+		OfDirectory: true,
+		Silent:      !d.NeedsReminder(now),
+		Text:        advice.Message,
+		Action:      advice.Action,
+		Mount:       d.Mount,
+		Name:        name,
+		URL:         d.URL,
 	}
 	if d.ExpiryUrgent(now) {
 		due.Severity = account.SeverityCritical
@@ -78,6 +80,7 @@ func (f *Findings) addDirectoryExpiry(key, name string, d estate.Directory, now 
 }
 
 // reachedThreshold returns the days until expiry, rounded up to one of Thresholds. It reports false if expiry is nil, past or too far off.
+// It returns 0 and true if the first threshold is reached later today, because that password can share the reminder of another.
 func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false
@@ -87,10 +90,11 @@ func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	for _, threshold := range Thresholds() {
 		if expiry.Sub(now) <= time.Duration(threshold)*account.Day {
 			days = threshold
-			near = true
 		}
 	}
-	return days, near
+
+	firstReminder := expiry.Add(-time.Duration(Thresholds()[0]) * account.Day)
+	return days, !now.Before(firstReminder.Truncate(account.Day))
 }
 
 // expiryAdvice returns the text and the command of an expiry reminder. Reminders begin before the engine's status mentions the expiry.

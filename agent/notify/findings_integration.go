@@ -14,7 +14,7 @@ import (
 const unconfirmedAfter = 2 * time.Minute
 
 // addIntegration records an integration's state and expiry, and adds an incident if it has a problem that nothing else reports.
-func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, troubledSigners map[string]bool, now time.Time) {
+func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, failing failingByHost, faults mountFaults, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
 	f.noteVerified(key, status.Since, status.LastCheck)
@@ -35,12 +35,14 @@ func (f *Findings) addIntegration(mount estate.Mount, status estate.Status, fail
 	switch {
 	case cover != "":
 		f.Covered[key] = cover
+	case faults.shortModules[status.Name]:
+		f.Covered[key] = key
 	case status.Reason == account.ReasonExpiring && (expiryIsCritical || status.RotatesInTime(now)):
 		// A critical reminder takes the warning's place, or nobody needs to act.
 	case mount.ExpiringDirectory(status) != "":
 		// The directory has the reminders.
 		f.Explained[key] = true
-	case troubledSigners[signer]:
+	case faults.signers[signer]:
 		// The signer is reported once, not for each of its integrations. An earlier incident of the integration stays open meanwhile,
 		// unless the integration is ok or expiring.
 		if status.State != account.StateOK && status.State != account.StateExpiring {

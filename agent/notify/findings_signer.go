@@ -33,6 +33,7 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 		// An unreachable signer joins its host's outage, unless that message would omit an expiring certificate.
 		incident := signerIncident(key, signer, severity, integrations[signer.Name], now)
 		if standing == account.SignerUnreachable && !signer.CertificateUrgent(now) {
+			incident.Suspected = signer.InShortFault(now)
 			failing.add(incident)
 		} else {
 			f.Incidents = append(f.Incidents, incident)
@@ -45,6 +46,10 @@ func (f *Findings) addSigners(mount estate.Mount, failing failingByHost, now tim
 func signerIncident(key string, signer estate.Signer, severity account.Severity, integrations int, now time.Time) Incident {
 	name := "signers/" + signer.Name
 	standing := signer.Standing(now)
+	if signer.InShortFault(now) && signer.CertificateUrgent(now) { // the alert about the certificate continues
+		standing = estate.SignerCertificateExpiring
+	}
+
 	incident := Incident{
 		Key:      key,
 		State:    string(standing),
@@ -63,6 +68,8 @@ func signerIncident(key string, signer estate.Signer, severity account.Severity,
 		incident.Severity = account.SeverityCritical
 		if standing != estate.SignerCertificateExpiring {
 			incident.Reason = string(account.ReasonCertificateExpiring)
+		}
+		if signer.Standing(now) != estate.SignerCertificateExpiring {
 			incident.Text += " Its certificate expires on " + stamp(*signer.CertificateEnds()) + "."
 		}
 	}

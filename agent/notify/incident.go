@@ -99,18 +99,20 @@ func (i Incident) hasExpiryReminders() bool {
 
 // Expiring is a password that expires soon.
 type Expiring struct {
-	Key        string
-	At         time.Time
-	Threshold  int // days until the expiry, rounded up to one of Thresholds
-	Severity   account.Severity
-	OnlyMaxAge bool // Oracle does not expire the password, so At comes from the policy alone
-	Silent     bool // no reminder is needed, because a rotation will replace the password or it is out of use
-	Text       string
-	Action     string // the shell command that renews the password, or empty
-	Mount      string
-	Name       string
-	URL        string
-	About      receiver.About
+	Key         string
+	At          time.Time
+	Threshold   int // days until the expiry, rounded up to one of Thresholds; 0 if the first is reached later today
+	Severity    account.Severity
+	OnlyMaxAge  bool // Oracle does not expire the password, so At comes from the policy alone
+	OfDirectory bool
+	OnlyProblem bool // the status warns of the expiry, and so shows that logins and modules work
+	Silent      bool // no reminder is needed, because a rotation will replace the password or it is out of use
+	Text        string
+	Action      string // the shell command that renews the password, or empty
+	Mount       string
+	Name        string
+	URL         string
+	About       receiver.About
 
 	repeated bool // the receiver has had the reminder for this day and threshold; set by planner.remindOfExpiries
 }

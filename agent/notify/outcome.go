@@ -24,7 +24,7 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	switch {
 	case !exists:
 		return receiver.Deleted
-	case e.isReminder(), provesOver(e.State, state):
+	case e.isReminder(), provesOver(e.State, state), p.onlyExpiryRemains(subject, e):
 		return ""
 	case state == string(account.StatePaused):
 		return receiver.Paused
@@ -33,6 +33,14 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	}
 
 	return receiver.Changed
+}
+
+// onlyExpiryRemains reports whether the subject's status warns of an expiry, although it would show the problem of e first.
+func (p *planner) onlyExpiryRemains(subject string, e Entry) bool {
+	reason := account.Reason(e.Reason)
+	shownFirst := e.State == string(account.StateLimited) || reason == account.ReasonForeignFailures || reason == account.ReasonLoginsHeld
+	password, _ := p.findings.expiring(subject)
+	return shownFirst && password.OnlyProblem
 }
 
 // pausedOrDeleted reports whether a pause or a deletion is why one subject of e no longer has its problem.

@@ -12,6 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
+// renewalInterval is the least time between two warnings that a signer's next certificate needs its import. People have weeks for that.
+const renewalInterval = 7 * account.Day
+
 // planner holds the state of one call of Next.
 type planner struct {
 	findings Findings
@@ -41,7 +44,7 @@ func Next(ledger Ledger, findings Findings, settings config.Receiver, now time.T
 
 	// Select the incidents for this receiver. Its own failure is reported only to the others.
 	for _, incident := range p.incidents() {
-		if p.wants(incident.Severity) && incident.Key != receiverKey(settings.Name) {
+		if p.wants(incident.Severity) && incident.Key != receiverKey(settings.Name) && !p.leftToReminders(incident) {
 			p.current[incident.Key] = incident
 		}
 	}
@@ -179,7 +182,11 @@ func (p *planner) followUp(i Incident, e Entry) {
 
 // reminderDue reports whether an open incident needs a reminder. Reminders wait during quiet hours.
 func (p *planner) reminderDue(e Entry) bool {
-	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= p.settings.RepeatInterval
+	interval := p.settings.RepeatInterval
+	if e.State == string(estate.SignerCertificateExpiring) && !e.isCritical() {
+		interval = max(interval, renewalInterval)
+	}
+	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= interval
 }
 
 // prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or deleted integrations.

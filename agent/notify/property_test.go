@@ -101,7 +101,7 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 	t.Parallel()
 	night := []config.QuietHours{{From: 22 * 60, To: 7 * 60, TimeZone: "Europe/Berlin"}}
 	states := []account.State{ok, ok, ok, locked, rejected, limited, expiring, unreachable, paused, account.StateUnchecked}
-	for seed := range uint64(300) {
+	for seed := range uint64(450) {
 		draw := rand.New(rand.NewPCG(seed, 6))
 		to := defaultReceiver()
 		if seed%3 == 1 {
@@ -109,6 +109,9 @@ func TestLastMessageIsTrueAfterRandomChanges(t *testing.T) {
 		}
 		if seed%5 == 2 {
 			to.MinSeverity = account.SeverityCritical
+		}
+		if seed >= 300 {
+			to.Type = config.ReceiverEmail
 		}
 		r := newReader(t, to)
 		all := many(30, ok, 1, expires(start.Add(20*day)))

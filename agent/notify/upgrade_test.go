@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/notify"
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
@@ -96,5 +97,57 @@ func TestStateOf26a7c401SendsNothingTwice(t *testing.T) {
 	}
 	if len(open) > 0 {
 		t.Errorf("these alerts have no end: %v", open)
+	}
+}
+
+// remindedEstate returns what the agent of commit 7e167ad5 has told an e-mail receiver at start, in testdata. The passwords named split
+// had reached their threshold only in part, and nothing showed that the faults last.
+func remindedEstate(now time.Time) estate.Snapshot {
+	statuses := []estate.Status{integration("module", limited, 2, func(s *estate.Status) {
+		s.Reason = account.ReasonModuleError
+		s.LastSuccess = s.Since
+	})}
+	statuses = append(statuses, afternoon("early", 3, start.Add(20*day), now)...)
+	statuses = append(statuses, afternoon("many", 12, start.Add(12*day), now)...)
+	statuses = append(statuses, afternoon("split", 5, start.Add(30*day-15*time.Minute), now)...)
+	statuses = append(statuses, afternoon("urgent", 2, start.Add(2*day), now)...)
+
+	snapshot := snapshotOf(statuses...)
+	snapshot.Mounts[0].Directories = []estate.Directory{{Mount: "m", Name: "fusion", URL: pod, State: account.DirectoryUnreachable}}
+	return snapshot
+}
+
+func TestStateOf7e167ad5SendsNothingTwice(t *testing.T) {
+	t.Parallel()
+	data, err := os.ReadFile("testdata/stored-by-7e167ad5.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	state, err := notify.Decode(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	to := subscriber{kind: config.ReceiverEmail, ledger: state.Receivers["a"].Ledger, now: start}
+
+	// Only the three passwords that had no reminder yet get one.
+	sent := to.follow(20*time.Hour, func(now time.Time) estate.Snapshot {
+		snapshot := remindedEstate(now)
+		snapshot.Mounts[0].Directories[0].Failures = &account.Fault{First: start, Last: start}
+		return snapshot
+	})
+	wantSubjects(t, sent, "03-02 11:10 warning pod.example.com: 3 passwords expire within 30 days")
+
+	// Each alert ends once.
+	var opened, ended []string
+	for _, m := range slices.Concat(state.Receivers["a"].Pending, sent) {
+		opened = append(opened, "resolved "+m.Key)
+	}
+	for _, m := range to.follow(time.Hour, func(time.Time) estate.Snapshot { return snapshotOf() }) {
+		ended = append(ended, string(m.Kind)+" "+m.Key)
+	}
+	slices.Sort(opened)
+	slices.Sort(ended)
+	if !slices.Equal(opened, ended) {
+		t.Errorf("got %q, want %q", ended, opened)
 	}
 }

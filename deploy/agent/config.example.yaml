@@ -67,7 +67,7 @@ mounts:
   - oracle-financials
   - team-a/oracle-financials
 
-# How often the agent starts a sweep and then reads the report. The minimum is 1s.
+# How often the agent reads the report and starts due work. The minimum is 1s.
 interval: 30s
 
 # The address for metrics, health checks, the report and the status page. :9720 listens on all addresses of the machine. With

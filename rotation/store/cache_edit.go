@@ -99,6 +99,9 @@ func setHealth(name string, health account.Health) cacheEdit {
 		if health.State != cached.Health.State { // status messages mention this state, so its integrations have changed too
 			c.revise(c.findLocked(refersTo(DirectoryRef(name))))
 		}
+		if health.State == account.DirectoryUnreachable || cached.Health.State == account.DirectoryUnreachable {
+			return []Reference{DirectoryRef(name)} // its retry may have become due, or needless
+		}
 		return nil
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/lockout"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -147,6 +148,7 @@ func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 			AllowedHosts:  c.Settings().AllowedHosts,
 			Timeout:       d.Timeout,
 			RetryAttempts: directoryRetries,
+			PingUsers:     d.Kind == oracle.FusionDirectory,
 		},
 		Login: oracle.Login{Username: d.User, Password: d.Secret.Value},
 	}
@@ -224,6 +226,11 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 
 // SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
 func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look oracle.LookUp, now time.Time) error {
+	return s.SaveHealthSince(ctx, loaded, look, now, now)
+}
+
+// SaveHealthSince is like SaveHealth, for a result that lookups have had since the given time.
+func (s *Store) SaveHealthSince(ctx context.Context, loaded account.Directory, look oracle.LookUp, since, now time.Time) error {
 	name := loaded.Name
 	return s.Update(ctx, DirectoryRef(name), func(tx *Tx) error {
 		cached, found := s.cache.Directory(name)
@@ -238,8 +245,10 @@ func (s *Store) SaveHealth(ctx context.Context, loaded account.Directory, look o
 			}
 		}
 
-		// Most lookups change only the times. Those update the cache, and not storage.
 		next, worthStoring := cached.Health.After(loaded, look, now)
+		next.Since = clock.Earlier(next.Since, since)
+
+		// Most lookups change only the times. Those update the cache, and not storage.
 		if !worthStoring {
 			next.LastSuccess = cached.Health.LastSuccess // the new time was not stored, so do not cache it either
 			tx.publish(setHealth(name, next))

@@ -42,7 +42,9 @@ func TestGallery(t *testing.T) {
 			for _, mail := range mails {
 				checkMail(t, mail)
 			}
-			compare(t, filepath.Join("testdata", story.name+".txt"), mails)
+			if story.mails > 0 {
+				compare(t, filepath.Join("testdata", story.name+".txt"), mails)
+			}
 		})
 	}
 }
@@ -99,8 +101,9 @@ func checkBudget(t *testing.T, story story, messages []receiver.Message) {
 	}
 
 	t.Logf("%d mails, %d of them critical", mails, critical)
-	if mails == 0 || mails > story.mails || critical > story.critical {
-		t.Errorf("got %d mails with %d critical ones, want 1 to %d with at most %d", mails, critical, story.mails, story.critical)
+	least := min(1, story.mails)
+	if mails < least || mails > story.mails || critical > story.critical {
+		t.Errorf("got %d mails with %d critical ones, want %d to %d with at most %d", mails, critical, least, story.mails, story.critical)
 	}
 }
 
@@ -128,6 +131,7 @@ var (
 	command     = regexp.MustCompile(`\b(vault (read|write|patch|list)|oracle-financials-agent [a-z-]+) `)
 	commandLine = regexp.MustCompile(`(?m)^ +(vault|oracle-financials-agent|\(printf) `)
 	quotation   = regexp.MustCompile(`Oracle says: "[^"]*"\.|\(HTTP 400: [^)]*\)`)
+	randomAlias = regexp.MustCompile(`vault-fin-[\w-]+`)
 	machineTime = regexp.MustCompile(`\dT\d\d:\d\d:\d\dZ`)
 )
 
@@ -151,7 +155,8 @@ func checkMail(t *testing.T, mail mailbox.Message) {
 func compare(t *testing.T, file string, mails []mailbox.Message) {
 	var got strings.Builder
 	for i, mail := range mails {
-		fmt.Fprintf(&got, "-------- mail %d --------\nDate: %s\nSubject: %s\n\n%s", i+1, mail.Get("Date"), mail.Get("Subject"), mail.Body)
+		body := randomAlias.ReplaceAllString(mail.Body, "ALIAS")
+		fmt.Fprintf(&got, "-------- mail %d --------\nDate: %s\nSubject: %s\n\n%s", i+1, mail.Get("Date"), mail.Get("Subject"), body)
 	}
 	if *update {
 		mounttest.Must(t, os.WriteFile(file, []byte(got.String()), 0o600))

@@ -21,8 +21,9 @@ const newPassword = "Fresh-Horse-27"
 
 // An operator is a byhand.Person who needs five minutes in Fusion.
 type operator struct {
-	site *site
-	user string
+	site     *site
+	user     string
+	password string // the new one
 
 	leaves   bool // the terminal is closed after the step in Fusion
 	unlocked bool
@@ -36,7 +37,11 @@ func (s *site) changePassword(m receiver.Message, n int, leaves bool) int {
 	}
 
 	s.pass(10 * time.Minute)
-	person := &operator{site: s, user: userOf(n), leaves: leaves}
+	return s.runChangePassword(n, newPassword, leaves)
+}
+
+func (s *site) runChangePassword(n int, password string, leaves bool) int {
+	person := &operator{site: s, user: userOf(n), password: password, leaves: leaves}
 	return byhand.Change(s.T.Context(), s.engine, person, estate.Status{Mount: mountPath, Name: nameOf(n)}, time.Now())
 }
 
@@ -87,14 +92,14 @@ func (o *operator) workInFusion() (string, error) {
 
 	state, err := s.pod.State(o.user)
 	if err != nil { // the user was deleted
-		s.must(s.pod.AddUser(oraclesim.User{Name: o.user, Password: newPassword}))
+		s.must(s.pod.AddUser(oraclesim.User{Name: o.user, Password: o.password}))
 	}
 	if state.Locked {
 		s.must(s.pod.Unlock(o.user))
 		o.unlocked = true
 	}
-	if !s.pod.HasPassword(o.user, newPassword) {
-		s.must(s.pod.SetPassword(o.user, newPassword))
+	if !s.pod.HasPassword(o.user, o.password) {
+		s.must(s.pod.SetPassword(o.user, o.password))
 	}
 
 	if o.leaves {
@@ -103,8 +108,8 @@ func (o *operator) workInFusion() (string, error) {
 	return "done", nil
 }
 
-func (*operator) AskSecret(context.Context, string) (secret.Value, error) {
-	return secret.New(newPassword), nil
+func (o *operator) AskSecret(context.Context, string) (secret.Value, error) {
+	return secret.New(o.password), nil
 }
 
 //nolint:contextcheck // the agent's polls use the test's context

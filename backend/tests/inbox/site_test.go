@@ -76,7 +76,13 @@ func newSite(t *testing.T) *site {
 		Log:    hclog.NewNullLogger(),
 		Every:  1000 * day, // pass calls Look after each poll
 	}
-	settings := config.Receiver{Name: "team", MinSeverity: account.SeverityWarning, RepeatInterval: day, SendResolved: true}
+	settings := config.Receiver{
+		Name:           "team",
+		Type:           config.ReceiverEmail,
+		MinSeverity:    account.SeverityWarning,
+		RepeatInterval: day,
+		SendResolved:   true,
+	}
 	notifier, err := notify.New(options, []notify.To{{Settings: settings, Receiver: s}})
 	s.must(err)
 	s.notifier = notifier
@@ -117,8 +123,12 @@ func (s *site) installWithDomain() {
 }
 
 // pass lets time pass while the agent polls at its default interval.
-func (s *site) pass(length time.Duration) {
-	interval := config.Defaults().Interval
+func (s *site) pass(length time.Duration) { s.pollEvery(config.Defaults().Interval, length) }
+
+// skip is like pass with fewer polls, for weeks in which only dates approach.
+func (s *site) skip(length time.Duration) { s.pollEvery(10*time.Minute, length) }
+
+func (s *site) pollEvery(interval, length time.Duration) {
 	for end := time.Now().Add(length); time.Now().Before(end); {
 		next := time.Now().Truncate(interval).Add(interval)
 		s.Advance(time.Until(clock.Earlier(next, end)))

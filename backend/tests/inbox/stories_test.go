@@ -17,7 +17,7 @@ import (
 
 // A story is something that happens to an installation, with the most mails that it may send, ends included.
 type story struct {
-	name     string // of its file in testdata
+	name     string // of its file in testdata, which a story without mails does not have
 	mails    int
 	critical int
 	// earlier is the number of integrations, from the first, that have a problem of their own. Mails about only these are not counted.
@@ -68,6 +68,43 @@ var stories = []story{
 	{name: "two-locked-after-late-release", mails: 11, critical: 7, split: true, play: lockedAfterRelease(26*time.Hour, 1, 18)},
 	{name: "release-rejected", mails: 5, critical: 5, unrepaired: true, play: releaseRejected},
 	{name: "copy-falls-behind", mails: 2, play: copyFallsBehind},
+
+	{name: "one-afternoon", mails: 5, play: oneAfternoon},
+	{name: "one-password-forgotten", mails: 6, critical: 2, play: onePasswordForgotten},
+	{name: "reminder-during-outage", mails: 5, critical: 1, play: reminderDuringOutage},
+
+	{name: "pod-hangs-with-signer", mails: 2, critical: 1, play: podHangsWithSigner(0)},
+	{name: "pod-hangs-with-tokens-in-use", mails: 2, critical: 1, play: podHangsWithSigner(7)},
+	{name: "pod-returns-during-check", mails: 2, critical: 1, play: podReturnsDuringCheck},
+	{name: "pod-fails-only-for-tokens", mails: 2, play: podFailsOnlyForTokens},
+	{name: "pod-down-with-only-tokens", mails: 2, critical: 1, play: podDownWithOnlyTokens},
+	{name: "certificate-waits", mails: 3, play: certificateWaits(integrations, 14*day)},
+	{name: "certificate-ignored", mails: 8, critical: 3, play: certificateWaits(1, 29*day+9*time.Hour)},
+
+	{name: "module-fails-briefly-for-one", play: failsBriefly(module, 1, mounttest.Unavailable, shortFault)},
+	{name: "module-fails-briefly", play: failsBriefly(module, integrations, mounttest.Unavailable, shortFault)},
+	{name: "module-keeps-failing-for-one", mails: 2, play: keepsFailing(module, 1, 23*time.Minute)},
+	{name: "module-keeps-failing", mails: 7, play: keepsFailing(module, integrations, 95*time.Minute)},
+	{name: "token-module-fails-briefly-for-one", play: failsBriefly(moduleByToken, 1, mounttest.Unavailable, shortFault)},
+	{name: "token-module-fails-briefly", play: failsBriefly(moduleByToken, integrations, mounttest.Unavailable, shortFault)},
+	{name: "token-module-keeps-failing-for-one", mails: 2, play: keepsFailing(moduleByToken, 1, 130*time.Minute)},
+	{name: "token-module-keeps-failing", mails: 7, play: keepsFailing(moduleByToken, integrations, 47*time.Minute)},
+	{name: "fusion-fails-briefly-for-one", play: failsBriefly(fusionDirectory, 1, mounttest.Unavailable, shortFault)},
+	{name: "fusion-fails-briefly", play: failsBriefly(fusionDirectory, integrations, mounttest.Unavailable, shortFault)},
+	{name: "fusion-keeps-failing-for-one", mails: 2, play: keepsFailing(fusionDirectory, 1, 9*time.Minute)},
+	{name: "fusion-keeps-failing", mails: 2, play: keepsFailing(fusionDirectory, integrations, 310*time.Minute)},
+	{name: "fusion-hangs-for-hours", mails: 2, play: fusionHangsForHours},
+	{name: "domain-fails-briefly-for-one", play: failsBriefly(domainDirectory, 1, mounttest.Unavailable, shortFault)},
+	{name: "domain-fails-briefly", play: failsBriefly(domainDirectory, integrations, mounttest.Unavailable, shortFault)},
+	{name: "domain-keeps-failing-for-one", mails: 2, play: keepsFailing(domainDirectory, 1, 41*time.Minute)},
+	{name: "domain-keeps-failing", mails: 2, play: keepsFailing(domainDirectory, integrations, 12*time.Minute)},
+	{name: "signer-fails-briefly-for-one", play: failsBriefly(signer, 1, mounttest.Unavailable, shortFault)},
+	{name: "signer-fails-briefly", play: failsBriefly(signer, integrations, mounttest.Unavailable, shortFault)},
+	{name: "signer-keeps-failing-for-one", mails: 2, critical: 1, play: keepsFailing(signer, 1, 170*time.Minute)},
+	{name: "signer-keeps-failing", mails: 2, critical: 1, play: keepsFailing(signer, integrations, 75*time.Minute)},
+	{name: "pair-module-fails-briefly", play: failsBriefly(moduleOfPair, 1, mounttest.Unavailable, shortFault)},
+	{name: "pair-module-keeps-failing", mails: 2, play: keepsFailing(moduleOfPair, 1, 50*time.Minute)},
+	{name: "module-fails-for-one-user", mails: 2, play: moduleFailsForOneUser},
 }
 
 // installWithOldPassword is like install, but the password of the first integration has the given age.
@@ -178,7 +215,7 @@ func podRefusesAfterThreeRefused(s *site) {
 func moduleFails(s *site) {
 	s.install(fields{"modules": "GL,AP"})
 	fault := mounttest.Unavailable
-	fault.Path = "/fscmRestApi/resources/11.13.18.05/invoices"
+	fault.Path = invoicesPath
 	s.failFor(time.Hour, fault)
 	s.pass(6 * time.Hour)
 }

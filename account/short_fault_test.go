@@ -1,0 +1,35 @@
+package account_test
+
+import (
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+func TestModuleErrorIsRetriedOnce(t *testing.T) {
+	t.Parallel()
+	s := accounttest.Snapshot()
+	failed := s.Record.SlotBase
+	scheduled := s.NextSlot(failed)
+	retry := failed.Add(5 * time.Minute)
+	s.Record.Modules = accounttest.Findings(oracle.Accessible, oracle.ModuleInError)
+	s.Record.Reported = account.FirstState(s, failed)
+
+	if got := s.NextSlot(failed); !got.Equal(retry) {
+		t.Errorf("after the error, the next check is at %s, want %s", got, retry)
+	}
+
+	cautious := s
+	cautious.Policy.LoginFailureBudget = 1
+	if got := cautious.NextSlot(failed); !got.Equal(scheduled) {
+		t.Errorf("with a lowered budget, the next check is at %s, want %s", got, scheduled)
+	}
+
+	s.Record.SlotBase = retry
+	if got := s.NextSlot(retry); !got.Equal(scheduled) {
+		t.Errorf("after the retry, the next check is at %s, want %s", got, scheduled)
+	}
+}

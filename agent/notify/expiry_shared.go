@@ -1,0 +1,91 @@
+package notify
+
+import (
+	"fmt"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+)
+
+// People change a pod's passwords in one sitting, so those expire minutes apart. A receiver that people read gets one reminder for all
+// of them, when the first reaches a threshold. Programs get each password's own events.
+
+// sharesReminders reports whether people read the receiver's messages.
+func (p *planner) sharesReminders() bool {
+	return slices.Contains([]config.ReceiverType{config.ReceiverEmail, config.ReceiverSlack, config.ReceiverTeams}, p.settings.Type)
+}
+
+// leftToReminders reports whether i only warns of an expiry of which this receiver is reminded anyway.
+func (p *planner) leftToReminders(i Incident) bool {
+	if !p.sharesReminders() || i.Reason != string(account.ReasonExpiring) || !i.hasExpiryReminders() {
+		return false
+	}
+	password, _ := p.findings.expiring(i.Key)
+	return password.Threshold > 0 && !password.Silent
+}
+
+// dateKey returns the key of the pod's integrations that expire on the same date as e. A directory needs other advice, so it has its own.
+func (e Expiring) dateKey() string {
+	if e.OfDirectory {
+		return e.Key
+	}
+	return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.OnlyMaxAge)
+}
+
+// remindByDate adds one reminder for each pod and date of the due passwords. It includes the others that have yet to get that reminder.
+func (p *planner) remindByDate(due []Expiring) {
+	if len(due) == 0 {
+		return
+	}
+
+	isDue := map[string]bool{}
+	for _, password := range due {
+		isDue[password.Key] = true
+	}
+	others := map[string][]Expiring{}
+	for _, password := range p.findings.Expiries {
+		if key := password.dateKey(); !password.Silent && !isDue[password.Key] {
+			others[key] = append(others[key], password)
+		}
+	}
+
+	// The due password that expires first gives the message its threshold, its severity and its advice.
+	for _, passwords := range partition(due, Expiring.dateKey) {
+		slices.SortStableFunc(passwords, func(a, z Expiring) int { return a.At.Compare(z.At) })
+		first := passwords[0]
+		for _, other := range others[first.dateKey()] {
+			if !p.reminded(other, first.Threshold) {
+				passwords = append(passwords, other)
+			}
+		}
+
+		for _, password := range passwords {
+			p.recordReminder(password, first.Threshold)
+		}
+		p.remindTogether(passwords)
+	}
+}
+
+// remindTogether adds one reminder for passwords of one date. It continues the thread of that date, also for the last password.
+func (p *planner) remindTogether(passwords []Expiring) {
+	first := passwords[0]
+	m := p.groupReminderOf(passwords)
+	group := p.ledger.Entries[m.Key]
+	lowersSeverity := group.isCriticalReminder() && first.Severity != account.SeverityCritical
+	if !group.isOpen() || lowersSeverity || first.OfDirectory {
+		p.remindOfBatch(passwords)
+		return
+	}
+
+	if len(passwords) == 1 {
+		m.Title = p.reminderOf(first).Title
+	}
+
+	// The end of the thread counts all passwords that its subject did. A critical reminder has a new subject.
+	members := group.Members
+	if group.Severity != first.Severity {
+		members = p.remainingMembers(m.Key, group)
+	}
+	p.announceGroupReminder(m, first, union(members, keysOfPasswords(passwords)))
+}
