@@ -1561,7 +1561,7 @@ tests:
           - labels: '{alertname="OracleFinancialsForeignFailedLogins",name="ar-prod"}'
             value: 1
 
-  - name: "a failing directory alerts, but not a second time if its pod is down"
+  - name: "a failing directory alerts, and an outage of its pod does not resolve that"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1666,6 +1666,15 @@ tests:
       - eval_time: 60m
         alertname: OracleFinancialsDirectoryTrouble
         exp_alerts:
+          - exp_labels:
+              directory: asleep
+              job: agent
+              mount: oracle-financials
+              severity: warning
+            exp_annotations:
+              summary: "oracle-financials: the directory asleep does not work"
+              description: "Applications keep working, but the engine cannot rotate their passwords, and notices a lock only when a login fails. The directory asleep rejects the engine, does not respond, or has an unfinished rotation of its own password. Start with: vault read oracle-financials/directories/asleep"
+              runbook_url: https://example.com/oracle-financials/runbook/rotation.md#a-directory-does-not-work
           - exp_labels:
               directory: barred
               job: agent

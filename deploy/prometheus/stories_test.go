@@ -5,6 +5,7 @@ package prometheus_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -191,3 +192,115 @@ func TestDirectoryExpiryIsOneAlert(t *testing.T) {
 		})
 	}
 }
+
+// The problem is recorded for 5 minutes, and the wait after it for 20.
+func TestWaitAfterUnlockKeepsItsAlert(t *testing.T) {
+	t.Parallel()
+	for alert, block := range map[string]func(m *mounttest.Mount, blocked bool){
+		"AccountLocked critical": func(m *mounttest.Mount, blocked bool) {
+			if blocked {
+				m.FailLogins(mounttest.User, oraclesim.DefaultLockThreshold)
+			} else {
+				mounttest.Must(m.T, m.Sim.Pod().Unlock(mounttest.User))
+			}
+		},
+		"AccountDisabled critical": func(m *mounttest.Mount, blocked bool) {
+			if blocked {
+				mounttest.Must(m.T, m.Sim.Pod().Disable(mounttest.User))
+			} else {
+				mounttest.Must(m.T, m.Sim.Pod().Enable(mounttest.User))
+			}
+		},
+	} {
+		t.Run(alert, func(t *testing.T) {
+			t.Parallel()
+			var r recording
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				m.AddDirectories("domain")
+				block(m, true)
+				m.Check()
+				r.run(m, 5, time.Minute)
+
+				block(m, false)
+				m.Check()
+				r.run(m, 20, time.Minute)
+
+				m.Advance(time.Hour)
+				r.run(m, 5, time.Minute)
+			})
+			r.wantFiring(t, time.Minute, map[string]int{alert: 25})
+		})
+	}
+}
+
+// A check meets each fault at its start. A fault that lasts is recorded for 25 minutes.
+func TestAlertsOfUnreachableParts(t *testing.T) {
+	t.Parallel()
+	withDirectory := func(m *mounttest.Mount) { m.AddDirectories("fusion") }
+	withSigner := func(m *mounttest.Mount) {
+		m.AddSigner(nil)
+		m.Write(map[string]any{"signer": "fin"})
+		m.Read("token/gl")
+	}
+	pod := mounttest.Unavailable
+	directory := pod
+	directory.Path = "/hcmRestApi/"
+	domain := pod
+	domain.Domain = true
+
+	for name, story := range map[string]struct {
+		install func(*mounttest.Mount)
+		fault   oraclesim.Fault
+		minutes int
+		want    map[string]int
+	}{
+		"short fault of a signer":      {withSigner, domain, 2, nil},
+		"lasting fault of a signer":    {withSigner, domain, 25, map[string]int{"SignerFailing critical": 18}},
+		"short fault of a directory":   {withDirectory, directory, 2, nil},
+		"lasting fault of a directory": {withDirectory, directory, 25, map[string]int{"DirectoryTrouble warning": 10}},
+		"start of the pod's outage":    {withDirectory, pod, 25, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var r recording
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				story.install(m)
+				m.Advance(2 * time.Hour)
+				r.run(m, 3, time.Minute)
+
+				mounttest.Must(m.T, m.Sim.Pod().Inject(story.fault))
+				m.Check()
+				r.run(m, story.minutes, time.Minute)
+
+				m.Sim.Pod().ClearFaults()
+				r.run(m, 25-story.minutes, time.Minute)
+			})
+			r.wantFiring(t, time.Minute, story.want)
+		})
+	}
+}
+
+func TestDashboardShowsTheStartOfAnOutage(t *testing.T) {
+	t.Parallel()
+	var r recording
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		r.run(m, 1, time.Minute)
+		mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable))
+		m.Check()
+		r.run(m, 1, time.Minute)
+	})
+
+	all := queries(readDashboard(t))
+	problems := all[slices.IndexFunc(all, func(query string) bool { return strings.Contains(query, `severity!="ok"`) })]
+	problems = strings.NewReplacer("$mount", ".*", "$name", ".*").Replace(problems)
+	testRules(t, fmt.Sprintf(problemsTest, r.input(), problems))
+}
+
+const problemsTest = `
+tests:
+  - interval: 1m
+    input_series: [%s]
+    promql_expr_test:
+      - {expr: %[2]q, eval_time: 0m, exp_samples: []}
+      - {expr: %[2]q, eval_time: 1m, exp_samples: [{labels: '{mount="m",name="gl",state="last check failed"}', value: 1}]}
+`

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -83,5 +84,28 @@ func TestDashboardIsRenderedUnchanged(t *testing.T) {
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s changed on its way through Helm:\n%s", name, diff)
 		}
+	}
+}
+
+func TestWatchdogCanBeLeftOut(t *testing.T) {
+	alerts := func(values string) (names []string) {
+		rule := decodeInto(t, rendered(t, values)["prometheusrule.yaml"], &monitoring.PrometheusRule{})
+		for _, group := range rule.Spec.Groups {
+			for _, alert := range group.Rules {
+				names = append(names, alert.Alert)
+			}
+		}
+		return names
+	}
+
+	all := alerts("prometheusRule: {enabled: true}")
+	at := slices.Index(all, "OracleFinancialsWatchdog")
+	if at < 0 {
+		t.Fatal("by default, the rules have no watchdog")
+	}
+
+	want := slices.Delete(all, at, at+1)
+	if got := alerts("prometheusRule: {enabled: true, watchdog: false}"); !slices.Equal(got, want) {
+		t.Errorf("got the alerts %q, want %q", got, want)
 	}
 }

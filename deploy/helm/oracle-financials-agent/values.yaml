@@ -74,7 +74,7 @@ web:
   # because the probes send neither. A TCP probe checks only that the port accepts connections.
   probe: HTTP
 
-# The Deployment that serves metrics and the status page, sends notifications, and starts a sweep every config.interval. It always has
+# The Deployment that serves metrics and the status page, sends notifications, and starts due work every config.interval. It always has
 # one replica, because the state volume supports only one writer and a second replica would send duplicate notifications.
 daemon:
   enabled: true
@@ -141,6 +141,8 @@ prometheusRule:
   enabled: false
   # The URL of your copy of docs/runbook. Each alert links to its heading there. Example: https://wiki.example.com/runbook
   runbookURL: ""
+  # OracleFinancialsWatchdog always fires. Route it to a dead man's switch, or set this to false to leave it out.
+  watchdog: true
   labels: {}
 
 # A ConfigMap with the dashboard of deploy/grafana. It requires Grafana's dashboard sidecar, which finds the ConfigMap by its label.

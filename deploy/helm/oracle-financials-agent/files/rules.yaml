@@ -17,7 +17,7 @@
 # Three settings to adapt:
 # - the address of docs/runbook: sed -i 's|https://example.com/oracle-financials/runbook|https://your.wiki/...|' rules.yaml
 # - the route of OracleFinancialsLoginRejected and OracleFinancialsModulesLimited: group them by mount (see deploy/README.md).
-# - the route of OracleFinancialsWatchdog: send it, and no other alert, to a dead man's switch (see its page).
+# - the route of OracleFinancialsWatchdog: send it, and no other alert, to a dead man's switch (see deploy/README.md).
 groups:
   - name: oracle-financials-credentials
     rules:
@@ -40,11 +40,16 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-is-valid
 
+      # The wait after an unlock belongs to the lock.
       - alert: OracleFinancialsAccountLocked
         expr: |-
           max without (state, instance, pod) (oracle_financials_credential_state{state="locked"}) == 1
           or
-          max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+          (
+            max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
+            or
+            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="unlocked_waiting"}) == 1
+          )
           and ignoring (alertname, alertstate, severity)
           ALERTS{alertname="OracleFinancialsAccountLocked",severity="critical"}
         for: 0m
@@ -58,7 +63,8 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/logins.md#the-account-is-locked
 
-      # A planned change does not open this alert in its first 15 minutes, or while it keeps another critical alert firing.
+      # A planned change does not open this alert in its first 15 minutes, or while it keeps another critical alert firing. The wait after
+      # a reactivation keeps it open.
       - alert: OracleFinancialsAccountDisabled
         expr: |-
           max without (state, instance, pod) (oracle_financials_credential_state{state="disabled"}) == 1
@@ -74,6 +80,10 @@ groups:
             and ignoring (alertname, alertstate, severity)
             ALERTS{alertname!~"OracleFinancials(AccountDisabled|PasswordExpiresNow)",alertstate="firing",severity="critical"}
           )
+          or
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason="unlocked_waiting"}) == 1
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsAccountDisabled"}
         for: 0m
         labels:
           severity: critical
@@ -108,6 +118,8 @@ groups:
           max without (state, instance, pod) (oracle_financials_credential_state{state="rejected"}) == 1
           unless
           max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"password_logins_ended|token_refused|token_denied|not_signed|signer_disabled"}) == 1
+          unless ignoring (alertname, alertstate, severity)
+          ALERTS{alertname=~"OracleFinancialsAccount(Locked|Disabled)"}
           or
           max without (instance, pod) (oracle_financials_credential_planned_change_since_timestamp_seconds)
           and ignoring (alertname, alertstate, severity)
@@ -553,7 +565,8 @@ groups:
             Start with: vault read {{ $labels.mount }}/directories/{{ $labels.directory }}
           runbook_url: https://example.com/oracle-financials/runbook/rotation.md#it-is-unclear-which-password-of-a-directory-is-valid
 
-      # An unreachable directory is ignored while integrations of its mount are unreachable too, because their alert covers the outage.
+      # An unreachable directory is ignored while checks of its mount fail too, because those decide whether the pod has an outage.
+      # An alert that is already firing stays open.
       - alert: OracleFinancialsDirectoryTrouble
         expr: |-
           max without (state, instance, pod) (oracle_financials_directory_state{state=~"held|rejected|forbidden"}) == 1
@@ -562,7 +575,17 @@ groups:
             max without (state, instance, pod) (oracle_financials_directory_state{state="unreachable"}) == 1
             unless ignoring (directory)
             sum without (name, state) (max without (instance, pod) (oracle_financials_credential_state{state="unreachable"})) > 0
+            unless ignoring (directory)
+            count without (name, instance, pod) (
+              oracle_financials_credential_last_check_timestamp_seconds > oracle_financials_credential_last_success_timestamp_seconds
+              and
+              max without (state) (oracle_financials_credential_state{state=~"ok|expiring|limited"}) == 1
+            )
           )
+          or
+          max without (state, instance, pod) (oracle_financials_directory_state{state="unreachable"}) == 1
+          and ignoring (alertname, alertstate, severity)
+          ALERTS{alertname="OracleFinancialsDirectoryTrouble",alertstate="firing"}
         for: 15m
         labels:
           severity: warning
@@ -640,9 +663,16 @@ groups:
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/tokens.md#the-identity-domain-refuses-a-signer
 
+      # The engine tries an unreachable signer again after five minutes. The alert waits for that result, and for a poll and a scrape.
       - alert: OracleFinancialsSignerFailing
         expr: |-
           max without (severity, instance, pod) (oracle_financials_signer_severity{severity="critical"}) == 1
+          unless
+          (
+            max without (state, instance, pod) (oracle_financials_signer_state{state="unreachable"}) == 1
+            and
+            min without (state, instance, pod) (min_over_time(oracle_financials_signer_state{state="unreachable"}[7m])) == 0
+          )
           unless
           max without (state, instance, pod) (oracle_financials_signer_state{state="refused"}) == 1
           unless

@@ -3,6 +3,10 @@
 {{- with .Values.prometheusRule.runbookURL }}
 {{- $rules = $rules | replace "https://example.com/oracle-financials/runbook" (trimSuffix "/" .) }}
 {{- end }}
+{{- /* With --reuse-values, the key is missing after an upgrade. */}}
+{{- if eq (toString .Values.prometheusRule.watchdog) "false" }}
+{{- $rules = regexReplaceAll `\n( +#.*\n)* +- alert: OracleFinancialsWatchdog\n( {8}.*\n)+` $rules "" }}
+{{- end }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
