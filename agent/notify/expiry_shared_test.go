@@ -142,3 +142,19 @@ func TestProblemOfAnExpiringPasswordEndsAsResolved(t *testing.T) {
 		"03-02 16:00 ok i001: limited",
 	)
 }
+
+func TestLaterPasswordDoesNotReplaceAnUnsentReminder(t *testing.T) {
+	t.Parallel()
+	to := subscriber{kind: config.ReceiverEmail, now: start}
+	var box notify.Outbox
+	for _, stored := range []int{3, 4} {
+		box, _, _ = box.With(to.follow(time.Hour, func(now time.Time) estate.Snapshot {
+			return snapshotOf(afternoon("", stored, start.Add(20*day), now)...)
+		})...)
+	}
+
+	wantSubjects(t, box.Pending,
+		"03-02 11:00 warning pod.example.com: 3 passwords expire within 30 days",
+		"03-02 12:00 warning i003: password expires within 30 days",
+	)
+}

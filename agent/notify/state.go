@@ -111,12 +111,20 @@ func replaces(m, older receiver.Message) bool {
 	case receiver.Trouble:
 		return true
 	case receiver.Reminder, receiver.Expiry:
-		return older.Kind == receiver.Reminder || older.Kind == receiver.Expiry
+		return older.Kind == receiver.Reminder || (older.Kind == receiver.Expiry && !namesOthers(m, older))
 	case receiver.Resolved:
 		return older.Kind == receiver.Reminder
 	case receiver.Roles, receiver.Test:
 	}
 	return false
+}
+
+// namesOthers reports whether m names only members that the older message does not, as for a password that has joined a date's thread.
+func namesOthers(m, older receiver.Message) bool {
+	isNamed := func(member receiver.Member) bool {
+		return slices.ContainsFunc(older.Members, func(named receiver.Member) bool { return named.Name == member.Name })
+	}
+	return len(m.Members) > 0 && !slices.ContainsFunc(m.Members, isNamed)
 }
 
 func (b Outbox) without(id string) Outbox {
