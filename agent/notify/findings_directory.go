@@ -51,6 +51,10 @@ func (f *Findings) addDirectory(directory estate.Directory, failing failingByHos
 		return
 	}
 
+	if directory.Failures != nil {
+		incident.Since = directory.Failures.First
+	}
+
 	// A directory is unreachable after one lookup. Its retry shows whether that lasts. While the checks of its pod fail too, they
 	// decide whether the pod has an outage.
 	incident.Suspected = directory.InShortFault(now) || slices.ContainsFunc(failing[hostOf(directory.URL)], isSuspected)
