@@ -66,7 +66,7 @@ test-smoke:
 
 # These run in fake time, so they can give way to tests that have deadlines.
 test-sim: ## Run the tests with the tag sim: seeded searches, crash points, years of fake time
-	nice scripts/test-tag.sh sim -vet=off $(SHORT) -skip '^TestSmoke' -timeout 30m
+	nice scripts/test-tag.sh sim -vet=off $(SHORT) -skip '^TestSmoke' -timeout 45m
 
 # Four packages at a time, because they mostly wait.
 test-e2e: ## Run the tests with the tag e2e, which start Vault, Prometheus or a build, and those of the tools

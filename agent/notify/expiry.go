@@ -185,6 +185,9 @@ func (p *planner) reminderOf(due Expiring) receiver.Message {
 		m.State = i.State
 		m.Reason = i.Reason
 		m.Since = i.Since
+	} else if due.OnlyProblem && due.Severity == account.SeverityWarning && p.sharesReminders() { // see leftToReminders
+		m.State = string(account.StateExpiring)
+		m.Reason = string(account.ReasonExpiring)
 	}
 	return m
 }
