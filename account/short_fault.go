@@ -60,7 +60,13 @@ func (s Snapshot) moduleRetryAt(now time.Time) time.Time {
 	if reported.Reason != ReasonModuleError {
 		return time.Time{}
 	}
-	return guardedRetry(faultSince(reported.Since, s.Record.SlotBase).retryAt(), s.Ledger, s.Policy, lockout.ByRetry, now)
+
+	// The check logs in to both accounts of a pair.
+	at := faultSince(reported.Since, s.Record.SlotBase).retryAt()
+	for _, one := range s.Accounts() {
+		at = guardedRetry(at, one.Ledger, s.Policy, lockout.ByRetry, now)
+	}
+	return at
 }
 
 // Fault returns the failures of an unreachable signer. After the first, only tests of its key are recorded.

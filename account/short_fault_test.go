@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
+	"vault-plugin-secrets-oracle-financials/account/lockout"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -26,6 +27,13 @@ func TestModuleErrorIsRetriedOnce(t *testing.T) {
 	cautious.Policy.LoginFailureBudget = 1
 	if got := cautious.NextSlot(failed); !got.Equal(scheduled) {
 		t.Errorf("with a lowered budget, the next check is at %s, want %s", got, scheduled)
+	}
+
+	pair := s
+	pair.Standby = new(accounttest.Snapshot())
+	pair.Standby.Ledger = s.Ledger.Failed(accounttest.Login("a", failed), lockout.ChargeUnanswered, failed)
+	if got := pair.NextSlot(retry); !got.Equal(scheduled) {
+		t.Errorf("with one login left for the standby, the next check is at %s, want %s", got, scheduled)
 	}
 
 	s.Record.SlotBase = retry
