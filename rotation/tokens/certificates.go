@@ -92,6 +92,27 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
+// awaitDirectory waits until a directory's last login can no longer reach Oracle, and returns false if ctx ends first. A failover
+// can leave such a login behind. The lockout guard allows no other meanwhile, and a denied step would be delayed by an hour.
+func (m *Manager) awaitDirectory(ctx context.Context, name string) bool {
+	directory, found := m.cache.Directory(name)
+	if !found {
+		return true
+	}
+
+	client := directory.Entry.ToAccount(name).Account()
+	inFlightUntil := func() time.Time { return m.cache.LedgerOf(client).InFlightUntil(time.Now()) }
+
+	// An answer ends the wait early, and a later login does not extend it.
+	limit := inFlightUntil()
+	for time.Now().Before(limit) && time.Now().Before(inFlightUntil()) {
+		if !jobs.Sleep(ctx, time.Second) {
+			return false
+		}
+	}
+	return true
+}
+
 // withDirectoryToken sends a request about the key's certificate through the signer's directory. If send reports that the
 // directory has no cached token, withDirectoryToken logs in and calls send again.
 func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,

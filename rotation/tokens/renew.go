@@ -32,6 +32,11 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 			return nil
 		}
 
+		usesDirectory := step == account.ImportKey || step == account.DestroyKey
+		if usesDirectory && !m.awaitDirectory(ctx, signer.Signer.Directory) {
+			return nil
+		}
+
 		limited, cancel := m.jobs.LoginContext(ctx) // each step gets its own timeout, so that a slow step cannot starve the next
 		err := m.runStep(limited, name, step, now)
 		cancel()
