@@ -273,7 +273,7 @@ func TestChangePasswordIsInterruptedAtEachStep(t *testing.T) {
 
 func TestChangePasswordAfterUnlockWithEarlierDate(t *testing.T) {
 	t.Parallel()
-	const lag = 3 * time.Second
+	const lag = 30 * time.Second // outlasts storing the password on a busy machine, or the command has nothing to wait for
 	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	e2etest.MustDo(t, pod.Pod().SetSwitches(oraclesim.Switches{APILockLag: lag}))
 	m.Write("policies/default", e2etest.Fields{"unlock_delay": lag.String()}).Want(http.StatusNoContent)
