@@ -37,7 +37,7 @@ func (s Service) Path() string {
 // Serves reports whether the integration uses the service.
 func (s Service) Serves(status Status) bool {
 	if s.Kind == KindSigner {
-		return status.Mount == s.Mount && status.Token != nil && status.Token.Signer == s.Name
+		return status.Mount == s.Mount && status.SignerName() == s.Name
 	}
 	return status.Mount == s.Mount && status.Directory == s.Name
 }

@@ -161,6 +161,14 @@ func (m Mount) IntegrationsBySigner() map[string]int {
 	return counts
 }
 
+// SignerName returns the name of the integration's signer, or "" if it has none.
+func (s Status) SignerName() string {
+	if s.Token == nil {
+		return ""
+	}
+	return s.Token.Signer
+}
+
 // FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
 	if s.Token == nil {

@@ -55,7 +55,7 @@ func (m Move) fingerprints() []string {
 func (m Move) CheckTarget(to string, fingerprints []string) error {
 	var problem string
 	switch {
-	case to != "" && podOf(to) != podOf(m.To):
+	case to != "" && estate.PodOf(to) != estate.PodOf(m.To):
 		problem = "--to names another address: ask the administrator why"
 	case len(fingerprints) > 0 && !slices.Equal(plainFingerprints(fingerprints), plainFingerprints(m.fingerprints())):
 		problem = "--ca-fingerprint names another CA: ask the administrator why"

@@ -17,8 +17,8 @@ import (
 // also selecting integrations on a production pod.
 func CheckOnePod(selected []estate.Status) error {
 	for _, s := range selected {
-		if first := podOf(selected[0].ServerURL); podOf(s.ServerURL) != first {
-			return fmt.Errorf("the selection includes both %s and %s: name the refreshed pod with --pod", first, podOf(s.ServerURL))
+		if first := estate.PodOf(selected[0].ServerURL); estate.PodOf(s.ServerURL) != first {
+			return fmt.Errorf("the selection includes both %s and %s: name the refreshed pod with --pod", first, estate.PodOf(s.ServerURL))
 		}
 	}
 	return nil
@@ -29,7 +29,7 @@ func CheckOnePod(selected []estate.Status) error {
 func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
-		path := "signers/" + signerOf(s)
+		path := "signers/" + s.SignerName()
 		hasTask := slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path })
 		if s.Token == nil || hasTask {
 			continue

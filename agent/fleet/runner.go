@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
@@ -59,7 +60,7 @@ type Runner struct {
 func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	byPod := map[string][]int{}
 	for i, task := range tasks {
-		byPod[podOf(task.Pod)] = append(byPod[podOf(task.Pod)], i)
+		byPod[estate.PodOf(task.Pod)] = append(byPod[estate.PodOf(task.Pod)], i)
 	}
 
 	// Each pod has its own workers, and all of them share the slots.

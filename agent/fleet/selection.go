@@ -3,7 +3,6 @@ package fleet
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -41,12 +40,12 @@ func (s Selection) Validate() error {
 		return fmt.Errorf("%w: give names or patterns, --pod, --owner, --directory, --signer, --state, or --all", ErrEmpty)
 	}
 
-	for _, c := range s.criteria() {
+	for _, f := range s.flags() {
 		switch {
 		case s.All:
-			return fmt.Errorf("--all cannot be combined with %s: remove one of them", c.flag)
-		case slices.ContainsFunc(c.values, func(value string) bool { return strings.TrimSpace(value) == "" }):
-			return fmt.Errorf("%w, because %s is empty: give it a value", ErrEmpty, c.flag)
+			return fmt.Errorf("--all cannot be combined with %s: remove one of them", f.name)
+		case slices.ContainsFunc(f.values, func(value string) bool { return strings.TrimSpace(value) == "" }):
+			return fmt.Errorf("%w, because %s is empty: give it a value", ErrEmpty, f.name)
 		}
 	}
 
@@ -68,20 +67,17 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 		return nil, err
 	}
 
-	// An integration must match every criterion, by any of that criterion's values.
-	selected := slices.Clone(statuses)
-	for _, c := range s.criteria() {
-		var matchers []matcher
-		for i, value := range c.values {
-			matches := c.compile(value, statuses)
-			if !c.mayMiss && !slices.ContainsFunc(statuses, matches) {
-				return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, c.describe(i))
-			}
-			matchers = append(matchers, matches)
+	flags := s.flags()
+	var criteria []estate.Criterion
+	for _, f := range flags {
+		criteria = append(criteria, estate.Criterion{Find: f.finder(statuses), Patterns: f.values})
+	}
+
+	selected, misses := estate.Select(statuses, criteria...)
+	for _, miss := range misses {
+		if f := flags[miss.Criterion]; !f.mayMiss {
+			return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, f.describe(miss.Pattern))
 		}
-		selected = slices.DeleteFunc(selected, func(status estate.Status) bool {
-			return !slices.ContainsFunc(matchers, func(matches matcher) bool { return matches(status) })
-		})
 	}
 
 	if len(selected) == 0 {
@@ -93,96 +89,40 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 // checkAmbiguity returns an error if a name that is not a pattern stands for several integrations.
 func (s Selection) checkAmbiguity(statuses []estate.Status) error {
 	for _, text := range s.Names {
-		name := splitName(text)
-		if found := name.Find(statuses); len(found) > 1 {
-			return once.Ambiguous(name.Name, found)
+		mount, name := estate.SplitName(text)
+		if found := (once.Name{Mount: mount, Name: name}).Find(statuses); len(found) > 1 {
+			return once.Ambiguous(name, found)
 		}
 	}
 	return nil
 }
 
-type matcher = func(estate.Status) bool
-
-type criterion struct {
-	flag    string
+// A selectionFlag is one list of a Selection, under its name on the command line.
+type selectionFlag struct {
+	name    string
 	values  []string
-	compile func(value string, all []estate.Status) matcher
+	finder  func([]estate.Status) estate.Finder
 	mayMiss bool // a value that matches no integration is not an error
 }
 
-func (s Selection) criteria() []criterion {
-	return slices.DeleteFunc([]criterion{
-		{"NAME", s.Names, matchName, false},
-		{"--pod", s.Pods, matchPod, false},
-		{"--owner", s.Owners, matchField(func(s estate.Status) string { return s.Owner }), false},
-		{"--directory", s.Directories, matchEntry(func(s estate.Status) string { return s.Directory }), false},
-		{"--signer", s.Signers, matchEntry(signerOf), false},
-		{"--state", s.States, matchField(func(s estate.Status) string { return string(s.State) }), true},
-	}, func(c criterion) bool { return len(c.values) == 0 })
+// flags returns the lists that are not empty.
+func (s Selection) flags() []selectionFlag {
+	return slices.DeleteFunc([]selectionFlag{
+		{"NAME", s.Names, estate.NameFinder, false},
+		{"--pod", s.Pods, estate.PodFinder, false},
+		{"--owner", s.Owners, estate.OwnerFinder, false},
+		{"--directory", s.Directories, estate.DirectoryFinder, false},
+		{"--signer", s.Signers, estate.SignerFinder, false},
+		{"--state", s.States, estate.StateFinder, true},
+	}, func(f selectionFlag) bool { return len(f.values) == 0 })
 }
 
 // describe names the value at index i by its position, as in "--pod number 2", because the value could be a misplaced secret.
-func (c criterion) describe(i int) string {
-	if len(c.values) == 1 {
-		return c.flag
+func (f selectionFlag) describe(i int) string {
+	if len(f.values) == 1 {
+		return f.name
 	}
-	return fmt.Sprintf("%s number %d", c.flag, i+1)
-}
-
-// matchField returns a function that turns a pattern into a matcher for field. Patterns ignore case and never match an empty field.
-func matchField(field func(estate.Status) string) func(string, []estate.Status) matcher {
-	return func(pattern string, _ []estate.Status) matcher {
-		quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
-		re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
-		return func(s estate.Status) bool { return field(s) != "" && re.MatchString(field(s)) }
-	}
-}
-
-// matchEntry is like matchField for a field that holds the name of an entry. A name that exists exactly matches no other spelling.
-func matchEntry(field func(estate.Status) string) func(string, []estate.Status) matcher {
-	return func(pattern string, all []estate.Status) matcher {
-		exact := func(s estate.Status) bool { return field(s) != "" && field(s) == strings.TrimSpace(pattern) }
-		if slices.ContainsFunc(all, exact) {
-			return exact
-		}
-		return matchField(field)(pattern, all)
-	}
-}
-
-func matchName(pattern string, all []estate.Status) matcher {
-	name := splitName(pattern)
-	return matchEntry(func(s estate.Status) string {
-		if strings.Contains(pattern, "/") && s.Mount != name.Mount {
-			return ""
-		}
-		return s.Name
-	})(name.Name, all)
-}
-
-func splitName(text string) once.Name {
-	slash := strings.LastIndex(text, "/")
-	return once.Name{Mount: strings.Trim(text[:max(slash, 0)], "/"), Name: strings.TrimSpace(text[slash+1:])}
-}
-
-func matchPod(pattern string, all []estate.Status) matcher {
-	return matchField(func(s estate.Status) string { return podOf(s.ServerURL) })(podOf(pattern), all)
-}
-
-// podOf normalizes a URL or host name to a lower-case host. It keeps any port other than 443.
-func podOf(address string) string {
-	address = strings.ToLower(strings.TrimSpace(address))
-	if _, rest, found := strings.Cut(address, "://"); found {
-		address = rest
-	}
-	host, _, _ := strings.Cut(address, "/")
-	return strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ".")
-}
-
-func signerOf(s estate.Status) string {
-	if s.Token == nil {
-		return ""
-	}
-	return s.Token.Signer
+	return fmt.Sprintf("%s number %d", f.name, i+1)
 }
 
 func isPattern(name string) bool { return strings.ContainsAny(name, "*?") }

@@ -1,0 +1,146 @@
+package estate
+
+import (
+	"regexp"
+	"strings"
+)
+
+// This file selects integrations by patterns, for the bulk commands and for a receiver's match. In a pattern, * matches any text and ?
+// matches one character. Letter case is ignored, unless an integration, directory or signer has exactly the name.
+
+// A Finder returns the positions of the statuses that match a pattern, in any order. No pattern matches an empty field.
+type Finder func(pattern string) []int
+
+// A Criterion is met by an integration that matches any of its patterns. Without patterns, it is met by all.
+type Criterion struct {
+	Find     Finder
+	Patterns []string
+}
+
+// A Miss is the position of a pattern that matches no integration at all.
+type Miss struct{ Criterion, Pattern int }
+
+// Select returns the statuses that meet every criterion, in their order. The finders must have been made from the same statuses.
+func Select(all []Status, criteria ...Criterion) (selected []Status, misses []Miss) {
+	failed := make([]bool, len(all))
+	for c, criterion := range criteria {
+		if len(criterion.Patterns) == 0 {
+			continue
+		}
+
+		matched := make([]bool, len(all))
+		for p, pattern := range criterion.Patterns {
+			found := criterion.Find(pattern)
+			if len(found) == 0 {
+				misses = append(misses, Miss{Criterion: c, Pattern: p})
+			}
+			for _, i := range found {
+				matched[i] = true
+			}
+		}
+
+		for i := range all {
+			failed[i] = failed[i] || !matched[i]
+		}
+	}
+
+	for i := range all {
+		if !failed[i] {
+			selected = append(selected, all[i])
+		}
+	}
+	return selected, misses
+}
+
+// NameFinder returns a Finder for patterns of the form NAME or MOUNT/NAME.
+func NameFinder(all []Status) Finder {
+	everywhere := indexBy(all, func(s Status) string { return s.Name })
+	byMount := map[string]index{}
+	for i, s := range all {
+		if byMount[s.Mount] == nil {
+			byMount[s.Mount] = index{}
+		}
+		byMount[s.Mount][s.Name] = []int{i}
+	}
+
+	return func(pattern string) []int {
+		mount, name := SplitName(pattern)
+		if strings.Contains(pattern, "/") {
+			return byMount[mount].named(name)
+		}
+		return everywhere.named(name)
+	}
+}
+
+// PodFinder returns a Finder for URLs and hosts.
+func PodFinder(all []Status) Finder {
+	pods := indexBy(all, func(s Status) string { return PodOf(s.ServerURL) })
+	return func(pattern string) []int { return pods.matching(PodOf(pattern)) }
+}
+
+// OwnerFinder returns a Finder for owners.
+func OwnerFinder(all []Status) Finder {
+	return indexBy(all, func(s Status) string { return s.Owner }).matching
+}
+
+// DirectoryFinder returns a Finder for the names of directories.
+func DirectoryFinder(all []Status) Finder {
+	return indexBy(all, func(s Status) string { return s.Directory }).named
+}
+
+// SignerFinder returns a Finder for the names of signers.
+func SignerFinder(all []Status) Finder { return indexBy(all, Status.SignerName).named }
+
+// StateFinder returns a Finder for states.
+func StateFinder(all []Status) Finder {
+	return indexBy(all, func(s Status) string { return string(s.State) }).matching
+}
+
+// An index holds the positions of statuses by the value of one field, so that a pattern is tried once for each value.
+type index map[string][]int
+
+func indexBy(all []Status, field func(Status) string) index {
+	x := index{}
+	for i, s := range all {
+		if value := field(s); value != "" {
+			x[value] = append(x[value], i)
+		}
+	}
+	return x
+}
+
+// matching is a Finder that ignores case.
+func (x index) matching(pattern string) (found []int) {
+	quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
+	re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
+	for value, positions := range x {
+		if re.MatchString(value) {
+			found = append(found, positions...)
+		}
+	}
+	return found
+}
+
+// named is like matching, for the name of an entry. A name that exists exactly matches no other spelling.
+func (x index) named(pattern string) []int {
+	if exact, exists := x[strings.TrimSpace(pattern)]; exists {
+		return exact
+	}
+	return x.matching(pattern)
+}
+
+// SplitName splits MOUNT/NAME. The mount of a plain NAME is empty.
+func SplitName(text string) (mount, name string) {
+	slash := strings.LastIndex(text, "/")
+	return strings.Trim(text[:max(slash, 0)], "/"), strings.TrimSpace(text[slash+1:])
+}
+
+// PodOf normalizes a URL or host name to a lower-case host. It keeps any port other than 443.
+func PodOf(address string) string {
+	address = strings.ToLower(strings.TrimSpace(address))
+	if _, rest, found := strings.Cut(address, "://"); found {
+		address = rest
+	}
+	host, _, _ := strings.Cut(address, "/")
+	return strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ".")
+}
