@@ -14,7 +14,7 @@ import (
 func (c Config) Check() error { return invalid(c.faults()...) }
 
 func (c Config) faults() []Fault {
-	faults := slices.Concat(c.Vault.faults(), c.mountFaults(), c.plainFaults(), c.proxyFaults(), c.pathFaults())
+	faults := slices.Concat(c.Vault.faults(), c.mountFaults(), c.plainFaults(), c.proxyFaults(), c.pathFaults(), c.matchFaults())
 	for i, receiver := range c.Receivers {
 		key := fmt.Sprintf("receivers[%d]", i)
 		faults = append(faults, receiver.faults(key)...)

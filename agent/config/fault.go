@@ -67,6 +67,9 @@ type origin struct {
 	sources map[string]string // the environment variable or flag that set a key
 }
 
+// inFile reports whether the file has the key.
+func (o *origin) inFile(key string) bool { return o != nil && o.lines[key] > 0 }
+
 // place returns where key was set. For a missing key it returns the place of the nearest enclosing section.
 func (o *origin) place(key string) string {
 	if o == nil {

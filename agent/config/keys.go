@@ -54,15 +54,22 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 		t.fault(name, key, "%s", sentence)
 		return
 	}
+	if of == reflect.TypeFor[Receiver]() && slices.Contains(keysOfType[Match](), written) { // names is no misspelling of name
+		t.fault(name, key, "is in the wrong place: indent it under match")
+		return
+	}
 	if meant := nearest(written, keysOf(of)); meant != "" {
 		t.fault(name, key, "is an unknown key: did you mean %s?", meant)
 		return
 	}
-	if slices.Contains(keysOfType[Config](), written) {
+
+	// In a match, a key such as mounts is meant as a criterion. Moving it would change what the agent watches.
+	isCriterion := of == reflect.TypeFor[Match]() && !slices.Contains(keysOfType[Receiver](), written)
+	if !isCriterion && slices.Contains(keysOfType[Config](), written) {
 		t.fault(name, key, "is in the wrong place: move it to the top level, without indentation")
 		return
 	}
-	if home := findSection(written, reflect.TypeFor[Config](), ""); home != "" {
+	if home := findSection(written, reflect.TypeFor[Config](), ""); !isCriterion && home != "" {
 		t.fault(name, key, "is in the wrong place: move it under %s", home)
 		return
 	}

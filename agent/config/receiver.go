@@ -58,6 +58,7 @@ type Receiver struct {
 	ClientSecretFile string `yaml:"client_secret_file"`
 	Scope            string `yaml:"scope"`
 
+	Match       Match            `yaml:"match"`        // zero if the receiver hears of every integration
 	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent
 	// RepeatInterval is the time between reminders of an open problem. Zero disables them.
 	RepeatInterval time.Duration `yaml:"repeat_interval"`

@@ -47,6 +47,16 @@ func TestSchemaAndLoaderAgreeOnValues(t *testing.T) {
 		{"vault: {namespace: %q}", []string{"a", "a/b/"}, []string{"", "a//b", "a b"}},
 		{jwt, []string{"jwt", "auth/jwt", "/a/b/"}, []string{"", "a b", "a//b"}},
 		{
+			"state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a}, {name: b, type: teams, url_file: /b, match: %s}]",
+			[]string{"{names: [a, m/b]}", "{pods: ['https://a:1/']}", "{names: ['*'], pods: [a], owners: [Trésorerie]}"},
+			[]string{"{}", "[]", "null", "{names: []}", "{pods: a}", "{owners: ['']}", "{owners: [' ']}", "{owners: [1]}", "{states: [ok]}"},
+		},
+		{
+			"state_dir: /s\nreceivers: [{name: a, type: slack, url_file: /a, match: {names: [a]}}, {name: b, type: teams, url_file: /b, %s}]",
+			[]string{"min_severity: ok", "min_severity: unknown", "min_severity: Warning"},
+			[]string{"min_severity: critical", "match: {names: ['*']}"},
+		},
+		{
 			receiver,
 			[]string{
 				"min_severity: ok", "min_severity: Critical", "repeat_interval: 0",

@@ -1,6 +1,10 @@
 package estate
 
-import "time"
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
 
 // ReceiverDownAfter is how long a receiver may fail before the other receivers are told and the heartbeat stops.
 const ReceiverDownAfter = 5 * time.Minute
@@ -18,7 +22,19 @@ type Receiver struct {
 	FailingSince time.Time `json:"failing_since,omitzero"` // zero unless it is failing
 	Fault        string    `json:"fault,omitempty"`        // the last error; also set if some recipients were missed, or a probe is deferred
 	Untested     bool      `json:"-"`                      // it has passed no probe since the start
+
+	MinSeverity account.Severity `json:"-"`
+	Scope       Scope            `json:"-"` // nil includes every integration
+	MatchFault  string           `json:"-"` // says which part of its match selects nothing, or is empty
 }
+
+// Scope is the set of integrations that a receiver's match selects.
+type Scope interface {
+	Includes(mount, name string) bool
+}
+
+// HearsOf reports whether the receiver is told of the integration's problems.
+func (r Receiver) HearsOf(s Status) bool { return r.Scope == nil || r.Scope.Includes(s.Mount, s.Name) }
 
 // Failing reports whether messages do not reach the receiver.
 func (r Receiver) Failing() bool { return !r.FailingSince.IsZero() }

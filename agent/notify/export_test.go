@@ -45,3 +45,13 @@ func WriteSynced(file *os.File, data []byte) error { return writeSynced(file, da
 func (f Findings) AllIncidents() []Incident {
 	return slices.SortedFunc(slices.Values((&planner{findings: f}).incidents()), byKey)
 }
+
+// Take removes and returns the pending messages of a receiver. The notifier must not be running.
+func (n *Notifier) Take(name string) []receiver.Message {
+	box := n.state.Receivers[name]
+	n.state.Receivers[name] = Outbox{Ledger: box.Ledger}
+	return box.Pending
+}
+
+// Refreshed returns the messages that a receiver.Refresher is sent regularly.
+func (n *Notifier) Refreshed(name string) []receiver.Message { return n.open[name] }

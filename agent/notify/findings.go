@@ -61,6 +61,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 
 	slices.SortFunc(f.Incidents, byKey)
 	slices.SortFunc(f.Expiries, func(a, z Expiring) int { return strings.Compare(a.Key, z.Key) })
+	f.causes = findCauses(f.Incidents)
 	return f
 }
 

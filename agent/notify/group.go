@@ -21,6 +21,7 @@ func (p *planner) announceNew() {
 		// Incidents with one cause join an open group, or form a new one.
 		if similar[0].canShareCause() {
 			similar = p.joinOpenGroups(similar)
+			similar = p.announceWiderCauses(similar)
 			similar = p.announceCommonCauses(similar)
 		}
 
@@ -82,11 +83,11 @@ func (p *planner) joinOpenGroups(similar []Incident) []Incident {
 
 // joinOpenGroup adds the incidents that have its cause to the open group with this key. It returns the others.
 func (p *planner) joinOpenGroup(key string, similar []Incident) (others []Incident) {
-	// Each new member extends the time in which the next one can join.
+	// Each new member extends the time in which the next one can join. So do the members that only other teams hear of.
 	group := p.ledger.Entries[key]
 	var joining []Incident
 	for _, i := range similar {
-		if start := p.startOf(i); group.admits(start) {
+		if start := p.startOf(i); group.admits(start) || (i.hasWiderCause() && group.admits(i.wider.began)) {
 			group.Onset = clock.Later(group.Onset, start)
 			joining = append(joining, i)
 		} else {
@@ -176,7 +177,7 @@ func (p *planner) announceGroup(incidents []Incident) {
 
 	e := p.announcedEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = members
-	if slices.ContainsFunc(incidents, isReleaseRefused) { // the message has the advice that follows a release
+	if slices.ContainsFunc(incidents, followsRefusedRelease) { // the message has the advice that follows a release
 		e = e.markSent(releasedFingerprint, p.now)
 	}
 	p.ledger.Entries[group.Key] = e
@@ -249,8 +250,9 @@ func (i Incident) withMembers(members []Incident) Incident {
 	}
 
 	// If the pod refuses several users, their own advice would have people change passwords that may be right.
-	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason), slices.ContainsFunc(members, isReleaseRefused))
-	if isRefusal && len(members) > 1 {
+	released := slices.ContainsFunc(members, followsRefusedRelease)
+	advice, isRefusal := estate.PodAdvice(i.Mount, i.URL, members[0].Name, account.Reason(i.Reason), released)
+	if isRefusal && (len(members) > 1 || members[0].hasWiderCause()) {
 		i.Text = estate.WithQuote(advice.Message, members, func(m Incident) (string, string) { return m.Name, m.OracleMessage })
 		for n := range i.Members {
 			i.Members[n].Action = advice.Action

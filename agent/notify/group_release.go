@@ -15,7 +15,8 @@ const releaseSettles = 15 * time.Second
 
 // releaseLeftFew reports whether a release has left too few members of a group for a fault of the pod.
 func (p *planner) releaseLeftFew(key string, group Entry, remaining []string) bool {
-	return len(remaining) < estate.GatherFrom && p.rejectedReleases(key, group, remaining) > 0
+	onPod := len(remaining) + p.widerCauseOf(remaining).others
+	return onPod < estate.GatherFrom && p.rejectedReleases(key, group, remaining) > 0
 }
 
 // releaseLeftMany reports whether Oracle has rejected the release of enough members to stay a group, and no message has said so.
@@ -24,7 +25,8 @@ func (p *planner) releaseLeftMany(key string, group Entry, remaining []string) b
 	return !told && p.rejectedReleases(key, group, remaining) >= estate.GatherFrom
 }
 
-// rejectedReleases counts the remaining members whose release Oracle has rejected. It returns 0 while a message about them has to wait.
+// rejectedReleases counts the remaining members whose release Oracle has rejected, including those of other teams. It returns 0 while
+// a message about them has to wait.
 func (p *planner) rejectedReleases(key string, group Entry, remaining []string) (n int) {
 	if group.State != string(account.StateRejected) || p.quietFor(group.Severity) || p.shrankWithin(releaseSettles, key, group) {
 		return 0
@@ -35,7 +37,7 @@ func (p *planner) rejectedReleases(key string, group Entry, remaining []string) 
 			n++
 		}
 	}
-	return n
+	return n + p.widerCauseOf(remaining).releaseRefused
 }
 
 // leftBehind returns the incidents of the remaining members that can be announced. A planned change keeps the alert that it has.

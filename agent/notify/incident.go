@@ -52,11 +52,14 @@ type Incident struct {
 	Planned bool
 	// Suspected means that a check of a member of a Host has failed, which is no problem of its own yet.
 	Suspected bool
+
+	wider widerCause // set by Findings.within
 }
 
 func byKey(a, z Incident) int { return strings.Compare(a.Key, z.Key) }
 
-func isReleaseRefused(i Incident) bool { return i.ReleaseRefused }
+// followsRefusedRelease reports whether Oracle has rejected the release of i, or of another team's integration with its cause.
+func followsRefusedRelease(i Incident) bool { return i.ReleaseRefused || i.wider.releaseRefused > 0 }
 
 func isSuspected(i Incident) bool { return i.Suspected }
 
@@ -65,6 +68,8 @@ type Host struct {
 	Mount   string
 	Name    string
 	Failing []Incident
+
+	other *Incident // the integration outside the receiver's scope that became unreachable last, or nil
 }
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
@@ -159,4 +164,7 @@ type Findings struct {
 	Passwords map[string]Password
 	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
 	Namespaces map[string]string
+
+	causes []cause // those of Incidents, for Findings.within
+	scope  scope   // nil unless the findings were narrowed for a receiver
 }

@@ -12,6 +12,8 @@ func keyOf(kind, mount string, name ...string) string {
 	return strings.Join(append([]string{kind, mount}, name...), "/")
 }
 
+func isIntegration(key string) bool { return strings.HasPrefix(key, "integration/") }
+
 // receiverKey returns the key of the incident of a failing receiver.
 func receiverKey(name string) string { return "receiver/" + name }
 

@@ -176,6 +176,7 @@ func (e Entry) updatedBy(i Incident) Entry {
 		e = e.withMembersOf(i)
 	} else {
 		e.About = i.About
+		e.URL = i.URL
 	}
 
 	// A step of the repair counts as announced. What follows it, such as the next lock or the end of the pause, is then a change, and is

@@ -77,17 +77,19 @@ type Notifier struct {
 // generation is the list of receivers from one configuration.
 type generation struct {
 	receivers []To
+	matcher   *matcher
 	wake      map[string]chan struct{} // signals new messages, by receiver
 	replaced  chan struct{}            // closed when a reload replaces the list
 }
 
 // newGeneration returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
-func newGeneration(receivers []To, before map[string]chan struct{}) *generation {
+func newGeneration(receivers []To, before map[string]chan struct{}, log hclog.Logger) *generation {
 	g := &generation{
 		receivers: slices.Clone(receivers),
 		wake:      map[string]chan struct{}{},
 		replaced:  make(chan struct{}),
 	}
+	g.matcher = &matcher{receivers: g.receivers, log: log}
 
 	for _, to := range receivers {
 		name := to.Settings.Name
@@ -117,7 +119,7 @@ func New(options Options, receivers []To) (*Notifier, error) {
 	n := &Notifier{
 		options:         options,
 		down:            Outages{},
-		generation:      newGeneration(receivers, nil),
+		generation:      newGeneration(receivers, nil, options.Log),
 		state:           state,
 		store:           newStore(),
 		counts:          map[string]map[Result]int64{},
@@ -142,7 +144,7 @@ func (n *Notifier) Use(receivers []To) {
 	defer n.mu.Unlock()
 
 	close(n.generation.replaced)
-	n.generation = newGeneration(receivers, n.generation.wake)
+	n.generation = newGeneration(receivers, n.generation.wake, n.options.Log)
 
 	removed := func(name string) bool { return n.generation.wake[name] == nil }
 	maps.DeleteFunc(n.failures, func(name string, _ failure) bool { return removed(name) })
@@ -197,12 +199,13 @@ func (n *Notifier) Look(now time.Time) {
 	n.mu.Unlock()
 
 	// Plan without n.mu, so that deliveries continue.
-	snapshot := n.Snapshot()
+	snapshot, selections := n.snapshotFor(g)
 	n.down = n.down.After(snapshot, now)
 	findings := Look(snapshot, n.down, now)
 	var updates []update
 	for _, to := range g.receivers {
-		updates = append(updates, n.updateFor(to, state, findings, now))
+		own := findings.within(selections[to.Settings.Name].scope)
+		updates = append(updates, n.updateFor(to, state, own, now))
 	}
 
 	// If the receivers have changed meanwhile, the updates are dropped, and Run computes them again.

@@ -101,6 +101,7 @@ func (p *planner) rebuildReminder(key string, e Entry) (receiver.Message, bool) 
 	var m receiver.Message
 	if e.isGroup() {
 		m = p.groupReminderOf(remaining)
+		m.ServerURL = e.URL // it identifies the alert, also after the first member has moved to another pod
 	} else {
 		m = p.reminderOf(remaining[0])
 	}

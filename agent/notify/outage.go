@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
 
 // This file divides what fails on a host into outages. One integration can be unreachable for weeks, and must neither hide the outage of
@@ -27,7 +28,7 @@ func (p *planner) outages(host Host) []Incident {
 			newcomers = append(newcomers, i)
 		}
 	}
-	for key, joining := range p.assignToOutages(newcomers, baseKey, openKeys) {
+	for key, joining := range p.assignToOutages(host, newcomers, baseKey, openKeys) {
 		members[key] = append(members[key], joining...)
 	}
 
@@ -39,15 +40,16 @@ func (p *planner) outages(host Host) []Incident {
 }
 
 // assignToOutages returns the newcomers by the key of their outage. Each joins an open outage that has its cause. If one that is known to
-// be unreachable finds none, they all begin a new outage. One that is only suspected begins none, and is left out.
-func (p *planner) assignToOutages(newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
+// be unreachable finds none, they all begin a new outage. One that is only suspected is left out, unless the host is known to be
+// unreachable for another team.
+func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
 	assigned := map[string][]Incident{}
 	for _, i := range newcomers {
 		key, found := p.findEntry(openKeys, func(e Entry) bool { return p.joinsOutage(i, e) })
 		switch {
 		case found:
 			assigned[key] = append(assigned[key], i)
-		case !i.Suspected:
+		case !i.Suspected, host.failsForOthers(i.Since):
 			return map[string][]Incident{p.freeKey(baseKey): newcomers}
 		}
 	}
@@ -105,12 +107,52 @@ func (p *planner) outage(key string, host Host, members []Incident) Incident {
 		outage.Onset = clock.Later(outage.Onset, p.startOf(i))
 	}
 
-	// An outage is not less severe while the checks of some members have yet to show that it is over.
 	e := p.ledger.Entries[key]
+	outage = host.withOtherTeams(outage, members, e)
+
+	// An outage is not less severe while the checks of some members have yet to show that it is over.
 	wasWorse := e.isOpen() && estate.CompareSeverities(e.Severity, outage.Severity) > 0
 	if wasWorse && slices.ContainsFunc(members, isSuspected) {
 		outage.Severity = e.Severity
 	}
+	return outage
+}
+
+// failsForOthers reports whether a failure at the given time can have the cause for which another team's integration is unreachable.
+func (h Host) failsForOthers(at time.Time) bool {
+	return h.other != nil && at.Sub(h.other.Since) < estate.CauseWindow
+}
+
+// withOtherTeams returns the outage of members with what another team's integration shows about its cause. The outage has the entry e.
+func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incident {
+	began := e.Since
+	if !e.isOpen() {
+		began = slices.MinFunc(members, func(a, z Incident) int { return a.Since.Compare(z.Since) }).Since
+	}
+	if !h.failsForOthers(began) {
+		return outage
+	}
+
+	// The other integration extends the time in which the next member can join, as a member does.
+	if !e.isOpen() || e.admits(h.other.Since) {
+		outage.Title = titleOf(h.Name, outage.State)
+		outage.Onset = clock.Later(outage.Onset, h.other.Since)
+	}
+	if !members[0].Suspected {
+		return outage
+	}
+
+	// No member has advice about the outage yet. The other's text names only the host, but its command names the integration.
+	outage.Reason = h.other.Reason
+	outage.Severity = h.other.Severity
+	outage.Text = h.other.Text
+	outage.Since = earliest(began, h.other.Since)
+	for n, member := range outage.Members {
+		if isIntegration(member.Key) {
+			outage.Members[n].Action = shell.Mount(h.Mount).Write("check/" + member.Name)
+		}
+	}
+	outage.Action = sharedAction(outage.Members)
 	return outage
 }
 

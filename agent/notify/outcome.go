@@ -24,6 +24,8 @@ func (p *planner) outcomeFor(subject string, e Entry) receiver.Outcome {
 	switch {
 	case !exists:
 		return receiver.Deleted
+	case p.findings.excludes(subject):
+		return receiver.Closed
 	case e.isReminder(), provesOver(e.State, state), p.onlyExpiryRemains(subject, e):
 		return ""
 	case state == string(account.StatePaused):
@@ -43,15 +45,27 @@ func (p *planner) onlyExpiryRemains(subject string, e Entry) bool {
 	return shownFirst && password.OnlyProblem
 }
 
-// pausedOrDeleted reports whether a pause or a deletion is why one subject of e no longer has its problem.
-func (p *planner) pausedOrDeleted(subject string, e Entry) bool {
+// noLongerWatched reports whether one subject of e no longer has its problem because it is paused, deleted or outside the scope.
+func (p *planner) noLongerWatched(subject string, e Entry) bool {
 	outcome := p.outcomeFor(subject, e)
-	return outcome == receiver.Paused || outcome == receiver.Deleted
+	return outcome == receiver.Paused || outcome == receiver.Deleted || p.findings.excludes(subject)
+}
+
+// leftScope reports whether the receiver's match no longer selects any subject of e.
+func (p *planner) leftScope(key string, e Entry) bool {
+	subjects := e.subjects(key)
+	if len(subjects) == 0 { // the trouble of a mount or a receiver
+		return p.findings.excludes(key)
+	}
+	return !slices.ContainsFunc(subjects, func(subject string) bool { return !p.findings.excludes(subject) })
 }
 
 // outcome returns the outcome and the text of the message that ends an incident. The outcome is "" if the problem is known to be over.
 func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 	switch {
+	case p.leftScope(key, e):
+		return receiver.Closed, "The problem may continue, but this receiver's match no longer selects it, as after a change of owner. " +
+			"Other receivers are told of it."
 	case e.State == StateReceiverFailing && p.findings.States[key] == "":
 		return receiver.Closed, "The receiver was removed from the agent's configuration."
 	case e.State == StateReceiverFailing:
@@ -60,6 +74,8 @@ func (p *planner) outcome(key string, e Entry) (receiver.Outcome, string) {
 		return receiver.Closed, "The agent does not monitor this mount any more, so it sends no further notifications about it."
 	case p.expiryReached(key, e):
 		return receiver.Closed, "The expiry date has been reached. If the password has expired, a separate notification says so."
+	case p.onlyOthersRecovered(key, e):
+		return receiver.Changed, "The problem no longer points to a fault of the pod. Each user that Oracle still rejects is reported separately."
 	case e.State == StateSourceDown:
 		return "", "The mount can be read again."
 	case e.State == StateMountEmpty:
@@ -151,7 +167,7 @@ func expirySentence(first Password, subjects int, e Entry) string {
 
 // applicationsLogIn reports whether there are integrations among the subjects, and Oracle has accepted the last login of each.
 func (p *planner) applicationsLogIn(subjects []string) bool {
-	integrations := slices.DeleteFunc(slices.Clone(subjects), func(key string) bool { return !strings.HasPrefix(key, "integration/") })
+	integrations := slices.DeleteFunc(slices.Clone(subjects), func(key string) bool { return !isIntegration(key) })
 	fails := func(key string) bool { return !account.State(p.findings.States[key]).LoginWorks() }
 	return len(integrations) > 0 && !slices.ContainsFunc(integrations, fails)
 }
@@ -200,6 +216,8 @@ func (p *planner) countStates(subjects []string) string {
 		state, exists := p.findings.States[subject]
 		if !exists {
 			state = string(receiver.Deleted)
+		} else if p.findings.excludes(subject) {
+			state = "no longer selected by this receiver's match"
 		}
 		counts[state]++
 	}

@@ -92,9 +92,9 @@ func (p *planner) holdForeignFailures() {
 			continue
 		}
 
-		// The usual rules apply while the status shows the failed logins or a critical problem, and after a pause or a deletion.
+		// The usual rules apply while the status shows the failed logins or a critical problem, and once it is no longer watched.
 		i := p.current[key]
-		if i.Reason == reason || i.Severity == account.SeverityCritical || p.pausedOrDeleted(key, e) {
+		if i.Reason == reason || i.Severity == account.SeverityCritical || p.noLongerWatched(key, e) {
 			continue
 		}
 
@@ -143,6 +143,8 @@ func (p *planner) planIncident(i Incident) {
 		// The critical reminder stands for the warning, which is announced again if it outlasts the password.
 	case p.quietFor(i.Severity):
 		// The first plan after the quiet hours decides.
+	case p.lacksPodAdvice(i):
+		p.unannounced = append(p.unannounced, i)
 	case known && e.hasAnnounced(i):
 		p.followUp(i, e)
 	case p.awaitsRestOfPod(i):
@@ -189,7 +191,8 @@ func (p *planner) reminderDue(e Entry) bool {
 	return p.settings.RepeatInterval > 0 && !p.quiet && elapsed(e.At, p.now) >= interval
 }
 
-// prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or deleted integrations.
+// prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or for integrations
+// that are deleted or outside the scope.
 func (p *planner) prune() {
 	maps.DeleteFunc(p.ledger.Entries, func(_ string, e Entry) bool {
 		return e.Resolved && elapsed(e.At, p.now) >= account.Day
@@ -199,6 +202,6 @@ func (p *planner) prune() {
 	maps.DeleteFunc(p.ledger.Expiries, func(key string, r Reminded) bool {
 		_, exists := p.findings.States[key]
 		deleted := !exists && !p.findings.Unread[r.Mount]
-		return r.Day < today || deleted
+		return r.Day < today || deleted || p.findings.excludes(key)
 	})
 }

@@ -28,7 +28,7 @@ func (p *planner) resolveEnded() {
 			// Only its group was announced, so the member ends without a message.
 			e.Resolved = true
 			e.At = p.now
-			p.ledger.Entries[key] = p.resetCooldownAfterPause(key, e)
+			p.ledger.Entries[key] = p.resetCooldownIfUnwatched(key, e)
 		default:
 			p.resolve(key, e)
 		}
@@ -37,6 +37,10 @@ func (p *planner) resolveEnded() {
 
 // mayContinue reports whether the problem of the open entry e still exists, or the findings cannot show that it is over.
 func (p *planner) mayContinue(key string, e Entry) bool {
+	if p.findings.excludes(key) {
+		return false
+	}
+
 	_, current := p.current[key]
 	if current || p.held[key] || p.stillExpires(key, e) {
 		return true
@@ -69,7 +73,7 @@ func (p *planner) stateIsOutdated(key string, e Entry) bool {
 	began := e.Since.Truncate(time.Second)
 	return slices.ContainsFunc(e.subjects(key), func(subject string) bool {
 		verified, known := p.findings.Verified[subject]
-		return known && verified.Before(began)
+		return known && verified.Before(began) && !p.findings.excludes(subject)
 	})
 }
 
@@ -83,7 +87,7 @@ func (p *planner) resolve(key string, e Entry) {
 		return
 	}
 
-	e = p.resetCooldownAfterPause(key, e).markSent(resolvedFingerprint, p.now)
+	e = p.resetCooldownIfUnwatched(key, e).markSent(resolvedFingerprint, p.now)
 	e.Resolved = true
 	if p.settings.SendResolved {
 		e.Ended = e.withEnding(e.alert(), p.now)
@@ -94,6 +98,10 @@ func (p *planner) resolve(key string, e Entry) {
 
 // resolutionWaits reports whether the alert of e stays open for now, although its problem has disappeared.
 func (p *planner) resolutionWaits(key string, e Entry) bool {
+	if p.leftScope(key, e) {
+		return p.quietFor(e.Severity)
+	}
+
 	resolvedRecently := e.sentWithin(Cooldown, resolvedFingerprint, p.now)
 	mayComeBack := e.flapping() && elapsed(e.Gone, p.now) < FlapCooldown
 	return p.quietFor(e.Severity) || resolvedRecently || mayComeBack || p.awaitsCheck(key, e)
@@ -105,11 +113,11 @@ func (p *planner) awaitsCheck(key string, e Entry) bool {
 	return elapsed(e.Gone, p.now) < uncheckedAfter && slices.ContainsFunc(e.subjects(key), unchecked)
 }
 
-// resetCooldownAfterPause returns e without its cooldown if a pause or a deletion ended it. Such a problem did not come and go, so it is
-// announced as soon as it is found again.
-func (p *planner) resetCooldownAfterPause(key string, e Entry) Entry {
+// resetCooldownIfUnwatched returns e without its cooldown if it ended because a subject is no longer watched. Such a problem did not come
+// and go, so it is announced as soon as it is found again.
+func (p *planner) resetCooldownIfUnwatched(key string, e Entry) Entry {
 	for _, subject := range e.subjects(key) {
-		if p.pausedOrDeleted(subject, e) {
+		if p.noLongerWatched(subject, e) {
 			return e.withoutCooldown()
 		}
 	}

@@ -88,12 +88,23 @@ func (n *Notifier) backlog(name string) Waiting {
 
 // Snapshot returns the snapshot of Options.Source, with the state of the notifications added.
 func (n *Notifier) Snapshot() estate.Snapshot {
+	n.mu.Lock()
+	g := n.generation
+	n.mu.Unlock()
+
+	snapshot, _ := n.snapshotFor(g)
+	return snapshot
+}
+
+// snapshotFor is like Snapshot, for the receivers of g. It also returns what their matches select in that snapshot.
+func (n *Notifier) snapshotFor(g *generation) (estate.Snapshot, map[string]selection) {
 	snapshot := n.options.Source()
+	selections := g.matcher.apply(snapshot)
 
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	state := estate.Notifications{StateFault: n.store.fault}
-	for _, to := range n.generation.receivers {
+	for _, to := range g.receivers {
 		name := to.Settings.Name
 		oldest := n.oldestFailure(name)
 		_, hasProbe := to.Receiver.(receiver.Prober)
@@ -103,11 +114,14 @@ func (n *Notifier) Snapshot() estate.Snapshot {
 			FailingSince: oldest.since,
 			Fault:        oldest.fault,
 			Untested:     hasProbe && !n.passed[name],
+			MinSeverity:  to.Settings.MinSeverity,
+			Scope:        selections[name].scope,
+			MatchFault:   selections[name].fault,
 		})
 	}
 
 	snapshot.Notifications = &state
-	return snapshot
+	return snapshot, selections
 }
 
 // oldestFailure returns the failure of a receiver's deliveries or that of its refreshes, whichever began first. The caller must hold n.mu.

@@ -149,6 +149,11 @@ receivers:
   - name: finance-team
     type: teams
     url_file: /etc/oracle-financials-agent/teams-url
+    # With match, the receiver hears only of the integrations that match a value in each list. In a value, * matches any text and
+    # ? matches one character. Another receiver must have no match, and take warnings.
+    match:
+      owners: ["Treasury*"]
+      # names: ["cash-*", oracle-financials/gl-prod]
 
   # The routing key of an integration of the type Events API v2. url is required only outside PagerDuty's US region.
   - name: on-call
@@ -156,6 +161,8 @@ receivers:
     routing_key_file: /etc/oracle-financials-agent/pagerduty-key
     url: https://events.eu.pagerduty.com/v2/enqueue
     min_severity: critical
+    match:
+      pods: [abcd.fa.us2.oraclecloud.com]
 
   - name: alertmanager
     type: alertmanager

@@ -39,7 +39,8 @@ config:
   log_level: info
   log_format: json
   # Receivers of notifications (see docs/receivers.md). Put their secrets into credentialsSecret. If networkPolicy is enabled, allow
-  # the receivers in networkPolicy.egress.
+  # the receivers in networkPolicy.egress. To limit one to some integrations, give it a match such as {owners: ["Treasury*"]}, with
+  # names, pods or owners. Another receiver must then have no match, and take warnings.
   receivers: []
   # A file with the heartbeat URL of a monitoring service, which alerts you if the agent stops (see deploy/README.md). Put the file into
   # credentialsSecret. If networkPolicy is enabled, allow the service in networkPolicy.egress.

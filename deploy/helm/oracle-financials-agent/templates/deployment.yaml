@@ -1,6 +1,18 @@
 {{- if not (or .Values.daemon.enabled .Values.cronJob.enabled) }}
 {{- fail "daemon.enabled and cronJob.enabled are both false, so nothing would run: set one of them" }}
 {{- end }}
+{{- $hasMatch := false }}
+{{- $hearsEverything := false }}
+{{- range .Values.config.receivers }}
+{{- if .match }}
+{{- $hasMatch = true }}
+{{- else if ne (lower (toString .min_severity)) "critical" }}
+{{- $hearsEverything = true }}
+{{- end }}
+{{- end }}
+{{- if and $hasMatch (not $hearsEverything) }}
+{{- fail "config.receivers has a match, so some problems would reach nobody: add a receiver that has neither match nor min_severity: critical" }}
+{{- end }}
 {{- if .Values.daemon.enabled }}
 apiVersion: apps/v1
 kind: Deployment

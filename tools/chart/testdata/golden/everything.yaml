@@ -37,7 +37,16 @@ data:
     mounts:
     - oracle-financials
     - team-b/oracle-financials
-    receivers: []
+    receivers:
+    - name: admins
+      type: slack
+      url_file: /var/run/secrets/oracle-financials-agent/slack-url
+    - match:
+        owners:
+        - Treasury*
+      name: treasury
+      type: teams
+      url_file: /var/run/secrets/oracle-financials-agent/teams-url
     state_dir: /var/lib/oracle-financials-agent
     vault:
       address: https://vault.example.com
@@ -96,7 +105,7 @@ spec:
             cost-centre: "42"
           annotations:
             # The checksum makes the Deployment replace its pod when the configuration changes.
-            checksum/config: 8ba85d85b4a567dae83175700da9052981009aa2eb2d29393400ef48c8064b87
+            checksum/config: eadaa80d5ed42d36bad5e6c2bd4631f977b359416b24eba5da9887c5401c4156
             example.com/owner: finance
         spec:
           serviceAccountName: credentials-agent
@@ -249,7 +258,7 @@ spec:
         cost-centre: "42"
       annotations:
         # The checksum makes the Deployment replace its pod when the configuration changes.
-        checksum/config: 8ba85d85b4a567dae83175700da9052981009aa2eb2d29393400ef48c8064b87
+        checksum/config: eadaa80d5ed42d36bad5e6c2bd4631f977b359416b24eba5da9887c5401c4156
         example.com/owner: finance
     spec:
       serviceAccountName: credentials-agent

@@ -17,6 +17,9 @@ config:
   mounts: [oracle-financials, team-b/oracle-financials]
   interval: 45s
   log_level: debug
+  receivers:
+    - {name: admins, type: slack, url_file: /var/run/secrets/oracle-financials-agent/slack-url}
+    - {name: treasury, type: teams, url_file: /var/run/secrets/oracle-financials-agent/teams-url, match: {owners: ["Treasury*"]}}
   heartbeat_url_file: /var/run/secrets/oracle-financials-agent/heartbeat-url
 vaultToken:
   audience: https://vault.example.com

@@ -1,0 +1,141 @@
+package notify
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/hashicorp/go-hclog"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// A scope is the set of keys that a receiver with a match hears of: its integrations, their directories and signers, and the receivers
+// without a match. It is nil for those receivers. It is never modified once it is shared.
+type scope map[string]bool
+
+// Includes implements estate.Scope.
+func (s scope) Includes(mount, name string) bool {
+	return s == nil || s[keyOf("integration", mount, name)]
+}
+
+// A selection is the result of one receiver's match.
+type selection struct {
+	scope scope
+	fault string // says which part of the match selects nothing, or is empty
+}
+
+// A matcher applies the matches of one configuration to snapshots. It is safe for concurrent use.
+type matcher struct {
+	receivers []To
+	log       hclog.Logger
+
+	mu         sync.Mutex
+	mounts     []estate.Mount       // those of the last snapshot
+	selections map[string]selection // by receiver; replaced as a whole
+}
+
+// apply returns the selection of each receiver that has a match, and logs new faults. Patterns are slow with thousands of integrations,
+// so they are tried again only after a change that can affect the result.
+func (m *matcher) apply(snapshot estate.Snapshot) map[string]selection {
+	if !slices.ContainsFunc(m.receivers, To.hasMatch) {
+		return nil
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	unchanged := m.selections != nil && slices.EqualFunc(m.mounts, snapshot.Mounts, selectAlike)
+	m.mounts = snapshot.Mounts
+	if unchanged {
+		return m.selections
+	}
+
+	before := m.selections
+	m.selections = selectFor(m.receivers, snapshot)
+	for _, name := range sortedKeys(m.selections) {
+		switch fault := m.selections[name].fault; {
+		case fault == before[name].fault, !snapshot.Read():
+		case fault == "":
+			m.log.Info("the receiver's match selects integrations again", "receiver", name)
+		default:
+			m.log.Warn("the receiver may miss problems", "receiver", name, "fault", fault)
+		}
+	}
+	return m.selections
+}
+
+func (to To) hasMatch() bool { return !to.Settings.Match.IsZero() }
+
+// selectAlike reports whether two states of a mount agree in all that selectFor reads.
+func selectAlike(a, z estate.Mount) bool {
+	if a.Path != z.Path || (a.Revision == "") != (z.Revision == "") {
+		return false
+	}
+
+	return slices.EqualFunc(a.Statuses, z.Statuses, func(a, z estate.Status) bool {
+		sameServices := a.Directory == z.Directory && a.SignerName() == z.SignerName()
+		return sameServices && a.Name == z.Name && a.ServerURL == z.ServerURL && a.Owner == z.Owner
+	})
+}
+
+// selectFor returns the selection of each receiver that has a match, by name.
+func selectFor(receivers []To, snapshot estate.Snapshot) map[string]selection {
+	all := snapshot.All()
+	names := estate.NameFinder(all)
+	pods := estate.PodFinder(all)
+	owners := estate.OwnerFinder(all)
+
+	selections := map[string]selection{}
+	for _, to := range receivers {
+		if !to.hasMatch() {
+			continue
+		}
+
+		match := to.Settings.Match
+		selected, misses := estate.Select(all,
+			estate.Criterion{Find: names, Patterns: match.Names},
+			estate.Criterion{Find: pods, Patterns: match.Pods},
+			estate.Criterion{Find: owners, Patterns: match.Owners},
+		)
+
+		result := selection{scope: scopeOf(selected, receivers)}
+		if snapshot.Read() { // otherwise an unread mount may have the missing integrations
+			result.fault = matchFault(len(selected), misses)
+		}
+		selections[to.Settings.Name] = result
+	}
+	return selections
+}
+
+func scopeOf(selected []estate.Status, receivers []To) scope {
+	keys := scope{}
+	for _, s := range selected {
+		keys[keyOf("integration", s.Mount, s.Name)] = true
+		keys[keyOf("directory", s.Mount, s.Directory)] = true
+		keys[keyOf("signer", s.Mount, s.SignerName())] = true
+	}
+
+	for _, to := range receivers {
+		keys[receiverKey(to.Settings.Name)] = !to.hasMatch()
+	}
+	return keys
+}
+
+// matchFault returns the value of selection.fault. Like a config.Fault, it quotes no value, which could be a misplaced secret.
+func matchFault(selected int, misses []estate.Miss) string {
+	lists := []string{"names", "pods", "owners"} // in the order of the criteria
+	var places []string
+	for _, miss := range misses {
+		places = append(places, fmt.Sprintf("value %d of match.%s", miss.Pattern+1, lists[miss.Criterion]))
+	}
+
+	switch {
+	case len(places) > 0:
+		return "No integration matches " + strings.Join(places, ", or ") + ": correct or remove that in the agent's configuration."
+	case selected == 0:
+		return "No integration matches all lists of match at once: correct or remove one in the agent's configuration."
+	}
+	return ""
+}
