@@ -19,6 +19,7 @@ type integrationView struct {
 	Frame      frame
 	Line       line
 	Read       string // the command that reads the status
+	Receivers  []string
 	Mount      mountLine
 	Account    accountCard
 	Standby    *accountCard

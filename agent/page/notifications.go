@@ -3,6 +3,7 @@ package page
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -10,11 +11,12 @@ import (
 type notifications struct {
 	Failing    []receiverLine
 	Incomplete []receiverLine // their last message missed some recipients, or their test is deferred
+	Unmatched  []receiverLine // their match, or a part of it, selects nothing
 	StateFault string
 	NoReceiver bool
 }
 
-// receiverLine is a receiver that fails.
+// receiverLine is a receiver with a fault.
 type receiverLine struct {
 	Name, Fault string
 	Since       moment
@@ -38,6 +40,10 @@ func notificationsOf(n *estate.Notifications, now time.Time) notifications {
 		} else if r.Fault != "" {
 			v.Incomplete = append(v.Incomplete, receiverLine{Name: r.Name, Fault: r.Fault})
 		}
+
+		if r.MatchFault != "" {
+			v.Unmatched = append(v.Unmatched, receiverLine{Name: r.Name, Fault: r.MatchFault})
+		}
 	}
 
 	return v
@@ -52,4 +58,24 @@ func (n notifications) headline() string {
 		return "Notifications cannot be recorded."
 	}
 	return ""
+}
+
+// receiversOf returns the names of the receivers that are told of an integration's problems, each with what limits that.
+func receiversOf(n *estate.Notifications, s estate.Status) (names []string) {
+	if n == nil {
+		return nil
+	}
+
+	for _, r := range n.Receivers {
+		switch {
+		case !r.HearsOf(s):
+		case r.Failing():
+			names = append(names, r.Name+" (failing)")
+		case r.MinSeverity == account.SeverityCritical:
+			names = append(names, r.Name+" (only if critical)")
+		default:
+			names = append(names, r.Name)
+		}
+	}
+	return names
 }

@@ -86,6 +86,7 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	}
 
 	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
+	view.Receivers = receiversOf(snapshot.Notifications, *found.Status)
 	p.render(w, r, http.StatusOK, "integration", view)
 }
 
