@@ -49,15 +49,15 @@ func userOf(n int) string { return fmt.Sprintf("API_%02d", n) }
 // A site is a mount with default settings, its pod, and an agent with one receiver.
 type site struct {
 	*mounttest.Mount
+	inbox
 
 	pod       *oraclesim.Pod
 	namespace string
 	engine    *engine.Engine
 	notifier  *notify.Notifier
 
-	mu       sync.Mutex
-	mount    estate.Mount
-	messages []receiver.Message
+	mu    sync.Mutex
+	mount estate.Mount
 }
 
 // newSite returns a site without integrations. The caller must be in a new synctest bubble.
@@ -76,19 +76,23 @@ func newSite(t *testing.T) *site {
 		Log:    hclog.NewNullLogger(),
 		Every:  1000 * day, // pass calls Look after each poll
 	}
-	settings := config.Receiver{
-		Name:           "team",
-		Type:           config.ReceiverEmail,
-		MinSeverity:    account.SeverityWarning,
-		RepeatInterval: day,
-		SendResolved:   true,
-	}
-	notifier, err := notify.New(options, []notify.To{{Settings: settings, Receiver: s}})
+	notifier, err := notify.New(options, []notify.To{{Settings: defaultReceiver("team"), Receiver: s}})
 	s.must(err)
 	s.notifier = notifier
 	go notifier.Run(t.Context())
 
 	return s
+}
+
+// defaultReceiver returns an e-mail receiver with default settings.
+func defaultReceiver(name string) config.Receiver {
+	return config.Receiver{
+		Name:           name,
+		Type:           config.ReceiverEmail,
+		MinSeverity:    account.SeverityWarning,
+		RepeatInterval: day,
+		SendResolved:   true,
+	}
 }
 
 func (s *site) must(err error) {
@@ -158,18 +162,24 @@ func (s *site) snapshot() estate.Snapshot {
 	return estate.Snapshot{Mounts: []estate.Mount{s.mount}}
 }
 
+// An inbox is a receiver that keeps its messages.
+type inbox struct {
+	mu       sync.Mutex
+	messages []receiver.Message
+}
+
 // Send implements receiver.Receiver.
-func (s *site) Send(_ context.Context, m receiver.Message) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.messages = append(s.messages, m)
+func (in *inbox) Send(_ context.Context, m receiver.Message) error {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.messages = append(in.messages, m)
 	return nil
 }
 
-func (s *site) received() []receiver.Message {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return slices.Clone(s.messages)
+func (in *inbox) received() []receiver.Message {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return slices.Clone(in.messages)
 }
 
 // awaitMail lets time pass until the next message arrives, and returns it. The test fails if that takes longer than limit.
