@@ -23,7 +23,12 @@ type panel struct {
 	Place      struct{ X, Y, W, H int } `json:"gridPos"`
 	Targets    []struct {
 		Expr       string
+		Legend     string `json:"legendFormat"`
 		Datasource source
+	}
+	Transformations []struct {
+		ID      string
+		Options struct{ ExcludeByName map[string]bool }
 	}
 	FieldConfig struct {
 		Defaults struct {
@@ -111,6 +116,9 @@ func TestDashboardDefinesItsVariables(t *testing.T) {
 	board := readDashboard(t)
 	var chosen, used []string
 	for _, v := range board.Templating.List {
+		if v.Type == "adhoc" { // Grafana adds this filter to every query
+			continue
+		}
 		chosen = append(chosen, v.Name)
 		contractMetrics(t, "the variable "+v.Name, v.Definition)
 	}
