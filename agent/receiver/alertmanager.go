@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"net/url"
 	"strings"
 	"sync"
 	"time"
@@ -199,6 +200,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 			"severity":  string(as.Severity),
 			"mount":     m.Mount,
 			"name":      m.Name,
+			"server":    serverLabel(m.ServerURL),
 			"trouble":   dedupKey(m.Key)[:16],
 		},
 		Annotations: map[string]string{
@@ -216,6 +218,15 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	dropEmpty(out.Labels)
 	dropEmpty(out.Annotations)
 	return out
+}
+
+// serverLabel returns the lower-case host of a URL, with its port unless that is 443. It returns "" if there is no host.
+func serverLabel(serverURL string) string {
+	at, err := url.Parse(serverURL)
+	if err != nil {
+		return ""
+	}
+	return strings.TrimSuffix(strings.ToLower(at.Host), ":443")
 }
 
 func alertName(kind Kind) string {

@@ -196,3 +196,30 @@ func TestAlertmanagerAPIPathIsAppended(t *testing.T) {
 		}
 	}
 }
+
+func TestAlertHasHostAsServerLabel(t *testing.T) {
+	t.Parallel()
+	to, fake := withFake(t, config.ReceiverAlertmanager)
+	for serverURL, want := range map[string]string{
+		"https://pod.example.com":      "pod.example.com",
+		"https://POD.Example.com:443/": "pod.example.com",
+		"https://pod.example.com:8443": "pod.example.com:8443",
+		"https://[2001:db8::443]:443":  "[2001:db8::443]",
+		"https://not a host":           "",
+		"":                             "",
+	} {
+		for _, kind := range []receiver.Kind{receiver.Trouble, receiver.Reminder, receiver.Resolved, receiver.Expiry, receiver.Roles} {
+			m := locked()
+			m.Kind = kind
+			m.ServerURL = serverURL
+			if err := to.Send(t.Context(), m); err != nil {
+				t.Fatal(err)
+			}
+
+			alerts, _ := lastAlerts(t, fake)
+			if got := alerts[0].Labels["server"]; got != want {
+				t.Errorf("%s for %q has the label server=%q, want %q", kind, serverURL, got, want)
+			}
+		}
+	}
+}
