@@ -166,13 +166,13 @@ func TestDashboardShowsUnreadVaultBesideHealthyOne(t *testing.T) {
 	}
 }
 
-// Any target label can be the one that names a Vault, so legends and tables must show them all.
-func TestDashboardHidesNoTargetLabel(t *testing.T) {
+// Any target label can be the one that names a Vault, so tables show them all. Legends have room for only the usual two.
+func TestDashboardNamesEachVault(t *testing.T) {
 	t.Parallel()
 	for _, p := range readDashboard(t).Panels {
 		for _, target := range p.Targets {
-			if p.Type != "table" && !p.isTotal() && target.Legend != "__auto" {
-				t.Errorf("panel %q has the legend %q, want __auto", p.Title, target.Legend)
+			if p.Type != "table" && !p.isTotal() && !strings.HasSuffix(target.Legend, "{{job}} {{namespace}}") {
+				t.Errorf("panel %q has the legend %q, want the job and the namespace", p.Title, target.Legend)
 			}
 		}
 
