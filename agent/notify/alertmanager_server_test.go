@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
 	"time"
 
@@ -121,5 +122,18 @@ func TestAlertKeepsServerLabelUntilItEnds(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestGroupReminderKeepsServerLabelAfterMemberMoves(t *testing.T) {
+	t.Parallel()
+	before := many(11, ok, 2, expires(start.Add(60*time.Hour)))
+	after := slices.Clone(before)
+	after[0].ServerURL = "https://new.example.com"
+
+	alerts := alertsAfter(t, []step{{at: 0, now: snapshotOf(before...)}, {at: time.Hour, now: snapshotOf(after...)}})
+
+	if len(alerts) != 1 {
+		t.Errorf("got the alerts %v, want one", alerts)
 	}
 }
