@@ -40,8 +40,8 @@ func (p *planner) outages(host Host) []Incident {
 }
 
 // assignToOutages returns the newcomers by the key of their outage. Each joins an open outage that has its cause. If one that is known to
-// be unreachable finds none, they all begin a new outage. One that is only suspected is left out, unless the host is known to be
-// unreachable for another team.
+// be unreachable finds none, they all begin a new outage. One that is only suspected is left out, unless it is an integration whose
+// host is unreachable for another team.
 func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey string, openKeys []string) map[string][]Incident {
 	assigned := map[string][]Incident{}
 	for _, i := range newcomers {
@@ -49,7 +49,7 @@ func (p *planner) assignToOutages(host Host, newcomers []Incident, baseKey strin
 		switch {
 		case found:
 			assigned[key] = append(assigned[key], i)
-		case !i.Suspected, host.failsForOthers(i.Since):
+		case !i.Suspected, isIntegration(i.Key) && host.failsForOthers(i.Since):
 			return map[string][]Incident{p.freeKey(baseKey): newcomers}
 		}
 	}
@@ -138,20 +138,22 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 		outage.Title = titleOf(h.Name, outage.State)
 		outage.Onset = clock.Later(outage.Onset, h.other.Since)
 	}
-	if !members[0].Suspected {
+
+	first := slices.IndexFunc(members, func(i Incident) bool { return isIntegration(i.Key) })
+	if first < 0 || !members[0].Suspected {
 		return outage
 	}
 
-	// No member has advice about the outage yet. The other's text names only the host, but its command names the integration.
+	// No member has advice about the outage yet. The other's text does not name its integration, so it serves.
 	outage.Reason = h.other.Reason
 	outage.Severity = h.other.Severity
 	outage.Text = h.other.Text
 	outage.Since = earliest(began, h.other.Since)
-	for n, member := range outage.Members {
-		if isIntegration(member.Key) {
-			outage.Members[n].Action = shell.Mount(h.Mount).Write("check/" + member.Name)
-		}
-	}
+
+	// A message shows the first member's command.
+	lead := outage.Members[first]
+	lead.Action = shell.Mount(h.Mount).Write("check/" + lead.Name)
+	outage.Members = slices.Concat([]Member{lead}, outage.Members[:first], outage.Members[first+1:])
 	outage.Action = sharedAction(outage.Members)
 	return outage
 }

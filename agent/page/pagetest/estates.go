@@ -276,6 +276,9 @@ func Hostile(t testing.TB, text string) Agent {
 		e.Account = text
 		e.RolesAdded = []string{text}
 	}
-	notifications := &estate.Notifications{Receivers: []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text, MatchFault: text}}, StateFault: text}
+	notifications := &estate.Notifications{
+		Receivers:  []estate.Receiver{{Name: text, Waiting: 1, FailingSince: Now(), Fault: text, MatchFault: text}},
+		StateFault: text,
+	}
 	return Agent{Mounts: []estate.Mount{m, Mount(t, "other", nil)}, Events: events, Notifications: notifications}
 }

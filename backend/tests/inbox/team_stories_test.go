@@ -5,7 +5,6 @@ package inbox_test
 import (
 	"context"
 	"net"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -52,15 +51,13 @@ func (c *company) switchToTestPod() string {
 	return mounttest.Alias(test.URL())
 }
 
-var podUnavailable = oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable}
-
 // testPodRefreshed takes a test pod down for hours. It returns with other passwords, which people replace one after another.
 func testPodRefreshed(c *company) {
 	const firstOfTest = 15
 	c.addOwned(1, firstOfTest-1, nil, 2, 9)
 	c.addOwned(firstOfTest, integrations, fields{"server_url": c.switchToTestPod()}, 17)
 
-	c.failFor(5*time.Hour+20*time.Minute, podUnavailable)
+	c.failFor(5*time.Hour+20*time.Minute, mounttest.Unavailable)
 	for n := firstOfTest; n <= integrations; n++ {
 		c.must(c.pod.SetPassword(userOf(n), "From-Production-41"))
 	}
@@ -117,7 +114,8 @@ func teamLockedAfterRelease(c *company) {
 
 // podDownForTeams ends the outage before the checks of Treasury's integration have failed often enough to show it.
 func podDownForTeams(c *company) {
-	c.addOwned(1, integrations, nil, 13)
-	c.failFor(2*time.Hour+28*time.Minute, podUnavailable)
+	c.Ok(logical.UpdateOperation, "directories/fusion", c.FusionFields(nil))
+	c.addOwned(1, integrations, fields{"directory": "fusion"}, 13)
+	c.failFor(2*time.Hour+28*time.Minute, mounttest.Unavailable)
 	c.pass(3 * time.Hour)
 }
