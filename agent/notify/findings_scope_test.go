@@ -156,22 +156,46 @@ func (o *office) wantClosed(t *testing.T, name string) {
 func TestGroupDoesNotCallHandedOverMemberResolved(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, team("tax"))
-	o.see(0, many(3, rejected, 1, ofTeam("tax"))...)
+	soon := expires(start.Add(20 * day))
+	o.see(0, many(11, ok, 1, ofTeam("tax"), soon)...)
 	o.Take("tax")
 
-	o.see(time.Hour, append(many(2, ok, 2, ofTeam("tax")), integration("i002", rejected, 1))...)
+	o.see(time.Hour, append(many(10, ok, 2, ofTeam("tax"), expires(start.Add(90*day))), integration("i010", ok, 1, soon))...)
 
-	wantSubjects(t, o.Take("tax"), "03-02 12:00 partly resolved pod.example.com: several integrations rejected")
+	wantSubjects(t, o.Take("tax"), "03-02 12:00 partly resolved pod.example.com: 11 passwords expire within 30 days")
+}
+
+func TestHandoverClosesOutageWithoutAnotherCheck(t *testing.T) {
+	t.Parallel()
+	o := newOffice(t, team("tax"))
+	statuses := []estate.Status{integration("a", unreachable, 1, ofTeam("tax")), integration("b", ok, 1, ofTeam("tax"))}
+	startingAt(-day)(&statuses[1])
+	failedCheckAt(-20 * time.Minute)(&statuses[1])
+	o.see(0, statuses...)
+	o.Take("tax")
+
+	statuses[0].Owner = ""
+	statuses[1].Owner = ""
+	o.see(time.Minute, statuses...)
+
+	o.wantClosed(t, "tax")
 }
 
 func TestTeamGetsPodAdviceOnlyForOneCause(t *testing.T) {
 	t.Parallel()
+	checkedDaily := many(10, rejected, 1)
+	for i := range checkedDaily {
+		startingAt(-time.Duration(i+1) * 2 * time.Hour)(&checkedDaily[i])
+	}
+
 	for name, test := range map[string]struct {
 		others []estate.Status
 		want   bool
 	}{
 		"one other":            {many(1, rejected, 1), false},
 		"two others":           {many(2, rejected, 1), true},
+		"nine, hours apart":    {checkedDaily[1:], false},
+		"ten, hours apart":     {checkedDaily, true},
 		"others of yesterday":  {many(12, rejected, 1, startingAt(-day)), false},
 		"others on a test pod": {many(5, rejected, 1, on("https://test.example.com")), false},
 	} {
