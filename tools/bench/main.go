@@ -33,6 +33,7 @@ func parts() []part {
 		{"lookups", (*bench).measureLookUps},
 		{"locks", (*bench).measureLocks},
 		{"rounds", (*bench).measureRounds},
+		{"match", (*bench).measureMatch},
 		{"fill", (*bench).fillFleets}, // before coldstart, so that the sweep's checks become due meanwhile
 		{"coldstart", (*bench).measureColdStart},
 		{"sweep", (*bench).measureSweep},
