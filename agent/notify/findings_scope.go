@@ -70,15 +70,16 @@ func (i Incident) began() time.Time {
 	return i.Since
 }
 
-// within returns the findings for a receiver with this scope. The maps still describe the whole mount, so an integration that leaves the
-// scope does not seem deleted.
-func (f *Findings) within(s scope) Findings {
+// within returns the findings for a receiver with the scope s, which was last at the previous look. The maps still describe the whole
+// mount, so an integration that leaves the scope does not seem deleted.
+func (f *Findings) within(s, last scope) Findings {
 	own := *f
 	if s == nil {
 		return own
 	}
 
 	own.scope = s
+	own.lastScope = last
 	own.Incidents = filter(f.Incidents, func(i *Incident) bool { return !own.excludes(i.Key) })
 	own.Expiries = filter(f.Expiries, func(e *Expiring) bool { return s[e.Key] })
 	own.RoleChanges = filter(f.RoleChanges, func(i *Incident) bool { return s.Includes(i.Mount, i.Name) })
@@ -101,6 +102,9 @@ func (f *Findings) excludes(key string) bool {
 	_, exists := f.States[key]
 	return exists
 }
+
+// handedOver reports whether the subject with this key has just entered or left the scope.
+func (f *Findings) handedOver(key string) bool { return f.scope[key] != f.lastScope[key] }
 
 // noteWiderCause sets Incident.wider for the members of c in the scope, if c has others too.
 func (f *Findings) noteWiderCause(c cause) {

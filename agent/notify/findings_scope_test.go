@@ -165,6 +165,32 @@ func TestGroupDoesNotCallHandedOverMemberResolved(t *testing.T) {
 	wantSubjects(t, o.Take("tax"), "03-02 12:00 partly resolved pod.example.com: 11 passwords expire within 30 days")
 }
 
+func TestHandoverNamesMembersOfOpenGroupsAtOnce(t *testing.T) {
+	t.Parallel()
+	for _, state := range []account.State{rejected, unreachable} {
+		o := newOffice(t, team("old"), team("new"))
+		statuses := many(4, state, 1)
+		statuses[0].Owner = "old"
+		statuses[1].Owner = "new"
+		statuses[3].Owner = "old"
+		o.see(0, append(statuses[:3:3], integration("i003", ok, 1, ofTeam("old")))...)
+		o.Take("old")
+		o.Take("new")
+
+		o.see(time.Minute, statuses...)
+		wantSubjects(t, o.Take("old")) // a member that joins is named an hour later
+
+		statuses[0].Owner = "new"
+		o.see(2*time.Minute, statuses...)
+
+		for name, want := range map[string][]string{"old": {"i003"}, "new": {"i000", "i001"}} {
+			if got := namesIn(o.Take(name)...); !slices.Equal(got, want) {
+				t.Errorf("%s: the %s team is told of %v, want %v", state, name, got, want)
+			}
+		}
+	}
+}
+
 func TestHandoverClosesOutageWithoutAnotherCheck(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t, team("tax"))

@@ -260,6 +260,9 @@ func (i Incident) withMembers(members []Incident) Incident {
 	}
 
 	i.About = sharedAbout(i.Members)
+	if members[0].hasWiderCause() { // the subject must not name a sole member's user, because others can join
+		i.About = receiver.About{Owner: i.About.Owner}
+	}
 	i.Action = sharedAction(i.Members)
 	return i
 }

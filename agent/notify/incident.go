@@ -165,6 +165,7 @@ type Findings struct {
 	// Namespaces holds the Vault namespace in which the agent reads each mount, by mount.
 	Namespaces map[string]string
 
-	causes []cause // those of Incidents, for Findings.within
-	scope  scope   // nil unless the findings were narrowed for a receiver
+	causes    []cause // those of Incidents, for Findings.within
+	scope     scope   // nil unless the findings were narrowed for a receiver
+	lastScope scope   // that of the previous look
 }

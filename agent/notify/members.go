@@ -79,7 +79,10 @@ func (e Entry) namedMembers() []string {
 
 // namingDue reports whether it is time to announce the members of the open group or outage e that are not among those named.
 func (p *planner) namingDue(e Entry, named, members []string) bool {
-	if p.quietFor(e.Severity) || elapsed(e.At, p.now) < estate.CauseWindow {
+	// After a handover, the team must learn at once which integrations its alert stands for.
+	handover := slices.ContainsFunc(members, p.findings.handedOver) || slices.ContainsFunc(named, p.findings.handedOver)
+	tooSoon := elapsed(e.At, p.now) < estate.CauseWindow && !handover
+	if p.quietFor(e.Severity) || tooSoon {
 		return false
 	}
 	return slices.ContainsFunc(members, func(key string) bool { return !hasKey(named, key) })

@@ -59,8 +59,9 @@ type Options struct {
 type Notifier struct {
 	options Options
 
-	lookMu sync.Mutex // serializes calls of Notifier.Look; must be locked before mu
-	down   Outages
+	lookMu     sync.Mutex // serializes calls of Notifier.Look; must be locked before mu
+	down       Outages
+	selections map[string]selection // those of the previous look
 
 	mu              sync.Mutex // never held during planning or I/O
 	generation      *generation
@@ -204,7 +205,8 @@ func (n *Notifier) Look(now time.Time) {
 	findings := Look(snapshot, n.down, now)
 	var updates []update
 	for _, to := range g.receivers {
-		own := findings.within(selections[to.Settings.Name].scope)
+		name := to.Settings.Name
+		own := findings.within(selections[name].scope, n.selections[name].scope)
 		updates = append(updates, n.updateFor(to, state, own, now))
 	}
 
@@ -212,6 +214,7 @@ func (n *Notifier) Look(now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.generation == g {
+		n.selections = selections
 		n.enqueue(updates, now)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/shell"
 )
@@ -136,6 +137,7 @@ func (h Host) withOtherTeams(outage Incident, members []Incident, e Entry) Incid
 	// The other integration extends the time in which the next member can join, as a member does.
 	if !e.isOpen() || e.admits(h.other.Since) {
 		outage.Title = titleOf(h.Name, outage.State)
+		outage.About = receiver.About{Owner: outage.About.Owner}
 		outage.Onset = clock.Later(outage.Onset, h.other.Since)
 	}
 
